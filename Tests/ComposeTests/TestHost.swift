@@ -41,21 +41,21 @@ final class TestHost: CLIHost {
   }
 
   func makeFolder(_ path: String) throws(HostFileError) {}
-  func mode(_ path: String) -> UInt16? { fileExists(path) ? 0o644 : nil }
+  func fileMode(_ path: String) -> UInt16? { fileExists(path) ? 0o644 : nil }
   func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) {}
   func isFolder(_ path: String) -> Bool { files.keys.contains { $0.hasPrefix(path + "/") } }
   func fileExists(_ path: String) -> Bool { files[path] != nil || isFolder(path) }
 
-  func list(_ folder: String) -> [String] {
+  func listDirectory(_ folder: String) -> [String] {
     let names = files.keys.filter { $0.hasPrefix(folder + "/") }.compactMap {
       $0.dropFirst(folder.count + 1).split(separator: "/").first.map(String.init)
     }
     return Set(names).sorted()
   }
 
-  func environment(_ name: String) -> String? { variables[name] }
+  func environmentVariable(_ name: String) -> String? { variables[name] }
 
-  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
+  func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     guard let engine else { throw EngineUnreachableError(reason: "nobody there") }
     return engine
   }

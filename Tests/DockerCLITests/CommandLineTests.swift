@@ -26,7 +26,7 @@ struct CommandLineTests {
 
   @Test("every command has help text that names it, and no two commands in a group share a name")
   func everyCommandHelps() {
-    func visit(_ command: Command, _ path: [String]) {
+    func visit(_ command: CLICommand, _ path: [String]) {
       let names = command.children.flatMap { [$0.name] + $0.otherNames }
       #expect(Set(names).count == names.count, "\(path)")
       for child in command.children where !child.needsExperimentalEngine {
@@ -40,12 +40,12 @@ struct CommandLineTests {
         visit(child, words)
       }
     }
-    visit(CommandTree.root, [])
+    visit(DockerCommandTree.root, [])
   }
 
   @Test("flags may appear anywhere, combined, with or without an equals sign, and end at --")
   func flagForms() throws {
-    let parser = CommandParser(options: ContainerList.command.options, endsAtArgument: false, host: FakeHost())
+    let parser = CommandParser(options: ContainerListCommand.command.options, endsAtArgument: false, host: FakeHost())
     guard
       case .parsed(let flags, let arguments) = try parser.parse([
         "x", "-aqn3", "--filter=a=b", "-f", "c=d", "--no-trunc=false", "--size", "--", "-l",
@@ -53,7 +53,7 @@ struct CommandLineTests {
     else { return #expect(Bool(false)) }
     #expect(arguments == ["x", "-l"])
     #expect(flags.isOn("all") && flags.isOn("quiet") && flags.isOn("size") && !flags.isOn("no-trunc"))
-    #expect(flags.int("last") == 3 && flags.list("filter") == ["a=b", "c=d"])
+    #expect(flags.intValue("last") == 3 && flags.allValues("filter") == ["a=b", "c=d"])
     #expect(!flags.isOn("latest"))
   }
 
@@ -62,7 +62,7 @@ struct CommandLineTests {
     func address(_ globals: GlobalOptions, _ prepare: (FakeHost) -> Void) -> String? {
       let host = FakeHost()
       prepare(host)
-      return Session(host: host, globals: globals).engineAddress
+      return CLISession(host: host, globals: globals).engineAddress
     }
     let record = Array("{\"Name\":\"lab\",\"Endpoints\":{\"docker\":{\"Host\":\"tcp://c:1\"}}}".utf8)
     func withContext(_ host: FakeHost) {

@@ -2,8 +2,8 @@ import DockerCLI
 import Testing
 
 struct CompletionTests {
-  private func after(_ line: String, wantsFlag: Bool = false) -> Completion {
-    Completion(after: line.split(separator: " ").map(String.init), wantsFlag: wantsFlag, plugins: [])
+  private func after(_ line: String, wantsFlag: Bool = false) -> DockerShellCompletion {
+    DockerShellCompletion(after: line.split(separator: " ").map(String.init), wantsFlag: wantsFlag, plugins: [])
   }
 
   @Test(

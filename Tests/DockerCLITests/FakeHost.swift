@@ -44,20 +44,20 @@ final class FakeHost: CLIHost {
 
   func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) { files[path] = bytes }
   func makeFolder(_ path: String) throws(HostFileError) {}
-  func mode(_ path: String) -> UInt16? { fileExists(path) ? modes[path] ?? (isFolder(path) ? 0o755 : 0o644) : nil }
+  func fileMode(_ path: String) -> UInt16? { fileExists(path) ? modes[path] ?? (isFolder(path) ? 0o755 : 0o644) : nil }
   func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) { modes[path] = mode }
   func isFolder(_ path: String) -> Bool { files.keys.contains { $0.hasPrefix(path + "/") } }
   func fileExists(_ path: String) -> Bool { files[path] != nil || files.keys.contains { $0.hasPrefix(path + "/") } }
-  func list(_ folder: String) -> [String] {
+  func listDirectory(_ folder: String) -> [String] {
     let names = files.keys.filter { $0.hasPrefix(folder + "/") }.compactMap {
       $0.dropFirst(folder.count + 1).split(separator: "/").first.map(String.init)
     }
     return Set(names).sorted()
   }
 
-  func environment(_ name: String) -> String? { variables[name] }
+  func environmentVariable(_ name: String) -> String? { variables[name] }
 
-  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
+  func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     if let host, let chosen = engines[host] { return chosen }
     guard host == nil || engines.isEmpty, let engine else {
       throw EngineUnreachableError(reason: "dial unix /var/run/docker.sock: connect: no such file or directory")
@@ -65,10 +65,10 @@ final class FakeHost: CLIHost {
     return engine
   }
 
-  func client(
+  func makeEngineClient(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient {
     (shown, shownTo) = (credentials, host)
-    return try client(for: host)
+    return try makeEngineClient(for: host)
   }
 }

@@ -9,11 +9,11 @@ import Testing
 /// `docker stack`; then `|` the output, `!` the errors without a logger's date, `>` the services that were made, `=`
 /// the status.
 @Suite struct StackFileTests {
-  private static let cases = Golden.read("stack-files.txt").trimmed().pieces(separatedBy: "\n\n")
+  private static let cases = Golden.read("stack-files.txt").trimmed().splitKeepingEmpty(separatedBy: "\n\n")
 
   @Test("stack files load to the same result as with the real docker CLI", arguments: cases)
   func agrees(text: String) {
-    let lines = text.pieces(separatedBy: "\n")
+    let lines = text.splitKeepingEmpty(separatedBy: "\n")
     func part(_ mark: Character) -> String {
       lines.filter { $0.first == mark }.map { $0.dropFirst(2) + "\n" }.joined()
     }
@@ -31,7 +31,7 @@ import Testing
       }
       return Self.answer(to: request)
     }
-    let status = DockerCommandLine.run(["stack"] + part("$").trimmed().pieces(separatedBy: " "), in: host)
+    let status = DockerCommandLine.run(["stack"] + part("$").trimmed().splitKeepingEmpty(separatedBy: " "), in: host)
     #expect(host.outputText == part("|"))
     #expect(host.errorText.replacing("time=\"1970-01-01T00:00:00Z\" ", with: "") == part("!"))
     #expect(made == part(">"))

@@ -27,15 +27,15 @@ struct TextTests {
       (999_950, "1000kB", "1e+03kB"), (18_587_473, "18.59MB", "18.6MB"), (1_234_567_890, "1.235GB", "1.23GB"),
     ] as [(Double, String, String)])
   func decimalSizes(bytes: Double, four: String, three: String) {
-    #expect(humanSize(bytes) == four)
-    #expect(humanSize(bytes, digits: 3) == three)
+    #expect(formatDecimalSize(bytes) == four)
+    #expect(formatDecimalSize(bytes, digits: 3) == three)
   }
 
   @Test(
     "a binary size is formatted with four significant digits",
     arguments: [(25_276_510_208, "23.54GiB"), (67_108_864, "64MiB"), (0, "0B"), (1_023, "1023B"), (340_000, "332KiB")]
       as [(Double, String)])
-  func binarySizes(bytes: Double, text: String) { #expect(bytesSize(bytes) == text) }
+  func binarySizes(bytes: Double, text: String) { #expect(formatBinarySize(bytes) == text) }
 
   @Test(
     "sizes are parsed with any unit, and invalid ones are rejected with docker's error message",
@@ -44,18 +44,18 @@ struct TextTests {
       ("2GiB", "2147483648"), ("x", "invalid size: 'x'"), ("5x", "invalid suffix: 'x'"), ("", "invalid size: ''"),
     ])
   func readSizes(text: String, result: String) {
-    do throws(FlagError) { #expect(String(try parsedSize(text)) == result) } catch { #expect(error.reason == result) }
+    do throws(FlagError) { #expect(String(try parseByteSize(text)) == result) } catch { #expect(error.reason == result) }
   }
 
   @Test("numbers that would overflow are rejected")
   func absurdNumbers() {
-    #expect(humanAge(nil, now: Timestamp(unixNanoseconds: 0)) == "292 years")
-    #expect(throws: FlagError("invalid size: '99999999999999999999g'")) { try parsedSize("99999999999999999999g") }
+    #expect(formatAgeSince(nil, now: Timestamp(unixNanoseconds: 0)) == "292 years")
+    #expect(throws: FlagError("invalid size: '99999999999999999999g'")) { try parseByteSize("99999999999999999999g") }
     for text in ["99999999999999", "99999999999999/2", "1/0"] {
-      #expect(throws: FlagError("failed to parse \(text) as a rational number")) { try parsedCPUs(text) }
+      #expect(throws: FlagError("failed to parse \(text) as a rational number")) { try parseCPUCount(text) }
     }
-    #expect((try? parsedCPUs("1/4")) == 250_000_000)
-    #expect((try? parsedCPUs("0.5")) == 500_000_000)
+    #expect((try? parseCPUCount("1/4")) == 250_000_000)
+    #expect((try? parseCPUCount("0.5")) == 500_000_000)
   }
 
   @Test("natural sort order compares digits as numbers, with fewer zeros first and digits before letters")
@@ -67,21 +67,21 @@ struct TextTests {
 
   @Test("a column is as wide as its widest cell among consecutive lines that have it; last cells are not padded")
   func tabStops() {
-    let text = TabWriter().aligned("ID\tNAME\tX\nabcdefghijkl\tb\t\nplain line\n1\t2\n")
+    let text = TabWriter().alignColumns("ID\tNAME\tX\nabcdefghijkl\tb\t\nplain line\n1\t2\n")
     #expect(text == "ID             NAME      X\nabcdefghijkl   b         \nplain line\n1         2\n")
   }
 
   @Test("wide characters take two columns, in tables and in truncated text")
   func wideCharacters() {
-    #expect(TabWriter().aligned("日本語日本語\tx\n") == "日本語日本語   x\n")
-    #expect(ellipsis("日本語", 5) == "日本…")
-    #expect(ellipsis("sh -c 'echo out; echo err'", 20) == "sh -c 'echo out; ec…")
+    #expect(TabWriter().alignColumns("日本語日本語\tx\n") == "日本語日本語   x\n")
+    #expect(truncateWithEllipsis("日本語", 5) == "日本…")
+    #expect(truncateWithEllipsis("sh -c 'echo out; echo err'", 20) == "sh -c 'echo out; ec…")
   }
 
   @Test("a command string is split into arguments as a shell would split it")
   func words() throws {
-    #expect(try shellWords("sh -c \"echo 'a b'\" x\\ y ''") == ["sh", "-c", "echo 'a b'", "x y", ""])
-    #expect(throws: FlagError("EOF found when expecting closing quote")) { try shellWords("'a") }
+    #expect(try splitShellWords("sh -c \"echo 'a b'\" x\\ y ''") == ["sh", "-c", "echo 'a b'", "x y", ""])
+    #expect(throws: FlagError("EOF found when expecting closing quote")) { try splitShellWords("'a") }
   }
 
   @Test("base64 encoding round-trips")
@@ -182,6 +182,6 @@ struct YAMLTests {
       "n": [1, .double(2.5), true, .null],
       "m": ["k": [["p": "q", "r": ["s"]], [:], []]],
     ]
-    #expect(try JSON(yaml: Array(YAMLWriter.text(document).utf8)) == document)
+    #expect(try JSON(yaml: Array(YAMLWriter.serialize(document).utf8)) == document)
   }
 }

@@ -48,7 +48,7 @@ final class MemoryHost: CLIHost {
     }
   }
 
-  func mode(_ path: String) -> UInt16? { fileExists(path) ? modes[path] ?? (isFolder(path) ? 0o755 : 0o644) : nil }
+  func fileMode(_ path: String) -> UInt16? { fileExists(path) ? modes[path] ?? (isFolder(path) ? 0o755 : 0o644) : nil }
   func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) { modes[path] = mode }
   func isFolder(_ path: String) -> Bool { folders.contains(path) }
   func fileExists(_ path: String) -> Bool { files[path] != nil || isFolder(path) }
@@ -58,16 +58,16 @@ final class MemoryHost: CLIHost {
     folders = folders.filter { $0 != path && !$0.hasPrefix(path + "/") }
   }
 
-  func list(_ folder: String) -> [String] {
+  func listDirectory(_ folder: String) -> [String] {
     let names = (Array(files.keys) + folders).filter { $0.hasPrefix(folder + "/") }.compactMap {
       $0.dropFirst(folder.count + 1).split(separator: "/").first.map(String.init)
     }
     return Set(names).sorted()
   }
 
-  func environment(_ name: String) -> String? { variables[name] }
+  func environmentVariable(_ name: String) -> String? { variables[name] }
 
-  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
+  func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     if host == "unix:///lab.sock" { return engine }
     throw EngineUnreachableError(reason: "dial \(host ?? "the default engine"): connect: connection refused")
   }

@@ -10,7 +10,7 @@ final class ScriptedBackend: ClusterBackend {
   struct Call {
     let place: LabLocation
     let words: [String]
-    let program: any CLIHost & Waiter
+    let program: any CLIHost & BlockingWaiter
   }
 
   lazy var scheduler = CooperativeScheduler(self)
@@ -33,11 +33,11 @@ final class ScriptedBackend: ClusterBackend {
   func idle(until alarm: Instant?, or timeout: Instant?) { now = [alarm, timeout].compactMap { $0 }.min() ?? now }
   func runsInCluster(_ words: [String]) -> Bool { ["docker", "curl"].contains(words[0]) }
 
-  func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange {
+  func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineHTTPExchange {
     throw EngineUnreachableError(reason: "no engine")
   }
 
-  func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) -> ControlReply {
+  func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) -> ControlReply {
     switch command {
     case .tool(let words, let place):
       var input: [UInt8] = []

@@ -17,7 +17,7 @@ struct ComposeNodes {
     // The path may name the built-in file. Text that is not Unicode is rejected here, with its line number.
     host.substitutes[host.absolute(path)] = Array(try UserFile(path: path).readYAML().utf8)
     let services: [JSON.Field]
-    do { services = try ComposeCommandLine.services(of: path, project: "lab", in: host) } catch {
+    do { services = try ComposeCommandLine.loadServices(of: path, project: "lab", in: host) } catch {
       throw LabError.refused("\(error.message)\nCorrect that in \(path); docker compose says the same.")
     }
     let engines = services.filter { Self.isNode($0.value["image"].string ?? "") }

@@ -54,7 +54,7 @@ final class PausedClockNotice {
     return "\(Terminal.program) clock resume" + (isImplied ? "" : " --name \(folder.name)")
   }
 
-  private func observe(_ wait: ClientWait) {
+  private func observe(_ wait: ClientWaitReason) {
     guard !Self.isPrinted, let folder = observedLab() else { return }
     let clock = Self.clock(of: folder)
     guard clock["paused"].bool == true, clock["advancingTo"].isNull else { return }

@@ -61,7 +61,7 @@ final class TerminalHost: CLIHost {
     do { try Files.makeFolder(path) } catch { throw HostFileError(reason: TerminalHost.reason(error)) }
   }
 
-  func mode(_ path: String) -> UInt16? {
+  func fileMode(_ path: String) -> UInt16? {
     var facts = stat()
     return stat(path, &facts) == 0 ? UInt16(truncatingIfNeeded: facts.st_mode & 0o7777) : nil
   }
@@ -78,9 +78,9 @@ final class TerminalHost: CLIHost {
     return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR
   }
 
-  func list(_ folder: String) -> [String] { Files.allNames(in: folder).sorted() }
+  func listDirectory(_ folder: String) -> [String] { Files.allNames(in: folder).sorted() }
 
-  func resolved(_ path: String) -> String { Terminal.resolved(path) }
+  func resolvingSymlinks(_ path: String) -> String { Terminal.resolved(path) }
 
   func linkTarget(_ path: String) -> String? {
     var buffer = [CChar](repeating: 0, count: 4_096)
@@ -88,7 +88,7 @@ final class TerminalHost: CLIHost {
     return count < 0 ? nil : String(decoding: buffer[..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }
 
-  func environment(_ name: String) -> String? {
+  func environmentVariable(_ name: String) -> String? {
     if let value = variables[name] { return value }
     return Terminal.environment(name)
   }
@@ -99,11 +99,11 @@ final class TerminalHost: CLIHost {
     return String(cString: path)
   }
 
-  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
+  func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     try BlockingClient(host: host ?? Self.defaultHost, observer: host.map(PausedClockNotice.observer(ofHost:)))
   }
 
-  func client(
+  func makeEngineClient(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient {
     try BlockingClient(

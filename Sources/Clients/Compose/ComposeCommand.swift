@@ -18,42 +18,42 @@ struct ComposeCommand: Sendable {
   var legacy: Run?
   var run: Run
 
-  var name: String { use.cut(" ")?.before ?? use }
+  var name: String { use.splitOnce(" ")?.before ?? use }
 
   /// Returns the command's own flags and those that every command has.
-  func options(for session: Session) -> [Option] {
+  func allOptions(for session: CLISession) -> [Option] {
     options + [Option("dry-run", nil, .bool, "Execute command in dry run mode")]
   }
 
   /// Returns the text that `--help` prints.
-  func help(in session: Session) -> String {
-    let command = Command(use: use, short: short, options: options(for: session))
-    return session.help(on: command, path: "docker compose \(name)")
+  func helpText(in session: CLISession) -> String {
+    let command = CLICommand(use: use, short: short, options: allOptions(for: session))
+    return session.helpText(on: command, path: "docker compose \(name)")
   }
 }
 
-extension Option.Kind {
+extension Option.ValueKind {
   /// A string flag that may be repeated; its value is not split at commas.
-  static let texts = Option.Kind.custom("stringArray", .many) { (_, _) throws(FlagError) in }
+  static let texts = Option.ValueKind.custom("stringArray", .many) { (_, _) throws(FlagError) in }
 }
 
 /// One invocation of a Compose command, with its flags, arguments, session and project options.
 struct ComposeInvocation {
   /// The command's name, such as `up`.
   let command: String
-  let session: Session
-  let flags: Flags
+  let session: CLISession
+  let flags: ParsedFlags
   let arguments: [String]
   let form: ComposeCommandLine.InvocationStyle
   let notices: WarningPrinter
   /// The style of the progress display: plain, terminal or quiet.
-  let mode: Progress.Mode
+  let mode: ComposeProgressDisplay.Mode
   /// Whether standard output is coloured.
   let hasColours: Bool
   var options: ProjectOptions
 
   init(
-    _ command: String, _ session: Session, _ globals: Flags, _ flags: Flags, _ arguments: [String],
+    _ command: String, _ session: CLISession, _ globals: ParsedFlags, _ flags: ParsedFlags, _ arguments: [String],
     _ form: ComposeCommandLine.InvocationStyle
   ) throws(CLIError) {
     self.command = command
@@ -62,18 +62,18 @@ struct ComposeInvocation {
     self.arguments = arguments
     self.form = form
     notices = WarningPrinter(session, isLegacy: form == .standalone)
-    let ansi = globals.given("ansi") ?? session.host.environment("COMPOSE_ANSI") ?? "auto"
-    let progress = globals.given("progress") ?? session.host.environment("COMPOSE_PROGRESS") ?? ""
-    mode = try Progress.Mode(ansi: ansi, progress: progress, isTerminal: session.host.isTerminal(.error))
-    let isMute = session.host.environment("NO_COLOR")?.isEmpty == false
+    let ansi = globals.valueIfGiven("ansi") ?? session.host.environmentVariable("COMPOSE_ANSI") ?? "auto"
+    let progress = globals.valueIfGiven("progress") ?? session.host.environmentVariable("COMPOSE_PROGRESS") ?? ""
+    mode = try ComposeProgressDisplay.Mode(ansi: ansi, progress: progress, isTerminal: session.host.isTerminal(.error))
+    let isMute = session.host.environmentVariable("NO_COLOR")?.isEmpty == false
     hasColours = !isMute && (ansi == "always" || ansi == "auto" && session.host.isTerminal(.output))
     options = ProjectOptions()
-    options.name = globals.given("project-name")
-    options.files = globals.list("file")
-    options.profiles = globals.list("profile")
-    options.folder = globals.given("project-directory") ?? globals.given("workdir")
-    options.environmentFiles = globals.list("env-file")
-    if options.environmentFiles.isEmpty, let list = session.host.environment("COMPOSE_ENV_FILES") {
+    options.name = globals.valueIfGiven("project-name")
+    options.files = globals.allValues("file")
+    options.profiles = globals.allValues("profile")
+    options.folder = globals.valueIfGiven("project-directory") ?? globals.valueIfGiven("workdir")
+    options.environmentFiles = globals.allValues("env-file")
+    if options.environmentFiles.isEmpty, let list = session.host.environmentVariable("COMPOSE_ENV_FILES") {
       options.environmentFiles = list.split(separator: ",").map(String.init)
     }
     options.isCompatible = globals.isOn("compatibility")
@@ -84,21 +84,21 @@ struct ComposeInvocation {
   var engine: DaemonClient { session.engine() }
 
   /// Loads the project, enables the profiles of the named services, and drops what those services do not need.
-  func project(_ services: [String] = [], options: ProjectOptions? = nil) throws(CLIError) -> Project {
+  func loadProject(_ services: [String] = [], options: ProjectOptions? = nil) throws(CLIError) -> ComposeProject {
     let options = options ?? self.options
     var project = try ProjectLoader(options, session, notices).load()
-    project = try project.enabling(services).selecting(services)
+    project = try project.enablingServices(services).selectingServices(services)
     return options.keepsUnused ? project : project.withoutUnused
   }
 
   /// Returns the project and its name. With `-p` and no `-f`, no file is read and only the name is returned.
-  func projectOrName(_ services: [String] = []) throws(CLIError) -> (project: Project?, name: String) {
+  func loadProjectOrName(_ services: [String] = []) throws(CLIError) -> (project: ComposeProject?, name: String) {
     if options.files.isEmpty, let name = options.name, !name.isEmpty { return (nil, name) }
     do throws(CLIError) {
-      let project = try project(services)
+      let project = try loadProject(services)
       return (project, project.name)
     } catch {
-      if let name = session.host.environment("COMPOSE_PROJECT_NAME"), !name.isEmpty { return (nil, name) }
+      if let name = session.host.environmentVariable("COMPOSE_PROJECT_NAME"), !name.isEmpty { return (nil, name) }
       throw error
     }
   }
@@ -106,16 +106,16 @@ struct ComposeInvocation {
   /// Returns the project's name, loading the Compose files only if no flag or variable gives it.
   func projectName() throws(CLIError) -> String {
     if let name = options.name, !name.isEmpty { return name }
-    if let name = session.host.environment("COMPOSE_PROJECT_NAME"), !name.isEmpty { return name }
-    return try project().name
+    if let name = session.host.environmentVariable("COMPOSE_PROJECT_NAME"), !name.isEmpty { return name }
+    return try loadProject().name
   }
 
   /// Runs `work` with a progress display. The final state stays on screen whether `work` succeeds or throws.
   func withProgress<Result>(
-    _ title: String = "Running", _ work: (Progress) throws(CLIError) -> Result
+    _ title: String = "Running", _ work: (ComposeProgressDisplay) throws(CLIError) -> Result
   ) throws(CLIError) -> Result {
     let isLegacy = form == .standalone
-    let progress = isLegacy ? LegacyProgress(self) : Progress(session: session, mode: mode, title: title)
+    let progress = isLegacy ? LegacyComposeProgressDisplay(self) : ComposeProgressDisplay(session: session, mode: mode, title: title)
     defer { progress.finish() }
     return try work(progress)
   }
@@ -124,5 +124,5 @@ struct ComposeInvocation {
   func isEnvironmentFlagSet(_ name: String) -> Bool { ProjectEnvironment(host: session.host).isOn(name) }
 
   /// The value of `--timeout`, in seconds to wait for a container to stop, or nil if not given.
-  var timeout: String? { flags.isSet("timeout") ? flags.text("timeout") : nil }
+  var timeout: String? { flags.isSet("timeout") ? flags.stringValue("timeout") : nil }
 }

@@ -30,12 +30,12 @@ public enum ComposeCommandLine {
 
   /// Runs a command line, given without the program name, and returns its exit status.
   public static func run(_ arguments: [String], as form: InvocationStyle, in host: any CLIHost) -> Int32 {
-    run(arguments, as: form, in: Session(host: host, globals: GlobalOptions()))
+    run(arguments, as: form, in: CLISession(host: host, globals: GlobalOptions()))
   }
 
-  private static func run(_ arguments: [String], as form: InvocationStyle, in session: Session) -> Int32 {
+  private static func run(_ arguments: [String], as form: InvocationStyle, in session: CLISession) -> Int32 {
     do throws(CLIError) {
-      try dispatch(arguments, form, session)
+      try dispatchSubcommand(arguments, form, session)
       return 0
     } catch {
       if !error.message.isEmpty { session.warn(error.message) }
@@ -43,32 +43,32 @@ public enum ComposeCommandLine {
     }
   }
 
-  private static func dispatch(_ words: [String], _ form: InvocationStyle, _ session: Session) throws(CLIError) {
-    let parser = CommandParser(options: ComposeTree.globalOptions, endsAtArgument: true, host: session.host)
-    guard case .parsed(let flags, let rest) = try parsed(words, by: parser) else {
-      return session.write(ComposeTree.help(in: session))
+  private static func dispatchSubcommand(_ words: [String], _ form: InvocationStyle, _ session: CLISession) throws(CLIError) {
+    let parser = CommandParser(options: ComposeCommandTree.globalOptions, endsAtArgument: true, host: session.host)
+    guard case .parsed(let flags, let rest) = try parseArguments(words, by: parser) else {
+      return session.write(ComposeCommandTree.helpText(in: session))
     }
     if flags.isOn("version") {
       if form == .standalone { return session.print("docker-compose version 1.29.2, build 5becea4c") }
       return session.print("Docker Compose version v\(version)")
     }
-    guard let first = rest.first else { return session.write(ComposeTree.help(in: session)) }
+    guard let first = rest.first else { return session.write(ComposeCommandTree.helpText(in: session)) }
     let words = first == "help" ? rest.dropFirst() + ["--help"] : rest[...]
-    guard let name = words.first, name != "--help" else { return session.write(ComposeTree.help(in: session)) }
-    guard let command = ComposeTree.commands.first(where: { $0.name == name }) else {
-      session.write(ComposeTree.help(in: session))
+    guard let name = words.first, name != "--help" else { return session.write(ComposeCommandTree.helpText(in: session)) }
+    guard let command = ComposeCommandTree.commands.first(where: { $0.name == name }) else {
+      session.write(ComposeCommandTree.helpText(in: session))
       throw CLIError("unknown docker command: \("compose \(name)".goQuoted)")
     }
     try run(command, Array(words.dropFirst()), flags, form, session)
   }
 
   private static func run(
-    _ command: ComposeCommand, _ words: [String], _ globals: Flags, _ form: InvocationStyle, _ session: Session
+    _ command: ComposeCommand, _ words: [String], _ globals: ParsedFlags, _ form: InvocationStyle, _ session: CLISession
   ) throws(CLIError) {
-    let options = command.options(for: session)
+    let options = command.allOptions(for: session)
     let parser = CommandParser(options: options, endsAtArgument: command.endsFlagsAtArgument, host: session.host)
-    guard case .parsed(let flags, let arguments) = try parsed(words, by: parser) else {
-      return session.write(command.help(in: session))
+    guard case .parsed(let flags, let arguments) = try parseArguments(words, by: parser) else {
+      return session.write(command.helpText(in: session))
     }
     if flags.isOn("dry-run") { throw CLIError("the built-in docker compose has no dry run") }
     if arguments.count < command.minimum {
@@ -79,19 +79,19 @@ public enum ComposeCommandLine {
     try command.run(call)
   }
 
-  private static func parsed(_ words: [String], by parser: CommandParser) throws(CLIError) -> CommandParser.Outcome {
+  private static func parseArguments(_ words: [String], by parser: CommandParser) throws(CLIError) -> CommandParser.ParseResult {
     do throws(FlagError) { return try parser.parse(words) } catch { throw error.failure }
   }
 }
 
 extension ComposeCommandLine {
   /// Returns the services of a Compose file that `up` would start, in file order and in long syntax.
-  package static func services(of file: String, project: String, in host: any CLIHost) throws(CLIError) -> [JSON.Field]
+  package static func loadServices(of file: String, project: String, in host: any CLIHost) throws(CLIError) -> [JSON.Field]
   {
-    let session = Session(host: host, globals: GlobalOptions())
+    let session = CLISession(host: host, globals: GlobalOptions())
     let loader = try ProjectLoader(ProjectOptions(name: project, files: [file]), session, WarningPrinter(session))
     let services = try loader.load().services
-    return try (loader.model()["services"].fields ?? []).compactMap { field in
+    return try (loader.loadMergedDocument()["services"].fields ?? []).compactMap { field in
       services[field.key].map { JSON.Field(field.key, $0.json) }
     }
   }

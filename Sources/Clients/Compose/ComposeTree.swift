@@ -2,15 +2,15 @@ import DockerCLI
 import SimBase
 
 /// The commands of `docker compose`.
-enum ComposeTree {
+enum ComposeCommandTree {
   static let commands: [ComposeCommand] = [
-    DelegatedCommands.attach, Build.command, DelegatedCommands.commit, Config.command, Copy.command, Create.command,
-    Down.command,
-    Events.command, Exec.command, DelegatedCommands.export, Images.command, Kill.command, Logs.command,
-    Projects.command,
-    Pause.pause, Port.command, Ps.command, Pull.command, Push.command, Restart.command, Remove.command, Run.command,
-    Scale.command, Start.command, DelegatedCommands.stats, Stop.command, Top.command, Pause.unpause, Up.command,
-    Version.command, DelegatedCommands.volumes, Wait.command,
+    DelegatedCommands.attach, ComposeBuildCommand.command, DelegatedCommands.commit, ComposeConfigCommand.command, ComposeCopyCommand.command, ComposeCreateCommand.command,
+    ComposeDownCommand.command,
+    ComposeEventsCommand.command, ComposeExecCommand.command, DelegatedCommands.export, ComposeImagesCommand.command, ComposeKillCommand.command, ComposeLogsCommand.command,
+    ComposeListCommand.command,
+    ComposePauseCommand.pause, ComposePortCommand.command, ComposePsCommand.command, ComposePullCommand.command, ComposePushCommand.command, ComposeRestartCommand.command, ComposeRemoveCommand.command, ComposeRunCommand.command,
+    ComposeScaleCommand.command, ComposeStartCommand.command, DelegatedCommands.stats, ComposeStopCommand.command, ComposeTopCommand.command, ComposePauseCommand.unpause, ComposeUpCommand.command,
+    ComposeVersionCommand.command, DelegatedCommands.volumes, ComposeWaitCommand.command,
   ]
 
   /// The flags that precede the subcommand.
@@ -35,11 +35,11 @@ enum ComposeTree {
   ]
 
   /// Returns the text that `docker compose --help` prints.
-  static func help(in session: Session) -> String {
-    let children = commands.map { Command(use: $0.use, short: $0.short) }
-    let root = Command(
+  static func helpText(in session: CLISession) -> String {
+    let children = commands.map { CLICommand(use: $0.use, short: $0.short) }
+    let root = CLICommand(
       use: "compose [OPTIONS] COMMAND", short: "Docker Compose",
       long: "Define and run multi-container applications with Docker", options: globalOptions, children: children)
-    return session.help(on: root, path: "docker compose")
+    return session.helpText(on: root, path: "docker compose")
   }
 }

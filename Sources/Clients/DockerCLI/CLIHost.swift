@@ -22,7 +22,7 @@ public protocol CLIHost: AnyObject {
   /// Creates a directory and its parents. An existing directory is left unchanged.
   func makeFolder(_ path: String) throws(HostFileError)
   /// Returns the permission bits of a file or directory, or nil if it does not exist.
-  func mode(_ path: String) -> UInt16?
+  func fileMode(_ path: String) -> UInt16?
   /// Sets a file's or folder's permission bits.
   func setMode(_ path: String, _ mode: UInt16) throws(HostFileError)
   /// Returns whether a file or directory exists at `path`.
@@ -34,20 +34,20 @@ public protocol CLIHost: AnyObject {
   /// Whether the host has printed a message outside the command's output, which progress bars must not draw over.
   var hasPrintedNotice: Bool { get }
   /// Returns the sorted names in a directory, or an empty array if it does not exist.
-  func list(_ folder: String) -> [String]
+  func listDirectory(_ folder: String) -> [String]
   /// Returns `path` with its symbolic links resolved.
-  func resolved(_ path: String) -> String
+  func resolvingSymlinks(_ path: String) -> String
   /// Returns the target of a symbolic link, or nil if `path` is not one.
   func linkTarget(_ path: String) -> String?
   /// Returns the value of an environment variable, or nil if it is unset.
-  func environment(_ name: String) -> String?
+  func environmentVariable(_ name: String) -> String?
   /// The absolute path of the working directory.
   var workingDirectory: String { get }
   /// Returns a client for the engine at an address (`unix://…`, `tcp://…`); nil selects the default engine.
-  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient
+  func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient
   /// Returns a TLS client for the engine at an address. The server's certificate is checked only if `verifying`.
   /// Throws if the credentials are invalid; does not connect yet.
-  func client(
+  func makeEngineClient(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient
   /// Connects the terminal to a remote TTY until the stream closes, sending keystrokes and printing output.
@@ -61,15 +61,15 @@ public protocol CLIHost: AnyObject {
 
 extension CLIHost {
   /// Returns a client without TLS, which a simulated network does not need.
-  public func client(
+  public func makeEngineClient(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
-  ) throws(EngineUnreachableError) -> any EngineClient { try client(for: host) }
+  ) throws(EngineUnreachableError) -> any EngineClient { try makeEngineClient(for: host) }
 
   /// Writes the file in place, for hosts whose writes cannot fail halfway.
   public func replaceFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) { try writeFile(path, bytes) }
 
   /// Returns `path` unchanged, for hosts whose writes follow symbolic links anyway.
-  public func resolved(_ path: String) -> String { path }
+  public func resolvingSymlinks(_ path: String) -> String { path }
 
   /// Returns nil, for hosts that do not distinguish symbolic links from their targets.
   public func linkTarget(_ path: String) -> String? { nil }
@@ -86,7 +86,7 @@ extension CLIHost {
   /// Truncates a file, or all files in a directory. Readers treat an empty file as missing.
   public func remove(_ path: String) throws(HostFileError) {
     if isFolder(path) {
-      for name in list(path) { try remove(path + "/" + name) }
+      for name in listDirectory(path) { try remove(path + "/" + name) }
     } else if fileExists(path) {
       try writeFile(path, [])
     }

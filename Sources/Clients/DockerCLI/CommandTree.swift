@@ -1,9 +1,9 @@
 import SimBase
 
 /// The commands of `docker`.
-enum CommandTree {
+enum DockerCommandTree {
   /// The root `docker` command, with the global flags and all subcommands.
-  static let root = Command(
+  static let root = CLICommand(
     use: "docker [OPTIONS] COMMAND [ARG...]", short: "A self-sufficient runtime for containers", options: globalOptions,
     children: common + management + swarmGroups + others)
 
@@ -11,16 +11,16 @@ enum CommandTree {
 
   /// Returns the global flags, with defaults taken from the user's config directory and the TLS environment variables.
   static func globalOptions(in host: any CLIHost) -> [Option] {
-    let folder = Session(host: host, globals: GlobalOptions()).configFolder
-    func variable(_ name: String) -> String? { host.environment(name).flatMap { $0.isEmpty ? nil : $0 } }
-    let certificates = variable("DOCKER_CERT_PATH") ?? folder
+    let folder = CLISession(host: host, globals: GlobalOptions()).configFolder
+    func nonEmptyVariable(_ name: String) -> String? { host.environmentVariable(name).flatMap { $0.isEmpty ? nil : $0 } }
+    let certificates = nonEmptyVariable("DOCKER_CERT_PATH") ?? folder
     return globalOptions.map { option in
       var option = option
       if option.initial.hasPrefix(settings) {
         option.initial = (option.name == "config" ? folder : certificates) + option.initial.dropFirst(settings.count)
       }
-      let isOn = option.name == "tls" && variable("DOCKER_TLS") != nil
-      if isOn || option.name == "tlsverify" && variable("DOCKER_TLS_VERIFY") != nil { option.initial = "true" }
+      let isOn = option.name == "tls" && nonEmptyVariable("DOCKER_TLS") != nil
+      if isOn || option.name == "tlsverify" && nonEmptyVariable("DOCKER_TLS_VERIFY") != nil { option.initial = "true" }
       return option
     }
   }
@@ -44,48 +44,48 @@ enum CommandTree {
   ]
 
   private static let common = [
-    ContainerRun.run, ContainerExec.command, ContainerList.command.renamed("ps"),
-    ImageBuild.command, ImagePull.command, ImagePush.command,
-    ImageList.command.renamed("images"), RegistryCommands.login,
-    RegistryCommands.logout, ImageSearch.command, SystemVersion.command, SystemInfo.command,
+    ContainerRunCommand.run, ContainerExecCommand.command, ContainerListCommand.command.renamed("ps"),
+    ImageBuildCommand.command, ImagePullCommand.command, ImagePushCommand.command,
+    ImageListCommand.command.renamed("images"), RegistryCommands.login,
+    RegistryCommands.logout, ImageSearchCommand.command, SystemVersionCommand.command, SystemInfoCommand.command,
   ]
   private static let management = [
     builder, checkpoint, container, context, image, manifest, network, plugin, system, trust, volume,
   ]
   private static let swarmGroups = [config, node, secret, service, stack, swarm]
   private static let others = [
-    ContainerAttach.command, ContainerCommit.command, ContainerCopy.command, ContainerRun.create,
-    ContainerDiff.command, SystemEvents.command, ContainerExport.command, ImageHistory.command, ImageArchives.import,
-    InspectAny.command, ContainerControl.kill, ImageArchives.load, ContainerLogs.command, ContainerControl.pause,
-    ContainerPort.command,
-    ContainerControl.rename, ContainerControl.restart, ContainerRemove.command,
-    ImageRemove.command.renamed("rmi"), ImageArchives.save, ContainerStart.command, ContainerStats.command,
-    ContainerControl.stop,
-    ImageTag.command, ContainerTop.command, ContainerControl.unpause, ContainerUpdate.command,
-    ContainerControl.wait,
+    ContainerAttachCommand.command, ContainerCommitCommand.command, ContainerCopyCommand.command, ContainerRunCommand.create,
+    ContainerDiffCommand.command, SystemEventsCommand.command, ContainerExportCommand.command, ImageHistoryCommand.command, ImageArchiveCommands.import,
+    DockerInspectCommand.command, ContainerLifecycleCommands.kill, ImageArchiveCommands.load, ContainerLogsCommand.command, ContainerLifecycleCommands.pause,
+    ContainerPortCommand.command,
+    ContainerLifecycleCommands.rename, ContainerLifecycleCommands.restart, ContainerRemoveCommand.command,
+    ImageRemoveCommand.command.renamed("rmi"), ImageArchiveCommands.save, ContainerStartCommand.command, ContainerStatsCommand.command,
+    ContainerLifecycleCommands.stop,
+    ImageTagCommand.command, ContainerTopCommand.command, ContainerLifecycleCommands.unpause, ContainerUpdateCommand.command,
+    ContainerLifecycleCommands.wait,
   ]
 
   /// `docker checkpoint`, which requires an engine with experimental features.
-  private static let checkpoint = Command(
+  private static let checkpoint = CLICommand(
     use: "checkpoint COMMAND", short: "Manage checkpoints", isHidden: true, needsExperimentalEngine: true,
-    children: ["create", "ls", "rm"].map { Command(use: $0, short: "") })
+    children: ["create", "ls", "rm"].map { CLICommand(use: $0, short: "") })
 
   /// Returns the text of `docker --help`, with the commands grouped into sections.
-  static func rootHelp(in session: Session) -> String {
+  static func rootHelpText(in session: CLISession) -> String {
     let standing = session.engine().swarmStatus
     let column = max(11, root.children.map { $0.name.count + 1 }.max() ?? 0)
     // An asterisk marks a plugin command.
-    let plugins = session.plugins.map { Command(use: $0.name + "*", short: $0.summary) }
-    func section(_ title: String, _ all: [Command]) -> String {
-      let commands = all.filter { $0.isShown(to: standing) }
+    let plugins = session.plugins.map { CLICommand(use: $0.name + "*", short: $0.summary) }
+    func formatHelpSection(_ title: String, _ all: [CLICommand]) -> String {
+      let commands = all.filter { $0.isShownInHelp(to: standing) }
       return commands.isEmpty
         ? "" : "\n\(title):\n" + commands.map { "  \($0.name.padded(to: column)) \($0.short)\n" }.joined()
     }
     return "Usage:  docker [OPTIONS] COMMAND\n\n\(root.short)\n"
-      + section("Common Commands", common)
-      + section("Management Commands", (management + plugins).sorted { $0.name < $1.name })
-      + section("Swarm Commands", swarmGroups) + section("Commands", others)
-      + "\nGlobal Options:\n" + HelpText.list(globalOptions(in: session.host), width: session.helpWidth) + "\n"
+      + formatHelpSection("Common Commands", common)
+      + formatHelpSection("Management Commands", (management + plugins).sorted { $0.name < $1.name })
+      + formatHelpSection("Swarm Commands", swarmGroups) + formatHelpSection("Commands", others)
+      + "\nGlobal Options:\n" + HelpTextFormatter.formatOptionList(globalOptions(in: session.host), width: session.helpWidth) + "\n"
       + "\nRun 'docker COMMAND --help' for more information on a command.\n\n"
       + "For more help on how to use Docker, head to https://docs.docker.com/go/guides/\n"
   }

@@ -16,7 +16,7 @@ public enum DockerCommandLine {
   /// `compose`.
   public static func run(_ arguments: [String], in host: any CLIHost, plugins: [DockerPlugin] = []) -> Int32 {
     do throws(CLIError) {
-      try dispatch(arguments, in: host, plugins)
+      try parseAndRunCommand(arguments, in: host, plugins)
       return 0
     } catch {
       if !error.message.isEmpty { host.write(Array((error.message + "\n").utf8), to: .error) }
@@ -24,92 +24,92 @@ public enum DockerCommandLine {
     }
   }
 
-  private static func dispatch(
+  private static func parseAndRunCommand(
     _ words: [String], in host: any CLIHost, _ plugins: [DockerPlugin]
   ) throws(CLIError) {
-    let root = CommandTree.root
+    let root = DockerCommandTree.root
     let parser = CommandParser(
-      options: CommandTree.globalOptions(in: host), endsAtArgument: true, host: host)
-    let outcome: CommandParser.Outcome
+      options: DockerCommandTree.globalOptions(in: host), endsAtArgument: true, host: host)
+    let outcome: CommandParser.ParseResult
     do throws(FlagError) {
       outcome = try parser.parse(words)
     } catch {
       throw CLIError(
-        "\(error.reason)\n\nUsage:  \(root.useLine("docker"))\n\nRun 'docker --help' for more information", status: 125)
+        "\(error.reason)\n\nUsage:  \(root.usageLine("docker"))\n\nRun 'docker --help' for more information", status: 125)
     }
     guard case .parsed(let flags, let rest) = outcome else {
-      return try rootHelp(outcome, host, plugins)
+      return try printRootHelp(outcome, host, plugins)
     }
     if flags.isOn("version"), rest.isEmpty {
       return write("Docker version \(version), build ecc6942\n", to: .output, host)
     }
-    let level = flags.text("log-level")
+    let level = flags.stringValue("log-level")
     guard ["panic", "fatal", "error", "warn", "warning", "info", "debug", "trace"].contains(level) else {
       throw CLIError("Unable to parse logging level: \(level)")
     }
-    if flags.list("host").count > 1 {
+    if flags.allValues("host").count > 1 {
       throw CLIError("Failed to initialize: unable to resolve docker endpoint: specify only one -H")
     }
-    if let host = flags.list("host").first, !host.isEmpty, !flags.text("context").isEmpty {
+    if let host = flags.allValues("host").first, !host.isEmpty, !flags.stringValue("context").isEmpty {
       throw CLIError("conflicting options: cannot specify both --host and --context")
     }
     let globals = GlobalOptions(
-      host: flags.list("host").first, context: flags.given("context"), configFolder: flags.given("config"),
+      host: flags.allValues("host").first, context: flags.valueIfGiven("context"), configFolder: flags.valueIfGiven("config"),
       isDebug: flags.isOn("debug"), tls: TLSOptions(flags, in: host))
-    let session = Session(host: host, globals: globals, plugins: plugins)
+    let session = CLISession(host: host, globals: globals, plugins: plugins)
     guard let first = rest.first else {
-      return write(CommandTree.rootHelp(in: session), to: .error, host)
+      return write(DockerCommandTree.rootHelpText(in: session), to: .error, host)
     }
-    if let notice = try CommandTree.builderNotice(rest, host) { session.warn(notice) }
-    if first == "help" { return try help(on: Array(rest.dropFirst()), in: session) }
+    if let notice = try DockerCommandTree.legacyBuilderWarning(rest, host) { session.warn(notice) }
+    if first == "help" { return try printHelp(on: Array(rest.dropFirst()), in: session) }
     let plugin = plugins.first { $0.name == first }
-    guard let command = root.child(first) ?? plugin.map({ Command(use: $0.name, short: $0.summary) }) else {
+    guard let command = root.subcommand(first) ?? plugin.map({ CLICommand(use: $0.name, short: $0.summary) }) else {
       throw CLIError("docker: unknown command: docker \(first)\n\nRun 'docker --help' for more information")
     }
     // A missing context is reported before anything else, except by `docker context` itself.
     if first != "context", let name = session.missingContext {
-      let path = ContextStore(session: session).path(of: name)
+      let path = DockerContextStore(session: session).metadataPath(of: name)
       throw CLIError(
         "Failed to initialize: unable to resolve docker endpoint: context \(name.goQuoted): context not found: open"
           + " \(path): no such file or directory")
     }
     if first != "context" { try session.checkEndpoint() }
-    if let plugin { return try run(plugin, Array(rest.dropFirst()), in: session) }
-    try run(command, path: "docker \(command.name)", Array(rest.dropFirst()), in: session)
+    if let plugin { return try runPlugin(plugin, Array(rest.dropFirst()), in: session) }
+    try runSubcommand(command, path: "docker \(command.name)", Array(rest.dropFirst()), in: session)
   }
 
   /// Prints the top-level help for `docker --help`, or a subcommand's help for a call such as `docker --help ps`.
-  private static func rootHelp(
-    _ outcome: CommandParser.Outcome, _ host: any CLIHost, _ plugins: [DockerPlugin]
+  private static func printRootHelp(
+    _ outcome: CommandParser.ParseResult, _ host: any CLIHost, _ plugins: [DockerPlugin]
   ) throws(CLIError) {
     guard case .help(let isShort, let words) = outcome else { return }
-    let session = Session(host: host, globals: GlobalOptions(), plugins: plugins)
+    let session = CLISession(host: host, globals: GlobalOptions(), plugins: plugins)
     if let plugin = plugins.first(where: { $0.name == words.first }) {
-      return try run(plugin, words.dropFirst() + ["--help"], in: session)
+      return try runPlugin(plugin, words.dropFirst() + ["--help"], in: session)
     }
-    if let first = words.first, let command = CommandTree.root.child(first) {
-      return try run(command, path: "docker \(command.name)", words.dropFirst() + ["--help"], in: session)
+    if let first = words.first, let command = DockerCommandTree.root.subcommand(first) {
+      return try runSubcommand(command, path: "docker \(command.name)", words.dropFirst() + ["--help"], in: session)
     }
-    session.write(CommandTree.rootHelp(in: session))
+    session.write(DockerCommandTree.rootHelpText(in: session))
     if isShort { write("Flag shorthand -h has been deprecated, use --help\n", to: .error, host) }
   }
 
-  private static func run(_ plugin: DockerPlugin, _ words: [String], in session: Session) throws(CLIError) {
+  private static func runPlugin(_ plugin: DockerPlugin, _ words: [String], in session: CLISession) throws(CLIError) {
     let status = plugin.run(words, session)
     if status != 0 { throw CLIError("", status: status) }
   }
 
-  private static func run(
-    _ command: Command, path: String, _ words: [String], in session: Session
+  private static func runSubcommand(
+    _ command: CLICommand, path: String, _ words: [String], in session: CLISession
   ) throws(CLIError) {
-    if command.needsExperimentalEngine { return try refuseExperimental(command, path: path, words, in: session) }
-    if let (child, rest) = command.child(calledBy: words) {
-      return try run(child, path: "\(path) \(child.name)", rest, in: session)
+    if command.needsExperimentalEngine { return try rejectExperimentalCommand(command, path: path, words, in: session) }
+    if let (child, rest) = command.subcommand(calledBy: words) {
+      return try runSubcommand(child, path: "\(path) \(child.name)", rest, in: session)
     }
-    let usage = "Usage:  \(command.useLine(path))"
+    let usage = "Usage:  \(command.usageLine(path))"
     let parser = CommandParser(
       options: command.options, endsAtArgument: command.endsFlagsAtArgument, host: session.host)
-    let outcome: CommandParser.Outcome
+    let outcome: CommandParser.ParseResult
     do throws(FlagError) {
       outcome = try parser.parse(words)
     } catch {
@@ -119,7 +119,7 @@ public enum DockerCommandLine {
       if case .help(byShorthand: true, _) = outcome {
         session.print("Flag shorthand -h has been deprecated, use --help")
       }
-      return session.write(session.help(on: command, path: path))
+      return session.write(session.helpText(on: command, path: path))
     }
     for option in command.options {
       if let notice = option.deprecation, flags.isSet(option.name) { session.print(notice) }
@@ -131,19 +131,19 @@ public enum DockerCommandLine {
           "docker: unknown command: \(path) \(word)\n\nUsage:  \(path)\(options)\n\n"
             + "Run '\(path) --help' for more information")
       }
-      return write(session.help(on: command, path: path), to: .error, session.host)
+      return write(session.helpText(on: command, path: path), to: .error, session.host)
     }
-    if let (complaint, hint) = command.arity.countError(arguments.count) {
+    if let (complaint, hint) = command.arity.argumentCountError(arguments.count) {
       throw CLIError("docker: '\(path)' \(complaint)\n\n\(usage)\n\n\(hint) '\(path) --help' for more information")
     }
-    try body(Invocation(session: session, flags: flags, arguments: arguments, path: path, command: command))
+    try body(CommandInvocation(session: session, flags: flags, arguments: arguments, path: path, command: command))
   }
 
   /// Reports that a command requires an engine with experimental features, whatever its arguments.
-  private static func refuseExperimental(
-    _ command: Command, path: String, _ words: [String], in session: Session
+  private static func rejectExperimentalCommand(
+    _ command: CLICommand, path: String, _ words: [String], in session: CLISession
   ) throws(CLIError) {
-    let child = words.first { !$0.hasPrefix("-") }.flatMap { command.child($0) }
+    let child = words.first { !$0.hasPrefix("-") }.flatMap { command.subcommand($0) }
     let name = child.map { "\(path) \($0.name)" } ?? path
     let text = "\(name) is only supported on a Docker daemon with experimental features enabled"
     if words.contains("--help") { return session.print(text) }
@@ -151,23 +151,23 @@ public enum DockerCommandLine {
   }
 
   /// Prints the help text that `docker help COMMAND...` asks for.
-  private static func help(on words: [String], in session: Session) throws(CLIError) {
-    var command = CommandTree.root
+  private static func printHelp(on words: [String], in session: CLISession) throws(CLIError) {
+    var command = DockerCommandTree.root
     var path = "docker"
     if words == ["help"] {
       return session.write("Usage:  docker help [command]\n\nHelp about the command\n")
     }
     if let plugin = session.plugins.first(where: { $0.name == words.first }) {
-      return try run(plugin, words.dropFirst() + ["--help"], in: session)
+      return try runPlugin(plugin, words.dropFirst() + ["--help"], in: session)
     }
     for (place, word) in words.enumerated() {
-      guard let child = command.child(word) else {
+      guard let child = command.subcommand(word) else {
         throw CLIError("unknown help topic: \(words[place...].joined(separator: " "))")
       }
       command = child
       path += " " + child.name
     }
-    session.write(words.isEmpty ? CommandTree.rootHelp(in: session) : session.help(on: command, path: path))
+    session.write(words.isEmpty ? DockerCommandTree.rootHelpText(in: session) : session.helpText(on: command, path: path))
   }
 
   private static func write(_ text: String, to stream: CLIStream, _ host: any CLIHost) {

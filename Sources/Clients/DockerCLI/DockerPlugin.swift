@@ -9,10 +9,10 @@ public struct DockerPlugin: Sendable {
   /// The version that `docker info` shows.
   public let version: String
   /// Runs the plugin with the arguments after its name and returns the exit status. The session has the global flags.
-  package let run: @Sendable ([String], Session) -> Int32
+  package let run: @Sendable ([String], CLISession) -> Int32
 
   package init(
-    name: String, summary: String, version: String, run: @escaping @Sendable ([String], Session) -> Int32
+    name: String, summary: String, version: String, run: @escaping @Sendable ([String], CLISession) -> Int32
   ) {
     self.name = name
     self.summary = summary

@@ -25,7 +25,7 @@ public enum MachineCommandLine {
     endpoint: @escaping (String) -> String? = { _ in nil }, in host: any CLIHost
   ) -> Int32 {
     do throws(CLIError) {
-      try dispatch(arguments, program, engine, endpoint, host)
+      try parseAndRunCommand(arguments, program, engine, endpoint, host)
       return 0
     } catch {
       if !error.message.isEmpty { host.write(Array((error.message + "\n").utf8), to: .error) }
@@ -33,17 +33,17 @@ public enum MachineCommandLine {
     }
   }
 
-  private static func dispatch(
+  private static func parseAndRunCommand(
     _ words: [String], _ program: String, _ engine: String?, _ endpoint: @escaping (String) -> String?,
     _ host: any CLIHost
   ) throws(CLIError) {
     let name = program.split(separator: "/").last.map(String.init) ?? program
     func write(_ text: String) { host.write(Array(text.utf8), to: .output) }
-    let help = MachineHelp.text(program: name, in: host)
+    let help = MachineHelp.rootHelpText(program: name, in: host)
     let flags: MachineFlags
     let rest: [String]
     do throws(GoFlagParser.UsageError) {
-      (flags, rest) = try GoFlagParser(flags: MachineSession.flags(in: host), environment: host.environment).parse(
+      (flags, rest) = try GoFlagParser(flags: MachineSession.globalFlags(in: host), environment: host.environmentVariable).parse(
         words)
     } catch {
       write((error.isTwice ? error.reason + "\n" : "Incorrect Usage.\n\n") + help)
@@ -59,16 +59,16 @@ public enum MachineCommandLine {
     if verb == "help" || verb == "h" {
       guard let topic = rest.dropFirst().first else { return write(help) }
       guard let command = MachineCommand.named(topic) else { throw unknown(topic) }
-      return write(MachineHelp.text(of: command))
+      return write(MachineHelp.commandHelpText(of: command))
     }
     guard let command = MachineCommand.named(verb) else { throw unknown(verb) }
     let session = MachineSession(
-      host: host, engine: engine, endpoint: endpoint, line: [program] + words, storage: flags.text("storage-path"))
-    try run(command, Array(rest.dropFirst()), in: session)
+      host: host, engine: engine, endpoint: endpoint, line: [program] + words, storage: flags.stringValue("storage-path"))
+    try runSubcommand(command, Array(rest.dropFirst()), in: session)
   }
 
   /// Parses a command's flags and runs the command.
-  static func run(_ command: MachineCommand, _ words: [String], in session: MachineSession) throws(CLIError) {
+  static func runSubcommand(_ command: MachineCommand, _ words: [String], in session: MachineSession) throws(CLIError) {
     if command.takesWordsAsTheyAre {
       return try command.run(
         MachineInvocation(session: session, command: command, flags: MachineFlags(), arguments: words))
@@ -76,14 +76,14 @@ public enum MachineCommandLine {
     let flags: MachineFlags
     let arguments: [String]
     do throws(GoFlagParser.UsageError) {
-      let reader = GoFlagParser(flags: command.flags + [MachineSession.help], environment: session.host.environment)
+      let reader = GoFlagParser(flags: command.flags + [MachineSession.help], environment: session.host.environmentVariable)
       (flags, arguments) = try reader.parseInterspersed(words)
     } catch {
-      session.write((error.isTwice ? error.reason : "Incorrect Usage.") + "\n\n" + MachineHelp.text(of: command))
+      session.write((error.isTwice ? error.reason : "Incorrect Usage.") + "\n\n" + MachineHelp.commandHelpText(of: command))
       // The real docker-machine exits with status 0 after a flag error.
       throw CLIError(error.reason, status: 0)
     }
-    if flags.isOn("help") { return session.write(MachineHelp.text(of: command)) }
+    if flags.isOn("help") { return session.write(MachineHelp.commandHelpText(of: command)) }
     try command.run(MachineInvocation(session: session, command: command, flags: flags, arguments: arguments))
   }
 }

@@ -4,11 +4,11 @@ import SimBase
 /// The state of one run of docker-machine: the user's files and terminal, and the engine that hosts the machines.
 final class MachineSession {
   /// Returns the global flags, with the default storage path under the user's home directory.
-  static func flags(in host: any CLIHost) -> [MachineFlag] {
+  static func globalFlags(in host: any CLIHost) -> [MachineFlag] {
     [
       MachineFlag(.bool, "debug", "D", usage: "Enable debug mode"),
       MachineFlag(
-        .text, "storage-path", "s", standard: (host.environment("HOME") ?? "/root") + "/.docker/machine",
+        .text, "storage-path", "s", standard: (host.environmentVariable("HOME") ?? "/root") + "/.docker/machine",
         variable: "MACHINE_STORAGE_PATH", usage: "Configures storage path"),
       MachineFlag(.text, "tls-ca-cert", variable: "MACHINE_TLS_CA_CERT", usage: "CA to verify remotes against"),
       MachineFlag(.text, "tls-ca-key", variable: "MACHINE_TLS_CA_KEY", usage: "Private key to generate certificates"),
@@ -69,7 +69,7 @@ final class MachineSession {
   /// Prompts on standard output and returns true if the answer begins with `y`.
   ///
   /// Throws the error messages of Go's `fmt.Scanln` if there is no answer.
-  func confirms(_ question: String) throws(CLIError) -> Bool {
+  func askForConfirmation(_ question: String) throws(CLIError) -> Bool {
     write(question + " (y/n): ")
     var bytes: [UInt8] = []
     while !bytes.contains(UInt8(ascii: "\n")), let more = host.readInput() { bytes += more }

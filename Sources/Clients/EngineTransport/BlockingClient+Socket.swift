@@ -13,7 +13,7 @@ extension BlockingClient {
   }
 }
 
-private final class WallClockWaiter: Waiter {
+private final class WallClockWaiter: BlockingWaiter {
   let wakeup: BinarySemaphore = BinarySemaphore()
   private let observer: WaitObserver?
   /// How long the client has slept since the observer was last notified.
@@ -30,7 +30,7 @@ private final class WallClockWaiter: Waiter {
     var waited = Duration.zero
     while !condition() {
       if Interrupt.isRaised, !wasInterrupted { return false }
-      if waited >= ClientWait.reportInterval {
+      if waited >= ClientWaitReason.reportInterval {
         waited = .zero
         observer?(.response { !condition() })
       }
@@ -42,7 +42,7 @@ private final class WallClockWaiter: Waiter {
   func sleep(_ duration: Duration) {
     BinarySemaphore().wait(atMost: duration)
     slept += duration
-    if slept < ClientWait.reportInterval { return }
+    if slept < ClientWaitReason.reportInterval { return }
     slept = .zero
     observer?(.sleep)
   }

@@ -3,12 +3,12 @@ import SimBase
 
 /// A blocking `EngineClient` built on non-blocking `EngineHTTPExchange`s.
 package final class BlockingClient: EngineClient {
-  package typealias Opener = (EngineRequest) throws(EngineUnreachableError) -> any EngineExchange
+  package typealias Opener = (EngineRequest) throws(EngineUnreachableError) -> any EngineHTTPExchange
 
-  private let waiter: any Waiter
+  private let waiter: any BlockingWaiter
   private let begin: Opener
 
-  package init(_ waiter: any Waiter, open: @escaping Opener) {
+  package init(_ waiter: any BlockingWaiter, open: @escaping Opener) {
     self.waiter = waiter
     begin = open
   }
@@ -35,11 +35,11 @@ package final class BlockingClient: EngineClient {
 
 private final class BlockingStream: EngineStream {
   let head: EngineResponse
-  private let exchange: any EngineExchange
-  private let waiter: any Waiter
+  private let exchange: any EngineHTTPExchange
+  private let waiter: any BlockingWaiter
 
   /// Waits for the response's status and headers.
-  init(_ exchange: any EngineExchange, _ waiter: any Waiter) throws(EngineUnreachableError) {
+  init(_ exchange: any EngineHTTPExchange, _ waiter: any BlockingWaiter) throws(EngineUnreachableError) {
     _ = waiter.wait { exchange.head != nil || exchange.end != nil }
     guard let head = exchange.head else {
       defer { exchange.close() }

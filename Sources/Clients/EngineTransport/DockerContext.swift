@@ -12,7 +12,7 @@ package struct DockerContext {
   /// Loads the named context, or returns nil if it does not exist.
   package init?(named name: String) {
     let id = SHA256.hex(name)
-    let endpoint = Self.file("contexts/meta/\(id)/meta.json")["Endpoints"]["docker"]
+    let endpoint = Self.readConfigFile("contexts/meta/\(id)/meta.json")["Endpoints"]["docker"]
     let tls = "\(Self.folder)/contexts/tls/\(id)/docker"
     guard let host = name == "default" ? "unix:///var/run/docker.sock" : endpoint["Host"].string else { return nil }
     self.host = host
@@ -21,11 +21,11 @@ package struct DockerContext {
   }
 
   /// The name of the context that `docker context use` selected.
-  package static var currentName: String? { file("config.json")["currentContext"].string }
+  package static var currentName: String? { readConfigFile("config.json")["currentContext"].string }
 
   private static var folder: String {
     CurrentProcess.environment("DOCKER_CONFIG") ?? (CurrentProcess.environment("HOME") ?? "") + "/.docker"
   }
 
-  private static func file(_ name: String) -> JSON { (try? JSON.parse(Files.read(folder + "/" + name))) ?? .null }
+  private static func readConfigFile(_ name: String) -> JSON { (try? JSON.parse(Files.read(folder + "/" + name))) ?? .null }
 }

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 
 /// An HTTP request and the part of its response received so far. No method blocks.
-package protocol EngineExchange: AnyObject {
+package protocol EngineHTTPExchange: AnyObject {
   var head: EngineResponse? { get }
   /// Whether `takeBytes()` would return any bytes.
   var hasBytes: Bool { get }
@@ -19,7 +19,7 @@ package protocol EngineExchange: AnyObject {
 }
 
 /// Blocks a program, either in real time or in a cluster's simulated time alongside other programs.
-package protocol Waiter: AnyObject {
+package protocol BlockingWaiter: AnyObject {
   /// The current time, from which ages are computed.
   var date: Timestamp { get }
   /// Waits until a condition holds. Returns false if the program is interrupted first.

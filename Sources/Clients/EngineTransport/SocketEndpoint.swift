@@ -47,7 +47,7 @@ package final class SocketEndpoint: @unchecked Sendable {
 
   /// Sends a request. `wakeup` is signalled whenever the exchange has changed.
   package func open(_ request: EngineRequest, waking wakeup: BinarySemaphore) throws(EngineUnreachableError)
-    -> any EngineExchange
+    -> any EngineHTTPExchange
   {
     let texts = [request.method, request.target] + request.headers.flatMap { [$0.name, $0.value] }
     if texts.contains(where: { $0.utf8.contains { $0 == 0x0A || $0 == 0x0D } })
@@ -81,7 +81,7 @@ package final class SocketEndpoint: @unchecked Sendable {
       do {
         let (socket, errors, child) = try ChildProcess.start(connectedTo: words)
         let connecting = bootstrap.withConnectedSocket(socket).flatMapThrowing { channel in
-          try channel.pipeline.syncOperations.addHandler(CommandErrorHandler(errors: errors))
+          try channel.pipeline.syncOperations.addHandler(HelperProcessErrorHandler(errors: errors))
           return channel
         }
         connecting.flatMap(\.closeFuture).whenComplete { _ in
@@ -119,7 +119,7 @@ package final class SocketEndpoint: @unchecked Sendable {
 }
 
 /// Turns a closed connection into an error with the helper program's last stderr line, as in ssh's `Permission denied`.
-private final class CommandErrorHandler: ChannelInboundHandler {
+private final class HelperProcessErrorHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
   private let errors: Int32

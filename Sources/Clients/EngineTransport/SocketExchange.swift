@@ -6,7 +6,7 @@ import OSSupport
 import TLS
 
 /// An `EngineHTTPExchange` over a socket. The event loop buffers the response, and any thread may read it.
-final class SocketExchange: EngineExchange, @unchecked Sendable {
+final class SocketExchange: EngineHTTPExchange, @unchecked Sendable {
   private struct State {
     var head: EngineResponse?
     var bytes: [UInt8] = []
@@ -41,13 +41,13 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
 
   func takeBytes() -> [UInt8] {
     let bytes = state.withLockedValue { exchange(&$0.bytes, with: []) }
-    if bytes.count > Self.window { onChannel { _ = $0.setOption(.autoRead, value: true) } }
+    if bytes.count > Self.window { withChannelOnEventLoop { _ = $0.setOption(.autoRead, value: true) } }
     return bytes
   }
 
   func write(_ bytes: [UInt8]) {
     state.withLockedValue { $0.unsent += bytes.count }
-    onChannel { [self] channel in
+    withChannelOnEventLoop { [self] channel in
       channel.writeAndFlush(ByteBuffer(bytes: bytes)).whenComplete { _ in
         self.updateStateAndWake { $0.unsent -= bytes.count }
       }
@@ -55,17 +55,17 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
   }
 
   func closeWriting() {
-    onChannel { channel in
+    withChannelOnEventLoop { channel in
       channel.writeAndFlush(ByteBuffer()).whenComplete { _ in channel.close(mode: .output, promise: nil) }
     }
   }
 
   func close() {
     updateStateAndWake { $0.end = $0.end ?? .failure(EngineUnreachableError(reason: "context canceled")) }
-    onChannel { $0.close(promise: nil) }
+    withChannelOnEventLoop { $0.close(promise: nil) }
   }
 
-  private func onChannel(_ body: @escaping @Sendable (any Channel) -> Void) {
+  private func withChannelOnEventLoop(_ body: @escaping @Sendable (any Channel) -> Void) {
     SocketEndpoint.loop.execute { [self] in if let connection { body(connection.channel) } }
   }
 
@@ -131,16 +131,16 @@ final class ClientConnection: ChannelInboundHandler {
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) { exchange?.receive(unwrapInboundIn(data)) }
-  func channelInactive(context: ChannelHandlerContext) { end("EOF") }
+  func channelInactive(context: ChannelHandlerContext) { closeConnection("EOF") }
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    end((error as? TLSError)?.reason ?? (error as? EngineUnreachableError)?.reason ?? "EOF")
+    closeConnection((error as? TLSError)?.reason ?? (error as? EngineUnreachableError)?.reason ?? "EOF")
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if case .inputClosed? = event as? ChannelEvent { end("EOF") }
+    if case .inputClosed? = event as? ChannelEvent { closeConnection("EOF") }
   }
 
-  private func end(_ reason: String) {
+  private func closeConnection(_ reason: String) {
     exchange?.finish(http.isHijacked ? .success(()) : .failure(EngineUnreachableError(reason: reason)))
     channel.close(promise: nil)
   }

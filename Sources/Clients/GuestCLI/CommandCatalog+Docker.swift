@@ -8,11 +8,11 @@ extension CommandCatalog {
   public static let docker = CommandCatalog { command, hasTerminal in
     switch command.arguments.first?.split(separator: "/").last {
     case "docker":
-      CommandProgram(command, hasTerminal: hasTerminal) {
+      SimulatedCLIProgram(command, hasTerminal: hasTerminal) {
         DockerCommandLine.run($0, in: $1, plugins: [ComposeCommandLine.plugin])
       }
     case "docker-compose":
-      CommandProgram(command, hasTerminal: hasTerminal) { ComposeCommandLine.run($0, as: .standalone, in: $1) }
+      SimulatedCLIProgram(command, hasTerminal: hasTerminal) { ComposeCommandLine.run($0, as: .standalone, in: $1) }
     default: nil
     }
   }

@@ -10,7 +10,7 @@ import SimSockets
 /// log of replies that it has received: run again with that log, it reaches the same point, and the actions that it
 /// already performed are skipped. The log is a value, so a copy of the world includes it. While no other copy has
 /// advanced the command, a suspended thread avoids replaying from the start (`CommandThread`).
-struct CommandProgram: NetProgram {
+struct SimulatedCLIProgram: NetProgram {
   /// Runs a command with its arguments and host, and returns its exit code.
   typealias Body = @Sendable ([String], any CLIHost) -> Int32
 
@@ -18,7 +18,7 @@ struct CommandProgram: NetProgram {
   private let command: ExternalCommand
   private let hasTerminal: Bool
   /// The replies that the command has received so far, in the order of its requests.
-  private var replies: [CommandReply] = []
+  private var replies: [RecordedReply] = []
   /// The request that the command is blocked on.
   private var wanted: BlockingRequest?
   /// The number of the command's actions that have already been posted.
@@ -43,7 +43,7 @@ struct CommandProgram: NetProgram {
   mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
   {
     switch event {
-    case .started: return advance(in: context, at: now, into: &out)
+    case .started: return runAndPostActions(in: context, at: now, into: &out)
     case .due:
       guard case .time? = wanted, let due = nextDeadline, due <= now else { return }
       replies.append(.nothing)
@@ -73,7 +73,7 @@ struct CommandProgram: NetProgram {
       guard let more = input.nextReply() else { return }
       replies.append(more)
     }
-    if replies.count > replyCountWhenBlocked { advance(in: context, at: now, into: &out) }
+    if replies.count > replyCountWhenBlocked { runAndPostActions(in: context, at: now, into: &out) }
   }
 
   /// The number of replies that the command had received when it last blocked.
@@ -103,7 +103,7 @@ struct CommandProgram: NetProgram {
     return host
   }
 
-  private mutating func advance(in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func runAndPostActions(in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     while true {
       nextDeadline = nil
       let host = runUntilBlocked(in: context, at: now)
@@ -158,7 +158,7 @@ struct ReceiveBuffer: Sendable {
   }
 
   /// Returns the reply to a blocking read, or nil if the reader has to wait.
-  mutating func nextReply() -> CommandReply? {
+  mutating func nextReply() -> RecordedReply? {
     if bytes.isEmpty { return hasEnded ? .bytes(nil) : nil }
     defer { bytes = [] }
     return .bytes(bytes)
@@ -166,7 +166,7 @@ struct ReceiveBuffer: Sendable {
 }
 
 /// A recorded reply to one of a command's requests.
-enum CommandReply: Sendable {
+enum RecordedReply: Sendable {
   /// An engine's response, or just its head; nil if the engine is unreachable.
   case response(EngineResponse?)
   /// Bytes that were read; nil at the end of a stream, or for a missing file.

@@ -18,13 +18,13 @@ final class CommandThread: @unchecked Sendable {
       handoff.await(.command)
       let status = body()
       host.status = status
-      handoff.pass(to: .world)
+      handoff.passControl(to: .world)
     }
   }
 
   /// Runs the command until it exits or blocks on a request.
   func resume() {
-    handoff.pass(to: .command)
+    handoff.passControl(to: .command)
     handoff.await(.world)
   }
 
@@ -45,6 +45,6 @@ final class ThreadHandoff: Sendable {
   private let world: BinarySemaphore = BinarySemaphore()
   private let command: BinarySemaphore = BinarySemaphore()
 
-  func pass(to side: Side) { (side == .world ? world : command).signal() }
+  func passControl(to side: Side) { (side == .world ? world : command).signal() }
   func await(_ side: Side) { (side == .world ? world : command).wait() }
 }

@@ -8,7 +8,7 @@ import SimSockets
 /// run out. An abandoned command gets no replies, so that it terminates, and its actions are discarded.
 final class ReplayingCLIHost: CLIHost {
   /// All replies that the command has received, including the results of non-blocking lookups.
-  var replies: [CommandReply]
+  var replies: [RecordedReply]
   /// The request that the command is blocked on; nil while it runs and after it exits.
   private(set) var wanted: BlockingRequest?
   /// The command's exit code, once it has exited.
@@ -33,7 +33,7 @@ final class ReplayingCLIHost: CLIHost {
   private var lastSocket = 0
 
   init(
-    _ command: ExternalCommand, _ context: ProgramContext, replies: [CommandReply], interruption: Int?,
+    _ command: ExternalCommand, _ context: ProgramContext, replies: [RecordedReply], interruption: Int?,
     hasTerminal: Bool,
     date: Timestamp, streams: [Int: ReceiveBuffer]
   ) {
@@ -49,10 +49,10 @@ final class ReplayingCLIHost: CLIHost {
   // MARK: Replies
 
   /// Returns the next reply, suspending the command until one arrives. Returns nil if the command is abandoned.
-  fileprivate func awaitReply(_ want: @autoclosure () -> BlockingRequest) -> CommandReply? {
+  fileprivate func awaitReply(_ want: @autoclosure () -> BlockingRequest) -> RecordedReply? {
     while replayPosition == replies.count && !isAbandoned {
       wanted = want()
-      handoff.pass(to: .world)
+      handoff.passControl(to: .world)
       handoff.await(.command)
       wanted = nil
     }
@@ -62,7 +62,7 @@ final class ReplayingCLIHost: CLIHost {
   }
 
   /// Returns the result of a non-blocking lookup. The first result is recorded, so that replays see the same value.
-  fileprivate func recordedLookup(_ find: () -> CommandReply) -> CommandReply? {
+  fileprivate func recordedLookup(_ find: () -> RecordedReply) -> RecordedReply? {
     if isAbandoned { return nil }
     if replayPosition == replies.count { replies.append(find()) }
     replayPosition += 1
@@ -78,7 +78,7 @@ final class ReplayingCLIHost: CLIHost {
 
   fileprivate func recordAction(_ action: NetAction) { if !isAbandoned { actions.append(action) } }
 
-  fileprivate func nextSocket() -> Int {
+  fileprivate func allocateSocketNumber() -> Int {
     lastSocket += 1
     return lastSocket
   }
@@ -95,7 +95,7 @@ final class ReplayingCLIHost: CLIHost {
   var terminalSize: (columns: Int, rows: Int)? { hasTerminal ? (80, 24) : nil }
   var isInterrupted: Bool { isAbandoned || interruption.map { replayPosition > $0 } ?? false }
   var workingDirectory: String { command.directory }
-  func environment(_ name: String) -> String? { command.environment[name] }
+  func environmentVariable(_ name: String) -> String? { command.environment[name] }
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
     guard case .bytes(let bytes?)? = recordedLookup({ .bytes(place.read(absolute(path))) }) else {
@@ -108,7 +108,7 @@ final class ReplayingCLIHost: CLIHost {
     recordAction(.save(path: absolute(path), bytes))
   }
   func makeFolder(_ path: String) throws(HostFileError) {}
-  func mode(_ path: String) -> UInt16? {
+  func fileMode(_ path: String) -> UInt16? {
     if isFolder(path) { return 0o755 }
     return fileExists(path) ? 0o644 : nil
   }
@@ -120,16 +120,16 @@ final class ReplayingCLIHost: CLIHost {
     return false
   }
 
-  func isFolder(_ path: String) -> Bool { names(in: path) != nil }
-  func list(_ folder: String) -> [String] { names(in: folder) ?? [] }
+  func isFolder(_ path: String) -> Bool { directoryEntries(in: path) != nil }
+  func listDirectory(_ folder: String) -> [String] { directoryEntries(in: folder) ?? [] }
 
-  private func names(in folder: String) -> [String]? {
+  private func directoryEntries(in folder: String) -> [String]? {
     if case .names(let names)? = recordedLookup({ .names(place.list(absolute(folder))) }) { names } else { nil }
   }
 
   private func absolute(_ path: String) -> String { FileTree.absolutePath(path, from: command.directory) }
 
-  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
+  func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     if let host, !host.hasPrefix("unix://"), !host.includes("127.0.0.1"), !host.includes("localhost") {
       throw EngineUnreachableError(reason: "dial tcp: only this machine's Docker engine is reachable, not \(host)")
     }
@@ -147,7 +147,7 @@ private final class ReplayingClient: EngineClient {
   init(_ host: ReplayingCLIHost) { self.host = host }
 
   func send(_ request: EngineRequest) throws(EngineUnreachableError) -> EngineResponse {
-    let socket = host.nextSocket()
+    let socket = host.allocateSocketNumber()
     guard case .response(let response?)? = host.awaitReply(.answer(request, socket)) else {
       throw EngineUnreachableError(reason: ReplayingClient.unreachableReason)
     }
@@ -155,7 +155,7 @@ private final class ReplayingClient: EngineClient {
   }
 
   func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineStream {
-    let socket = host.nextSocket()
+    let socket = host.allocateSocketNumber()
     guard case .response(let head?)? = host.awaitReply(.head(request, socket)) else {
       throw EngineUnreachableError(reason: ReplayingClient.unreachableReason)
     }

@@ -22,9 +22,9 @@ package protocol ClusterBackend: SchedulerClock {
   var failure: LabError? { get }
 
   /// Starts an Engine API request to a node's or the laptop's engine.
-  func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange
+  func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineHTTPExchange
   /// Performs a control command, and returns its result.
-  func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply
+  func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply
   /// Returns whether a command line is a network tool, such as `ping`, that runs inside the simulated network.
   func runsInCluster(_ words: [String]) -> Bool
 
@@ -44,7 +44,7 @@ extension ClusterBackend {
 
   package func runsInCluster(_ words: [String]) -> Bool {
     let name = words.first ?? ""
-    return NetTool.names.contains(name) && !(name == "curl" && CurlCommandLine.isForEngine(Array(words.dropFirst())))
+    return NetTool.names.contains(name) && !(name == "curl" && CurlCommandLine.targetsDockerEngine(Array(words.dropFirst())))
   }
 
   package func files(of node: String) -> FileTree? { nil }

@@ -10,7 +10,7 @@ import Workloads
 import World
 
 extension InProcessBackend {
-  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
+  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply {
     switch command {
     case .fault(let words):
       defer { simulation.collectOutputs() }
@@ -32,7 +32,7 @@ extension InProcessBackend {
     }
   }
 
-  private func set(_ change: ControlCommand.Clock, for program: any Waiter) throws(LabError) -> ClockStatus {
+  private func set(_ change: ControlCommand.Clock, for program: any BlockingWaiter) throws(LabError) -> ClockStatus {
     switch change {
     case .status: break
     case .pause, .resume: isPaused = change == .pause
@@ -56,7 +56,7 @@ extension InProcessBackend {
     return duration
   }
 
-  private func run(_ words: [String], at place: LabLocation, for program: any CLIHost & Waiter) -> Int32 {
+  private func run(_ words: [String], at place: LabLocation, for program: any CLIHost & BlockingWaiter) -> Int32 {
     let host = place == .laptop ? nil : simulation.world.host(named: place.name)
     let id = simulation.startCommand(words, at: host.map(Origin.node) ?? .outside)
     defer { simulation.closeRequest(id) }

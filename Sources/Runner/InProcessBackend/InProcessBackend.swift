@@ -86,7 +86,7 @@ package final class InProcessBackend: ClusterBackend {
   }
 
   package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
-    -> any EngineExchange
+    -> any EngineHTTPExchange
   {
     guard let host = place == .laptop ? simulation.world.laptop : simulation.world.host(named: place.name) else {
       throw EngineUnreachableError(reason: "there is no node \(place.name)")
@@ -104,7 +104,7 @@ package final class InProcessBackend: ClusterBackend {
   }
 }
 
-private final class SimulatedExchange: EngineExchange {
+private final class SimulatedExchange: EngineHTTPExchange {
   private let id: RequestID
   private let backend: InProcessBackend
   /// The response as it was when the exchange was closed.

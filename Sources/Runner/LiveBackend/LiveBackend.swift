@@ -24,7 +24,7 @@ package final class LiveBackend: ClusterBackend {
   private var clock: (state: JSON, readAt: Instant) = (.null, .zero)
   private var knownNodes: [ClusterNode] = []
   private var knownFiles: [String: (mark: String, tree: FileTree)] = [:]
-  private var exchanges: [any EngineExchange] = []
+  private var exchanges: [any EngineHTTPExchange] = []
   /// While fast-forwarding: the wall time at which it starts, and the virtual time skipped so far.
   private var fastForward: (from: Instant, jumped: Duration)?
   private var jumped: Duration = .zero
@@ -51,7 +51,7 @@ package final class LiveBackend: ClusterBackend {
   // MARK: Requests
 
   package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
-    -> any EngineExchange
+    -> any EngineHTTPExchange
   {
     // Check the node's name first, so that an unknown name never becomes a socket path.
     if place.unknownNodeMessage(among: knownNodes.map(\.name)) != nil,
@@ -63,7 +63,7 @@ package final class LiveBackend: ClusterBackend {
     return try open(request.markedAsFromPrompt(), socket: folder.sockets.node(name))
   }
 
-  private func open(_ request: EngineRequest, socket: String) throws(EngineUnreachableError) -> any EngineExchange {
+  private func open(_ request: EngineRequest, socket: String) throws(EngineUnreachableError) -> any EngineHTTPExchange {
     if plan.isConfined, !folder.sockets.belong(to: folder) {
       throw EngineUnreachableError(reason: "the lab does not run")
     }
@@ -72,7 +72,7 @@ package final class LiveBackend: ClusterBackend {
     return exchange
   }
 
-  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
+  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply {
     if case .wait(let duration) = command, fastForward != nil || !isPaused {
       program.sleep(duration)
       return .done
@@ -163,7 +163,7 @@ package final class LiveBackend: ClusterBackend {
       let left = Double((alarm - now).nanoseconds) / (clock.state["speed"].double ?? 1)
       pause = min(pause, .nanoseconds(Int64(isPaused ? 2e8 : min(2e8, max(1e6, left)))))
     }
-    if waitObserver != nil { pause = min(pause, ClientWait.reportInterval) }
+    if waitObserver != nil { pause = min(pause, ClientWaitReason.reportInterval) }
     if scheduler.wakeup.wait(atMost: min(pause, fastForward.map { $0.from - wall } ?? pause)) { return }
     if fastForward == nil { reportWait(isSleeping: alarm != nil) }
   }

@@ -45,8 +45,8 @@ struct NameMap {
 }
 
 /// An Engine API exchange that translates real host names and addresses in the JSON response, line by line.
-final class TranslatedExchange: EngineExchange {
-  private let inner: any EngineExchange
+final class TranslatedExchange: EngineHTTPExchange {
+  private let inner: any EngineHTTPExchange
   private let map: NameMap
   /// Whether the request continues after its client closes it, so that cleanup can learn what it created.
   private let outlivesClient: Bool
@@ -55,7 +55,7 @@ final class TranslatedExchange: EngineExchange {
   /// The most recent JSON line of the response.
   private(set) var answer: JSON = .null
 
-  init(_ inner: any EngineExchange, by map: NameMap, outlivesClient: Bool) {
+  init(_ inner: any EngineHTTPExchange, by map: NameMap, outlivesClient: Bool) {
     self.inner = inner
     self.map = map
     self.outlivesClient = outlivesClient

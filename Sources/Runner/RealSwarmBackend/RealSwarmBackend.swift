@@ -69,7 +69,7 @@ package final class RealSwarmBackend: ClusterBackend {
   }
 
   package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
-    -> any EngineExchange
+    -> any EngineHTTPExchange
   {
     func refusal(_ reason: String) -> EngineUnreachableError {
       EngineUnreachableError(reason: "\(skip(reason, changesCluster: true))")
@@ -98,7 +98,7 @@ package final class RealSwarmBackend: ClusterBackend {
     return exchange
   }
 
-  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
+  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply {
     switch command {
     case .fault(let words): return .fault(try faults.apply(words))
     case .listFaults: return .faultTable([FaultParser.listingHeader] + faults.listing)

@@ -31,7 +31,7 @@ final class RemoteEngine {
   }
 
   /// Starts a request, lowering its API version if the engine is older.
-  func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineExchange {
+  func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineHTTPExchange {
     var request = request
     if let apiVersion, let asked = RequestTarget(request.target).version, asked > apiVersion {
       request.target.replace("/v\(asked)/", with: "/v\(apiVersion)/", maxReplacements: 1)

@@ -22,7 +22,7 @@ struct ContextVerb: ParsableCommand {
     let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
     let name = "swarmlab-\(folder.name)-\(node ?? "laptop")"
     do throws(CLIError) {
-      try folder.contexts.save(
+      try folder.contexts.saveContext(
         name, host: host, description: "\(node ?? "laptop") in lab \(folder.name)", isCurrent: use)
     } catch {
       throw LabError.refused("cannot create a Docker context: \(error.message). See `docker context ls`.")
@@ -37,5 +37,5 @@ struct ContextVerb: ParsableCommand {
 }
 
 extension LabFolder {
-  var contexts: OwnedContexts { OwnedContexts(of: absolutePath, on: TerminalHost(variables: [:])) }
+  var contexts: LabDockerContexts { LabDockerContexts(of: absolutePath, on: TerminalHost(variables: [:])) }
 }

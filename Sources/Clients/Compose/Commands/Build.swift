@@ -5,7 +5,7 @@ import SimBase
 /// `docker compose build`: builds the images of services that have a `build` section.
 ///
 /// Source: docker/compose `cmd/compose/build.go`.
-enum Build {
+enum ComposeBuildCommand {
   static let command = ComposeCommand(
     use: "build [OPTIONS] [SERVICE...]", short: "Build or rebuild services",
     options: [
@@ -22,13 +22,13 @@ enum Build {
         "ssh", nil,
         "Set SSH authentications used when building service images. (use 'default' for using your default SSH Agent)"),
       Option("with-dependencies", nil, .bool, "Also build dependencies (transitively)"),
-    ], legacy: LegacyBuild.run, run: run)
+    ], legacy: LegacyComposeBuildCommand.run, run: run)
 
   /// Returns an image builder configured from the command's flags.
-  static func makeBuilder(_ call: ComposeInvocation, _ project: Project) -> ServiceImageBuilder {
+  static func makeImageBuilder(_ call: ComposeInvocation, _ project: ComposeProject) -> ServiceImageBuilder {
     var building = ServiceImageBuilder(call: call, project: project)
-    building.arguments = call.flags.list("build-arg")
-    building.memory = call.flags.given("memory")
+    building.arguments = call.flags.allValues("build-arg")
+    building.memory = call.flags.valueIfGiven("memory")
     building.hasNoCache = call.flags.isOn("no-cache")
     building.pulls = call.flags.isOn("pull")
     building.isQuiet = call.flags.isOn("quiet")
@@ -39,12 +39,12 @@ enum Build {
     for flag in ["print", "check", "provenance", "sbom", "ssh"] where call.flags.isSet(flag) {
       throw CLIError("--\(flag) needs BuildKit, which the built-in docker compose does not have")
     }
-    let project = try call.project().enabling(call.arguments)
-    let reach: Project.SelectionScope = call.flags.isOn("with-dependencies") ? .dependencies : .none
-    let names = try project.names(from: call.arguments, reaching: reach)
+    let project = try call.loadProject().enablingServices(call.arguments)
+    let reach: ComposeProject.SelectionScope = call.flags.isOn("with-dependencies") ? .dependencies : .none
+    let names = try project.serviceNames(from: call.arguments, reaching: reach)
     try call.withProgress("Building") { (progress) throws(CLIError) in
-      _ = try makeBuilder(call, project).build(names, progress)
+      _ = try makeImageBuilder(call, project).build(names, progress)
     }
-    if call.flags.isOn("push") { try Push.push(try project.selecting(names, reaching: .none), call) }
+    if call.flags.isOn("push") { try ComposePushCommand.pushServiceImages(try project.selectingServices(names, reaching: .none), call) }
   }
 }

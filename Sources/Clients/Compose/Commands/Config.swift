@@ -5,7 +5,7 @@ import SimBase
 /// `docker compose config`: prints the merged and resolved Compose files in long syntax.
 ///
 /// Source: docker/compose `cmd/compose/config.go`; compose-spec/compose-go `types/project.go` (`MarshalYAML`).
-enum Config {
+enum ComposeConfigCommand {
   static let command = ComposeCommand(
     use: "config [OPTIONS] [SERVICE...]", short: "Parse, resolve and render compose file in canonical format",
     options: [
@@ -44,30 +44,30 @@ enum Config {
     options.checksConsistency = !flags.isOn("no-consistency")
     options.resolvesEnvironment = !flags.isOn("no-env-resolution") && !flags.isSet("hash")
     if !options.interpolates {
-      return try print(try ProjectLoader(options, call.session, call.notices).model().withSortedKeys, call)
+      return try printDocument(try ProjectLoader(options, call.session, call.notices).loadMergedDocument().withSortedKeys, call)
     }
-    let project = try call.project(hasListingFlag(flags) ? [] : call.arguments, options: options)
-    if let lines = try lines(of: project, call) {
+    let project = try call.loadProject(hasListingFlag(flags) ? [] : call.arguments, options: options)
+    if let lines = try listingLines(of: project, call) {
       for line in lines { call.session.print(line) }
       return
     }
     if options.checksConsistency { try project.checkContainerNames() }
-    try print(try ProjectDocumentWriter(project: project, isJSON: flags.text("format") == "json").document(), call)
+    try printDocument(try ProjectDocumentWriter(project: project, isJSON: flags.stringValue("format") == "json").makeComposeDocument(), call)
   }
 
-  private static func hasListingFlag(_ flags: Flags) -> Bool {
+  private static func hasListingFlag(_ flags: ParsedFlags) -> Bool {
     flags.isSet("hash") || ["services", "volumes", "networks", "models"].contains { flags.isOn($0) }
   }
 
   /// Returns the lines that a flag such as `--services` lists, or nil if the whole file is to be printed.
-  private static func lines(of project: Project, _ call: ComposeInvocation) throws(CLIError) -> [String]? {
+  private static func listingLines(of project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) -> [String]? {
     let flags = call.flags
-    if flags.isOn("services") { return try project.names(from: []) }
+    if flags.isOn("services") { return try project.serviceNames(from: []) }
     if flags.isOn("volumes") { return project.volumes.keys }
     if flags.isOn("networks") { return project.networks.keys }
     if flags.isOn("models") { return [] }
     if flags.isSet("hash") {
-      let request = flags.text("hash")
+      let request = flags.stringValue("hash")
       let names = request == "*" ? project.services.keys : request.split(separator: ",").map(String.init).sorted()
       return try names.map { (name) throws(CLIError) in "\(name) \(try project.service(name).hash)" }
     }
@@ -75,7 +75,7 @@ enum Config {
       let all = project.services.map { $0.value } + project.disabled.map { $0.value }
       return Set(all.flatMap(\.profiles)).sorted()
     }
-    if flags.isOn("images") { return project.services.map { project.image(of: $0.value) } }
+    if flags.isOn("images") { return project.services.map { project.imageName(of: $0.value) } }
     if flags.isOn("environment") {
       let environment = try ProjectLocation(call.options, call.session, call.notices).environment
       return environment.fromFiles.map { "\($0.key)=\(environment[$0.key] ?? $0.value)" }
@@ -84,17 +84,17 @@ enum Config {
     return nil
   }
 
-  private static func print(_ document: JSON, _ call: ComposeInvocation) throws(CLIError) {
+  private static func printDocument(_ document: JSON, _ call: ComposeInvocation) throws(CLIError) {
     let text: String
-    switch call.flags.text("format") {
-    case "", "yaml": text = YAMLWriter.text(document)
+    switch call.flags.stringValue("format") {
+    case "", "yaml": text = YAMLWriter.serialize(document)
     case "json": text = document.indentedText()
     case let other: throw CLIError("unsupported format \(other.goQuoted)")
     }
     if call.flags.isOn("quiet") { return }
     // Escapes `$`, which would start a variable when the output is loaded again.
     let safe = call.flags.isOn("no-interpolate") ? text : text.replacing("$", with: "$$")
-    let path = call.flags.text("output")
+    let path = call.flags.stringValue("output")
     if path.isEmpty { return call.session.write(safe) }
     do throws(HostFileError) {
       try call.session.host.writeFile(call.session.host.absolute(path), Array(safe.utf8))
@@ -106,26 +106,26 @@ enum Config {
 
 /// Converts a loaded project back into a Compose document.
 struct ProjectDocumentWriter {
-  let project: Project
+  let project: ComposeProject
   /// JSON output sorts the top-level sections by name, and has `null` where YAML omits a field.
   let isJSON: Bool
 
-  func document() throws(CLIError) -> JSON {
-    let writer = ModelWriter(isJSON: isJSON)
-    func table(_ entries: SortedMap<String, JSON>, _ structure: String) throws(CLIError) -> JSON {
+  func makeComposeDocument() throws(CLIError) -> JSON {
+    let writer = CanonicalComposeEncoder(isJSON: isJSON)
+    func encodeSection(_ entries: SortedMap<String, JSON>, _ structure: String) throws(CLIError) -> JSON {
       var fields: [JSON.Field] = []
-      for (key, value) in entries { fields.append(.init(key, try writer.structure(structure, value))) }
+      for (key, value) in entries { fields.append(.init(key, try writer.encodeStructure(structure, value))) }
       return .object(fields)
     }
     var services: [JSON.Field] = []
     for (name, service) in project.services {
-      services.append(.init(name, try writer.structure("Service", service.json)))
+      services.append(.init(name, try writer.encodeStructure("Service", service.json)))
     }
     var result: [JSON.Field] = [.init("name", .string(project.name)), .init("services", .object(services))]
     for (section, entries, structure) in [
       ("networks", project.networks, "Network"), ("volumes", project.volumes, "Volume"),
       ("secrets", project.secrets, "Secret"), ("configs", project.configs, "Config"),
-    ] where !entries.isEmpty { result.append(.init(section, try table(entries, structure))) }
+    ] where !entries.isEmpty { result.append(.init(section, try encodeSection(entries, structure))) }
     result += project.extensions
     return .object(isJSON ? result.sorted { $0.key < $1.key } : result)
   }

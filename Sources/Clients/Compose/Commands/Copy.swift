@@ -5,7 +5,7 @@ import SimBase
 /// `docker compose cp`: replaces the service name with its containers and runs `docker cp`.
 ///
 /// Source: docker/compose `cmd/compose/cp.go`, `pkg/compose/cp.go`.
-enum Copy {
+enum ComposeCopyCommand {
   static let command = ComposeCommand(
     use: "cp [OPTIONS] SERVICE:SRC_PATH DEST_PATH|-\n\tdocker compose cp [OPTIONS] SRC_PATH|- SERVICE:DEST_PATH",
     short: "Copy files/folders between a service container and the local filesystem", minimum: 2,
@@ -22,16 +22,16 @@ enum Copy {
     if source.isEmpty || target.isEmpty {
       throw CLIError("\(source.isEmpty ? "source" : "destination") can not be empty")
     }
-    func service(_ text: String) -> (before: String, after: String)? {
-      guard let parts = text.cut(":"), !text.hasPrefix("/"), !parts.before.hasPrefix(".") else { return nil }
+    func splitServiceAndPath(_ text: String) -> (before: String, after: String)? {
+      guard let parts = text.splitOnce(":"), !text.hasPrefix("/"), !parts.before.hasPrefix(".") else { return nil }
       return parts
     }
-    let from = service(source)
-    let to = service(target)
+    let from = splitServiceAndPath(source)
+    let to = splitServiceAndPath(target)
     if from != nil, to != nil { throw CLIError("copying between services is not supported") }
     guard let place = from ?? to else { throw CLIError("unknown copy direction") }
-    let number = Int(call.flags.int("index"))
-    let replicas = try call.engine.replicas(
+    let number = Int(call.flags.intValue("index"))
+    let replicas = try call.engine.listComposeContainers(
       ComposeContainerQuery(
         project: try call.projectName().lowercased(), oneOffs: call.flags.isOn("all") ? .with : .without,
         services: [place.before], number: number)
@@ -48,7 +48,7 @@ enum Copy {
       for replica in chosen {
         let whole = "\(replica.id):\(place.after)"
         let ends = from == nil ? [source, whole] : [whole, target]
-        try call.session.run(ContainerCopy.command, path: "docker cp", ["--quiet"] + ends)
+        try call.session.runCommand(ContainerCopyCommand.command, path: "docker cp", ["--quiet"] + ends)
         progress.report(replica.name, "Copied", .done, text: progressText(replica))
       }
     }

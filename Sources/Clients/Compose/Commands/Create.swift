@@ -25,24 +25,24 @@ enum CreateFlags {
   ]
 
   /// Applies `--build`, `--pull` and `--scale` to the project's services.
-  static func apply(_ call: ComposeInvocation, to project: inout Project) throws(CLIError) {
+  static func applyFlags(_ call: ComposeInvocation, to project: inout ComposeProject) throws(CLIError) {
     let flags = call.flags
     if flags.isOn("build"), flags.isOn("no-build") { throw CLIError("--build and --no-build are incompatible") }
     if flags.isOn("force-recreate"), flags.isOn("no-recreate") {
       throw CLIError("--force-recreate and --no-recreate are incompatible")
     }
-    let policy = flags.text("pull")
+    let policy = flags.stringValue("pull")
     if flags.isSet("pull"), !["always", "never", "build", "missing", "if_not_present"].contains(policy) {
       throw CLIError("invalid --pull option \(policy.goQuoted)")
     }
     for name in project.services.keys {
-      if flags.isSet("pull") { project.services[name]?.set("pull_policy", .string(policy)) }
+      if flags.isSet("pull") { project.services[name]?.setField("pull_policy", .string(policy)) }
       if flags.isOn("build"), project.services[name]?.hasBuild == true {
-        project.services[name]?.set("pull_policy", "build")
+        project.services[name]?.setField("pull_policy", "build")
       }
     }
-    for text in flags.list("scale") {
-      guard let (name, count) = text.cut("="), !count.contains("=") else {
+    for text in flags.allValues("scale") {
+      guard let (name, count) = text.splitOnce("="), !count.contains("=") else {
         throw CLIError("invalid --scale option \(text.goQuoted). Should be SERVICE=NUM")
       }
       guard let count = Int(count) else {
@@ -54,10 +54,10 @@ enum CreateFlags {
   }
 
   /// Returns the options for creating containers that the flags specify.
-  static func createOptions(_ call: ComposeInvocation) -> CreateOptions {
+  static func createOptions(_ call: ComposeInvocation) -> ComposeCreateOptions {
     let flags = call.flags
     let isUp = call.command == "up"
-    var options = CreateOptions(services: call.arguments)
+    var options = ComposeCreateOptions(services: call.arguments)
     let renews = isUp && flags.isOn("renew-anon-volumes")
     options.inherits = !renews
     if flags.isOn("no-recreate") {
@@ -78,18 +78,18 @@ enum CreateFlags {
 }
 
 /// `docker compose create`: creates containers without starting them.
-enum Create {
+enum ComposeCreateCommand {
   static let command = ComposeCommand(
     use: "create [OPTIONS] [SERVICE...]", short: "Creates containers for a service", options: CreateFlags.options,
     run: { (call: ComposeInvocation) throws(CLIError) in
-      var project = try call.project(call.arguments)
-      try CreateFlags.apply(call, to: &project)
-      try create(project, call, "Creating")
+      var project = try call.loadProject(call.arguments)
+      try CreateFlags.applyFlags(call, to: &project)
+      try createContainers(project, call, "Creating")
     })
 
-  static func create(_ project: Project, _ call: ComposeInvocation, _ title: String) throws(CLIError) {
+  static func createContainers(_ project: ComposeProject, _ call: ComposeInvocation, _ title: String) throws(CLIError) {
     try call.withProgress(title) { (progress) throws(CLIError) in
-      try Convergence(call, project, CreateFlags.createOptions(call), progress).create()
+      try ProjectReconciler(call, project, CreateFlags.createOptions(call), progress).createMissingResources()
     }
   }
 }

@@ -5,7 +5,7 @@ import SimBase
 /// `docker compose down`: removes what `up` created.
 ///
 /// Source: docker/compose `cmd/compose/down.go`, `pkg/compose/down.go`, `pkg/compose/image_pruner.go`.
-enum Down {
+enum ComposeDownCommand {
   static let command = ComposeCommand(
     use: "down [OPTIONS] [SERVICES]", short: "Stop and remove containers, networks",
     options: [
@@ -21,36 +21,36 @@ enum Down {
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
-    let images = call.flags.text("rmi")
+    let images = call.flags.stringValue("rmi")
     if !["", "all", "local"].contains(images) { throw CLIError("invalid value for --rmi: \(images.goQuoted)") }
-    let (project, name) = try call.projectOrName(call.arguments)
+    let (project, name) = try call.loadProjectOrName(call.arguments)
     try call.withProgress { (progress) throws(CLIError) in
-      try Teardown(call: call, progress: progress, file: project, name: name.lowercased()).run()
+      try ProjectTeardown(call: call, progress: progress, file: project, name: name.lowercased()).run()
     }
   }
 }
 
 /// Runs the steps of `docker compose down`: removes containers, networks, images and volumes.
-private struct Teardown {
+private struct ProjectTeardown {
   let call: ComposeInvocation
-  let progress: Progress
+  let progress: ComposeProgressDisplay
   /// The project loaded from the Compose files, or nil if only its name is known.
-  let file: Project?
+  let file: ComposeProject?
   let name: String
 
   private var engine: DaemonClient { call.engine }
 
   func run() throws(CLIError) {
     let removesOrphans = call.flags.isOn("remove-orphans") || call.isEnvironmentFlagSet("COMPOSE_REMOVE_ORPHANS")
-    let replicas = try engine.replicas(ComposeContainerQuery(project: name, oneOffs: removesOrphans ? .with : .without))
-    let project: Project
-    if let file { project = file } else { project = try Project(name: name, from: replicas, with: engine) }
+    let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: name, oneOffs: removesOrphans ? .with : .without))
+    let project: ComposeProject
+    if let file { project = file } else { project = try ComposeProject(name: name, from: replicas, with: engine) }
     let known = call.arguments.filter { project.services.contains($0) }
     if known.isEmpty, !call.arguments.isEmpty { return }
-    let wanted = try project.names(from: known, reaching: .dependents)
+    let wanted = try project.serviceNames(from: known, reaching: .dependents)
     let containers = ContainerStopper(engine: engine, progress: progress, timeout: call.timeout)
     let hasVolumes = call.flags.isOn("volumes")
-    for wave in project.waves.reversed() {
+    for wave in project.dependencyLevels.reversed() {
       let own = replicas.filter { wave.contains($0.service) && wanted.contains($0.service) && !$0.isOneOff }
       try containers.stop(own)
       try containers.remove(own, query: hasVolumes ? ["force": "1", "v": "1"] : ["force": "1"])
@@ -62,7 +62,7 @@ private struct Teardown {
     }
     let networks = project.networks.filter { $0.value["external"].bool != true }
     let volumes = hasVolumes ? project.volumes.filter { $0.value["external"].bool != true } : []
-    if replicas.isEmpty, networks.isEmpty, volumes.isEmpty, call.flags.text("rmi").isEmpty {
+    if replicas.isEmpty, networks.isEmpty, volumes.isEmpty, call.flags.stringValue("rmi").isEmpty {
       call.notices.warn("Warning: No resource found to remove for project \(name.goQuoted).")
     }
     for network in networks { try remove(network: network.key, named: network.value["name"].string ?? network.key) }
@@ -71,7 +71,7 @@ private struct Teardown {
   }
 
   private func remove(network key: String, named full: String) throws(CLIError) {
-    let filters = Filters(("label", "\(ComposeLabel.project)=\(name)"), ("label", "\(ComposeLabel.network)=\(key)"))
+    let filters = APIListFilters(("label", "\(ComposeLabel.project)=\(name)"), ("label", "\(ComposeLabel.network)=\(key)"))
     let found = try engine.get("/networks", filters.query).array ?? []
     let title = "Network \(full)"
     if found.isEmpty {
@@ -108,30 +108,30 @@ private struct Teardown {
       if error.isNotFound { return }
       throw error
     }
-    try remove("Volume \(full)", "/volumes/\(pathEscaped(full))", ["force": "1"])
+    try deleteResource("Volume \(full)", "/volumes/\(pathEscaped(full))", ["force": "1"])
   }
 
   /// Removes images as `--rmi` asks: `local` means those that the project built, `all` every image that it uses.
-  private func removeImages(of project: Project) throws(CLIError) {
-    let request = call.flags.text("rmi")
+  private func removeImages(of project: ComposeProject) throws(CLIError) {
+    let request = call.flags.stringValue("rmi")
     if request.isEmpty { return }
     var names: Set<String> = []
     if request == "all" {
       names = Set(
         project.services.map { service in
-          let image = project.image(of: service.value)
+          let image = project.imageName(of: service.value)
           guard !isImageID(image), let whole = (try? ImageReference(image))?.withDefaultTag else { return image }
           return whole.tag.map { "\(whole.familiarName):\($0)" } ?? image
         })
     } else {
-      let filters = Filters(("dangling", "false"), ("label", "\(ComposeLabel.project)=\(name)"))
+      let filters = APIListFilters(("dangling", "false"), ("label", "\(ComposeLabel.project)=\(name)"))
       let found = try engine.get("/images/json", filters.query).array ?? []
       names = Set(found.flatMap { $0["RepoTags"].texts })
     }
-    for image in names.sorted() { try remove("Image \(image)", "/images/\(pathEscaped(image))", [:]) }
+    for image in names.sorted() { try deleteResource("Image \(image)", "/images/\(pathEscaped(image))", [:]) }
   }
 
-  private func remove(_ title: String, _ path: String, _ query: Query) throws(CLIError) {
+  private func deleteResource(_ title: String, _ path: String, _ query: URLQueryParameters) throws(CLIError) {
     progress.report(title, "Removing")
     do throws(CLIError) {
       try engine.delete(path, query)

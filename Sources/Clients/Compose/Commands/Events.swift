@@ -5,7 +5,7 @@ import SimBase
 /// `docker compose events`: streams the events of a project's containers.
 ///
 /// Source: docker/compose `cmd/compose/events.go`, `pkg/compose/events.go`.
-enum Events {
+enum ComposeEventsCommand {
   static let command = ComposeCommand(
     use: "events [OPTIONS] [SERVICE...]", short: "Receive real time events from containers",
     options: [
@@ -16,22 +16,22 @@ enum Events {
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let project = try call.projectName().lowercased()
-    var query = Filters(("label", "\(ComposeLabel.project)=\(project)")).query
+    var query = APIListFilters(("label", "\(ComposeLabel.project)=\(project)")).query
     for key in ["since", "until"] {
-      if let text = call.flags.given(key) { query[key] = try engineDate(text, now: call.session.now, of: key) }
+      if let text = call.flags.valueIfGiven(key) { query[key] = try parseTimeFlag(text, now: call.session.now, of: key) }
     }
     let stream = try call.engine.open("GET", "/events", query)
     defer { stream.close() }
     var lines = LineBuffer()
     while !call.session.host.isInterrupted, let bytes = stream.read() {
       for line in lines.extractLines(bytes) {
-        if let event = try? JSON.parse(Array(line.utf8)) { show(event, call) }
+        if let event = try? JSON.parse(Array(line.utf8)) { printEvent(event, call) }
       }
     }
     if call.session.host.isInterrupted { throw CLIError("", status: 130) }
   }
 
-  private static func show(_ event: JSON, _ call: ComposeInvocation) {
+  private static func printEvent(_ event: JSON, _ call: ComposeInvocation) {
     let attributes = event["Actor"]["Attributes"]
     let service = attributes[ComposeLabel.service].string ?? ""
     if event["Type"].string != "container" || attributes[ComposeLabel.oneOff].string == "True" { return }
@@ -49,7 +49,7 @@ enum Events {
     }
     let micros = String(date.unixNanoseconds % 1_000_000_000 / 1000)
     let time = "\(date.dateAndTime(" ")).\(String(repeating: "0", count: 6 - micros.count))\(micros)"
-    let words = own.map { "\($0.key)=\(ComposeForms.scalar($0.value))" }.joined(separator: ", ")
+    let words = own.map { "\($0.key)=\(ComposeValueNormalizer.scalarToString($0.value))" }.joined(separator: ", ")
     call.session.print("\(time) container \(action) \(id) (\(words))\n")
   }
 }
@@ -57,14 +57,14 @@ enum Events {
 /// `docker compose wait`: blocks until the containers have exited.
 ///
 /// Source: docker/compose `pkg/compose/wait.go`.
-enum Wait {
+enum ComposeWaitCommand {
   static let command = ComposeCommand(
     use: "wait SERVICE [SERVICE...] [OPTIONS]", short: "Block until containers of all (or specified) services stop.",
     minimum: 1,
     options: [Option("down-project", nil, .bool, "Drops project when the first container stops")],
     run: { (call: ComposeInvocation) throws(CLIError) in
       let project = try call.projectName()
-      let replicas = try call.engine.replicas(
+      let replicas = try call.engine.listComposeContainers(
         ComposeContainerQuery(
           project: project.lowercased(), oneOffs: .with, hasStopped: false, services: call.arguments))
       if replicas.isEmpty { throw CLIError("no containers for project \(project.goQuoted)") }

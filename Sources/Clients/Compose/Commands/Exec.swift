@@ -5,7 +5,7 @@ import SimBase
 /// `docker compose exec`: runs a command in a service's container through `docker exec`.
 ///
 /// Source: docker/compose `cmd/compose/exec.go`, `pkg/compose/exec.go`.
-enum Exec {
+enum ComposeExecCommand {
   static let command = ComposeCommand(
     use: "exec [OPTIONS] SERVICE COMMAND [ARGS...]", short: "Execute a command in a running container", minimum: 2,
     options: [
@@ -26,17 +26,17 @@ enum Exec {
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
     let project = try call.projectName()
-    let replica = try call.engine.replica(
-      of: call.arguments[0], in: project.lowercased(), number: Int(flags.int("index")))
+    let replica = try call.engine.findRunningContainer(
+      of: call.arguments[0], in: project.lowercased(), number: Int(flags.intValue("index")))
     var words: [String] = []
     // By default a TTY is allocated only if standard output is a terminal.
     let hasTerminal = flags.isSet("no-tty") ? !flags.isOn("no-tty") : call.session.host.isTerminal(.output)
     if hasTerminal { words.append("--tty") }
     if flags.isOn("interactive") { words.append("--interactive") }
     for switched in ["detach", "privileged"] where flags.isOn(switched) { words.append("--" + switched) }
-    for key in ["user", "workdir"] where flags.isSet(key) { words += ["--" + key, flags.text(key)] }
-    for variable in flags.list("env") { words += ["--env", variable] }
-    try call.session.run(
-      ContainerExec.command, path: "docker exec", words + [replica.id] + call.arguments.dropFirst())
+    for key in ["user", "workdir"] where flags.isSet(key) { words += ["--" + key, flags.stringValue(key)] }
+    for variable in flags.allValues("env") { words += ["--env", variable] }
+    try call.session.runCommand(
+      ContainerExecCommand.command, path: "docker exec", words + [replica.id] + call.arguments.dropFirst())
   }
 }

@@ -5,7 +5,7 @@ import SimBase
 /// `docker compose logs`: prints the logs of a project's containers.
 ///
 /// Source: docker/compose `cmd/compose/logs.go`, `pkg/compose/logs.go`.
-enum Logs {
+enum ComposeLogsCommand {
   static let command = ComposeCommand(
     use: "logs [OPTIONS] [SERVICE...]", short: "View output from containers",
     options: [
@@ -26,30 +26,30 @@ enum Logs {
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
-    let number = Int(flags.int("index"))
+    let number = Int(flags.intValue("index"))
     if number > 0, call.arguments.count != 1 { throw CLIError("--index requires one service to be selected") }
-    let (project, name) = try call.projectOrName(call.arguments)
+    let (project, name) = try call.loadProjectOrName(call.arguments)
     var services = call.arguments
     if let project, services.isEmpty {
       services = project.services.filter { $0.value["attach"].bool != false }.map { $0.key }
     }
-    var query: Query = ["stdout": "1", "stderr": "1", "tail": flags.text("tail")]
+    var query: URLQueryParameters = ["stdout": "1", "stderr": "1", "tail": flags.stringValue("tail")]
     if flags.isOn("timestamps") { query["timestamps"] = "1" }
     if flags.isOn("follow") { query["follow"] = "1" }
     for key in ["since", "until"] {
-      if let text = flags.given(key) { query[key] = try engineDate(text, now: call.session.now, of: key) }
+      if let text = flags.valueIfGiven(key) { query[key] = try parseTimeFlag(text, now: call.session.now, of: key) }
     }
-    let replicas = try call.engine.replicas(
+    let replicas = try call.engine.listComposeContainers(
       ComposeContainerQuery(project: name.lowercased(), services: services, number: number))
     let follower = LogFollower(call, project: name, services: services)
     defer { follower.close() }
-    if call.form == .standalone { follower.announce(replicas.sorted { $0.name < $1.name }) }
+    if call.form == .standalone { follower.printAttachingMessage(replicas.sorted { $0.name < $1.name }) }
     for replica in replicas.sorted(by: { $0.name < $1.name }) {
-      try follower.read(replica.id, named: replica.shortName, query)
+      try follower.openLogStream(replica.id, named: replica.shortName, query)
     }
-    if !flags.isOn("follow") { return try follower.drain() }
+    if !flags.isOn("follow") { return try follower.printRemainingOutput() }
     try follower.subscribeToEvents()
-    try follower.run()
+    try follower.followUntilExit()
     if call.session.host.isInterrupted { throw CLIError("", status: 130) }
   }
 }

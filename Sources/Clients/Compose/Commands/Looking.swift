@@ -5,12 +5,12 @@ import SimBase
 /// `docker compose top`: the processes of a project's containers.
 ///
 /// Source: docker/compose `cmd/compose/top.go`.
-enum Top {
+enum ComposeTopCommand {
   static let command = ComposeCommand(
     use: "top [SERVICES...]", short: "Display the running processes",
     run: { (call: ComposeInvocation) throws(CLIError) in
       let name = try call.projectName().lowercased()
-      let replicas = try call.engine.replicas(ComposeContainerQuery(project: name, oneOffs: .with, hasStopped: false))
+      let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: name, oneOffs: .with, hasStopped: false))
         .filter { call.arguments.isEmpty || call.arguments.contains($0.service) }.sorted { $0.name < $1.name }
       var titles = ["SERVICE", "#"]
       var rows: [[String: String]] = []
@@ -19,7 +19,7 @@ enum Top {
         let own = answer["Titles"].texts
         for title in own where !titles.contains(title) { titles.append(title) }
         for process in answer["Processes"].array ?? [] {
-          var row = ["SERVICE": replica.service, "#": replica.label(ComposeLabel.number)]
+          var row = ["SERVICE": replica.service, "#": replica.labelValue(ComposeLabel.number)]
           for (title, cell) in zip(own, process.texts) { row[title] = cell }
           rows.append(row)
         }
@@ -29,12 +29,12 @@ enum Top {
       if let place = titles.firstIndex(of: "CMD") { titles.append(titles.remove(at: place)) }
       let lines = [titles] + rows.map { row in titles.map { row[$0] ?? "-" } }
       call.session.write(
-        TabWriter(minimum: 4, padding: 2).aligned(lines.map { $0.joined(separator: "\t") + "\n" }.joined()))
+        TabWriter(minimum: 4, padding: 2).alignColumns(lines.map { $0.joined(separator: "\t") + "\n" }.joined()))
     })
 }
 
 /// `docker compose port`: prints the host address on which a container port is published.
-enum Port {
+enum ComposePortCommand {
   static let command = ComposeCommand(
     use: "port [OPTIONS] SERVICE PRIVATE_PORT", short: "Print the public port for a port binding", minimum: 2,
     options: [
@@ -43,11 +43,11 @@ enum Port {
     ],
     run: { (call: ComposeInvocation) throws(CLIError) in
       let port: UInt64
-      do throws(FlagError) { port = try goUnsigned(call.arguments[1], bits: 16) } catch { throw error.failure }
+      do throws(FlagError) { port = try parseGoUint(call.arguments[1], bits: 16) } catch { throw error.failure }
       let project = try call.projectName().lowercased()
-      let replica = try call.engine.replica(
-        of: call.arguments[0], in: project, number: Int(call.flags.int("index")))
-      let transport = call.flags.text("protocol").lowercased()
+      let replica = try call.engine.findRunningContainer(
+        of: call.arguments[0], in: project, number: Int(call.flags.intValue("index")))
+      let transport = call.flags.stringValue("protocol").lowercased()
       let ports = replica.json["Ports"].array ?? []
       if let found = ports.first(where: { $0["PrivatePort"].int == Int64(port) && $0["Type"].string == transport }) {
         return call.session.print("\(found["IP"].string ?? ""):\(found["PublicPort"].int ?? 0)")
@@ -61,7 +61,7 @@ enum Port {
 /// `docker compose images`: lists the images that a project's containers use.
 ///
 /// Source: docker/compose `cmd/compose/images.go`, `pkg/compose/images.go`.
-enum Images {
+enum ComposeImagesCommand {
   static let command = ComposeCommand(
     use: "images [OPTIONS] [SERVICE...]", short: "List images used by the created containers",
     options: [
@@ -71,7 +71,7 @@ enum Images {
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let query = ComposeContainerQuery(project: try call.projectName().lowercased(), oneOffs: .with, hasHash: false)
-    let replicas = try call.engine.replicas(query)
+    let replicas = try call.engine.listComposeContainers(query)
       .filter { call.arguments.isEmpty || call.arguments.contains($0.service) }.sorted { $0.name < $1.name }
     var rows: [[String]] = []
     var ids: [String] = []
@@ -85,22 +85,22 @@ enum Images {
       let platform = [image["Os"], image["Architecture"], image["Variant"]].compactMap(\.string).filter { !$0.isEmpty }
       rows.append([
         replica.name, reference?.familiarName ?? "<none>", reference?.tag ?? "<none>", platform.joined(separator: "/"),
-        truncatedID(id), humanSize(Double(image["Size"].int ?? 0), digits: 3),
-        humanAge(tagged, now: call.session.now) + " ago",
+        truncatedID(id), formatDecimalSize(Double(image["Size"].int ?? 0), digits: 3),
+        formatAgeSince(tagged, now: call.session.now) + " ago",
       ])
     }
     if call.flags.isOn("quiet") {
-      for id in ids { call.session.print(id.cut(":")?.after ?? id) }
+      for id in ids { call.session.print(id.splitOnce(":")?.after ?? id) }
       return
     }
-    try call.print(
+    try call.printRows(
       rows, under: ["CONTAINER", "REPOSITORY", "TAG", "PLATFORM", "IMAGE ID", "SIZE", "CREATED"],
       keys: ["ContainerName", "Repository", "Tag", "Platform", "ID", "Size", "LastTagTime"])
   }
 }
 
 /// `docker compose version`: prints the Compose version.
-enum Version {
+enum ComposeVersionCommand {
   static let command = ComposeCommand(
     use: "version [OPTIONS]", short: "Show the Docker Compose version information",
     options: [
@@ -110,7 +110,7 @@ enum Version {
     run: { (call: ComposeInvocation) throws(CLIError) in
       let version = ComposeCommandLine.version
       if call.flags.isOn("short") { return call.session.print(version) }
-      if call.flags.text("format") == "json" { return call.session.print("{\"version\":\"v\(version)\"}") }
+      if call.flags.stringValue("format") == "json" { return call.session.print("{\"version\":\"v\(version)\"}") }
       call.session.print("Docker Compose version v\(version)")
     })
 }

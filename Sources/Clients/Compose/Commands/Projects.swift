@@ -5,7 +5,7 @@ import SimBase
 /// `docker compose ls`: lists the Compose projects on an engine.
 ///
 /// Source: docker/compose `cmd/compose/list.go`, `pkg/compose/ls.go`.
-enum Projects {
+enum ComposeListCommand {
   static let command = ComposeCommand(
     use: "ls [OPTIONS]", short: "List running compose projects",
     options: [
@@ -18,12 +18,12 @@ enum Projects {
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let wanted = call.flags.filters()
     if let other = wanted.pairs.first(where: { $0.key != "name" }) { throw CLIError("invalid filter '\(other.key)'") }
-    var query = Filters(("label", ComposeLabel.project), ("label", ComposeLabel.hash)).query
+    var query = APIListFilters(("label", ComposeLabel.project), ("label", ComposeLabel.hash)).query
     if call.flags.isOn("all") { query["all"] = "1" }
     var projects = SortedMap<String, [ComposeContainer]>()
     for container in try call.engine.get("/containers/json", query).array ?? [] {
       let replica = ComposeContainer(container)
-      projects[replica.label(ComposeLabel.project), default: []].append(replica)
+      projects[replica.labelValue(ComposeLabel.project), default: []].append(replica)
     }
     let names = wanted.values("name")
     let rows = projects.filter { row in names.isEmpty || names.contains { row.key.includes($0) } }.map {
@@ -32,7 +32,7 @@ enum Projects {
       var files: [String] = []
       for replica in replicas {
         states[replica.state, default: 0] += 1
-        for file in replica.label(ComposeLabel.files).split(separator: ",").map(String.init) where !files.contains(file)
+        for file in replica.labelValue(ComposeLabel.files).split(separator: ",").map(String.init) where !files.contains(file)
         {
           files.append(file)
         }
@@ -43,7 +43,7 @@ enum Projects {
       for row in rows { call.session.print(row[0]) }
       return
     }
-    try call.print(rows, under: ["NAME", "STATUS", "CONFIG FILES"], keys: ["Name", "Status", "ConfigFiles"])
+    try call.printRows(rows, under: ["NAME", "STATUS", "CONFIG FILES"], keys: ["Name", "Status", "ConfigFiles"])
   }
 }
 
@@ -51,11 +51,11 @@ extension ComposeInvocation {
   /// Prints rows as a table or as a JSON array, according to `--format`.
   ///
   /// Source: docker/compose `cmd/formatter/formatter.go`, `pretty.go`.
-  func print(_ rows: [[String]], under headers: [String], keys: [String]) throws(CLIError) {
-    switch flags.text("format") {
+  func printRows(_ rows: [[String]], under headers: [String], keys: [String]) throws(CLIError) {
+    switch flags.stringValue("format") {
     case "table", "pretty", "":
       let lines = ([headers] + rows).map { $0.joined(separator: "\t") + "\n" }
-      session.write(TabWriter(minimum: 20, padding: 3).aligned(lines.joined()))
+      session.write(TabWriter(minimum: 20, padding: 3).alignColumns(lines.joined()))
     case "json":
       let objects = rows.map { row in JSON.object(zip(keys, row).map { .init($0, .string($1)) }) }
       session.print(JSON.array(objects).goText)

@@ -6,7 +6,7 @@ import SimBase
 /// `docker compose ps`: the containers of a project.
 ///
 /// Source: docker/compose `cmd/compose/ps.go`, `pkg/compose/ps.go`, `cmd/formatter/container.go`.
-enum Ps {
+enum ComposePsCommand {
   static let command = ComposeCommand(
     use: "ps [OPTIONS] [SERVICE...]", short: "List containers",
     options: [
@@ -20,9 +20,9 @@ enum Ps {
       Option(
         "status", nil, .texts,
         "Filter services by status. Values: [paused | restarting | removing | running | dead | created | exited]"),
-    ], legacy: LegacyPs.run, run: run)
+    ], legacy: LegacyComposePsCommand.run, run: run)
 
-  private static let listing = Listing(
+  private static let listing = ListFormatter(
     headers: [
       ("ID", "CONTAINER ID"), ("Name", "NAME"), ("Project", "PROJECT"), ("Service", "SERVICE"), ("Image", "IMAGE"),
       ("Command", "COMMAND"), ("CreatedAt", "CREATED AT"), ("RunningFor", "CREATED"), ("Ports", "PORTS"),
@@ -32,23 +32,23 @@ enum Ps {
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
-    var statuses = flags.list("status")
-    let filter = flags.text("filter")
+    var statuses = flags.allValues("status")
+    let filter = flags.stringValue("filter")
     if !filter.isEmpty {
-      guard let (key, value) = filter.cut("=") else {
+      guard let (key, value) = filter.splitOnce("=") else {
         throw CLIError("arguments to --filter should be in form KEY=VAL")
       }
       if key != "status" { throw CLIError("unknown filter \(key)") }
       statuses.append(value)
     }
-    let (project, name) = try call.projectOrName(call.arguments)
+    let (project, name) = try call.loadProjectOrName(call.arguments)
     var services = call.arguments
     if let project {
       for service in services { _ = try project.service(service) }
       if services.isEmpty, !flags.isOn("orphans") { services = project.services.keys }
     }
     let hasAll = flags.isOn("all") || !statuses.isEmpty
-    var replicas = try call.engine.replicas(
+    var replicas = try call.engine.listComposeContainers(
       ComposeContainerQuery(
         project: name.lowercased(), oneOffs: hasAll ? .with : .without, hasStopped: hasAll, services: services))
     if !statuses.isEmpty { replicas = replicas.filter { statuses.contains($0.state) } }
@@ -63,18 +63,18 @@ enum Ps {
       return call.session.print(names.joined(separator: "\n"))
     }
     var rows: [TableRow] = []
-    for replica in replicas { rows.append(try row(replica, call)) }
-    let format = flags.text("format")
-    call.session.write(try listing.text(rows, format: format, quiet: false))
+    for replica in replicas { rows.append(try makeTableRow(replica, call)) }
+    let format = flags.stringValue("format")
+    call.session.write(try listing.formatRows(rows, format: format, quiet: false))
   }
 
-  private static func row(_ replica: ComposeContainer, _ call: ComposeInvocation) throws(CLIError) -> TableRow {
+  private static func makeTableRow(_ replica: ComposeContainer, _ call: ComposeInvocation) throws(CLIError) -> TableRow {
     let isShort = !call.flags.isOn("no-trunc")
     let state = try call.engine.get("/containers/\(replica.id)/json")["State"]
     let hasEnded = ["exited", "dead"].contains(state["Status"].string)
     let health = state["Status"].string == "running" ? state["Health"]["Status"].string ?? "" : ""
     // The row of `docker ps` has most of the fields.
-    let row = ContainerList.row(replica.json, isTruncated: isShort, now: call.session.now)
+    let row = ContainerListCommand.makeTableRow(replica.json, isTruncated: isShort, now: call.session.now)
     let fields = row.fields.filter { $0.name != "Platform" && $0.name != "Image" }.map { ($0.name, $0.value) }
     let ports = (replica.json["Ports"].array ?? []).sorted {
       ($0["PrivatePort"].int ?? 0) < ($1["PrivatePort"].int ?? 0)
@@ -87,7 +87,7 @@ enum Ps {
     }
     let own: [(String, GoValue)] = [
       ("Name", .string(replica.name)), ("Image", .string(replica.json["Image"].string ?? "")),
-      ("Service", .string(replica.service)), ("Project", .string(replica.label(ComposeLabel.project))),
+      ("Service", .string(replica.service)), ("Project", .string(replica.labelValue(ComposeLabel.project))),
       ("ExitCode", .int(hasEnded ? state["ExitCode"].int ?? 0 : 0)), ("Health", .string(health)),
       ("Publishers", GoValue(untyped: .array(publishers))),
     ]

@@ -5,7 +5,7 @@ import SimBase
 /// `docker compose push`: pushes the images of services that have a `build` section.
 ///
 /// Source: docker/compose `cmd/compose/push.go`, `pkg/compose/push.go`.
-enum Push {
+enum ComposePushCommand {
   static let command = ComposeCommand(
     use: "push [OPTIONS] [SERVICE...]", short: "Push service images",
     options: [
@@ -13,14 +13,14 @@ enum Push {
         "ignore-push-failures", nil, .bool, "Push what it can and ignores images with push failures"),
       Option("include-deps", nil, .bool, "Also push images of services declared as dependencies"),
       Option("quiet", "q", .bool, "Push without printing progress information"),
-    ], legacy: LegacyPush.run,
+    ], legacy: LegacyComposePushCommand.run,
     run: { (call: ComposeInvocation) throws(CLIError) in
-      var project = try call.project(call.arguments)
-      if !call.flags.isOn("include-deps") { project = try project.selecting(call.arguments, reaching: .none) }
-      try push(project, call)
+      var project = try call.loadProject(call.arguments)
+      if !call.flags.isOn("include-deps") { project = try project.selectingServices(call.arguments, reaching: .none) }
+      try pushServiceImages(project, call)
     })
 
-  static func push(_ project: Project, _ call: ComposeInvocation) throws(CLIError) {
+  static func pushServiceImages(_ project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) {
     let isQuiet = call.flags.isOn("quiet")
     let ignoresFailures = call.command == "push" && call.flags.isOn("ignore-push-failures")
     try call.withProgress("Pushing") { (progress) throws(CLIError) in
@@ -30,7 +30,7 @@ enum Push {
           continue
         }
         for tag in [image] + service["build"]["tags"].texts {
-          do throws(CLIError) { try push(tag, call, isQuiet ? nil : progress) } catch {
+          do throws(CLIError) { try pushImage(tag, call, isQuiet ? nil : progress) } catch {
             if !ignoresFailures { throw error }
             progress.printMessage("Pushing \(name): \(error.message)")
           }
@@ -39,10 +39,10 @@ enum Push {
     }
   }
 
-  private static func push(_ image: String, _ call: ComposeInvocation, _ progress: Progress?) throws(CLIError) {
+  private static func pushImage(_ image: String, _ call: ComposeInvocation, _ progress: ComposeProgressDisplay?) throws(CLIError) {
     let reference = try ImageReference(argument: image).withDefaultTag
-    let login = HTTPHeader("X-Registry-Auth", RegistryLogin(session: call.session).header(for: reference.name))
-    var query = Query()
+    let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
+    var query = URLQueryParameters()
     if let tag = reference.tag { query["tag"] = tag }
     let stream = try call.engine.open(
       "POST", "/images/\(pathEscaped(reference.familiarName))/push", query, body: .object([]), headers: [login])
@@ -52,7 +52,7 @@ enum Push {
       let detail = message["progressDetail"]
       let isDone = ["pushed", "layer already exists"].contains(status.lowercased())
       let bar = ProgressPrinter(session: call.session, stream: .error)
-        .bar(.init(current: detail["current"].int ?? 0, total: detail["total"].int ?? 0))
+        .formatProgressBar(.init(current: detail["current"].int ?? 0, total: detail["total"].int ?? 0))
       progress.report("Pushing \(image): \(id)", bar, isDone ? .done : .working, text: status)
     }
   }
@@ -61,7 +61,7 @@ enum Push {
 /// `docker compose pull`: pulls the images of services.
 ///
 /// Source: docker/compose `cmd/compose/pull.go`, `pkg/compose/pull.go`.
-enum Pull {
+enum ComposePullCommand {
   static let command = ComposeCommand(
     use: "pull [OPTIONS] [SERVICE...]", short: "Pull service images",
     options: [
@@ -75,8 +75,8 @@ enum Pull {
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
-    var project = try call.project(call.arguments)
-    if !flags.isOn("include-deps") { project = try project.selecting(call.arguments, reaching: .none) }
+    var project = try call.loadProject(call.arguments)
+    if !flags.isOn("include-deps") { project = try project.selectingServices(call.arguments, reaching: .none) }
     try call.withProgress("Pulling") { (progress) throws(CLIError) in
       var supply = ProjectImageProvider(call: call, project: project)
       supply.isQuiet = flags.isOn("quiet")
@@ -84,25 +84,25 @@ enum Pull {
       var pulled: [String: String] = [:]
       var toBuild: [String] = []
       for (name, service) in project.services {
-        func skip(_ why: String) {
+        func reportSkipped(_ why: String) {
           progress.report(name, "", .done, text: "Skipped" + (why.isEmpty ? "" : " - \(why)"))
         }
-        let policy = flags.given("policy") ?? service["pull_policy"].string ?? ""
+        let policy = flags.valueIfGiven("policy") ?? service["pull_policy"].string ?? ""
         guard let image = service.image else {
-          skip("No image to be pulled")
+          reportSkipped("No image to be pulled")
           continue
         }
         if ["never", "build"].contains(policy) {
-          skip("")
+          reportSkipped("")
         } else if policy == "missing", supply.known[image] != nil {
-          skip("Image is already present locally")
+          reportSkipped("Image is already present locally")
         } else if service.hasBuild, flags.isOn("ignore-buildable") {
-          skip("Image can be built")
+          reportSkipped("Image can be built")
         } else if let other = pulled[image] {
-          skip("Image is already being pulled by \(other)")
+          reportSkipped("Image is already being pulled by \(other)")
         } else {
           pulled[image] = name
-          do throws(CLIError) { try supply.pull(service, progress) } catch {
+          do throws(CLIError) { try supply.pullImage(service, progress) } catch {
             if service.hasBuild { toBuild.append(name) } else if !flags.isOn("ignore-pull-failures") { throw error }
           }
         }

@@ -5,7 +5,7 @@ import SimBase
 /// `docker compose rm`: removes stopped containers.
 ///
 /// Source: docker/compose `pkg/compose/remove.go`.
-enum Remove {
+enum ComposeRemoveCommand {
   static let command = ComposeCommand(
     use: "rm [OPTIONS] [SERVICE...]", short: "Removes stopped service containers",
     options: [
@@ -18,11 +18,11 @@ enum Remove {
     let project = try call.loadOrDiscoverProject(call.arguments)
     if call.flags.isOn("stop") {
       try call.withProgress("Stopping") { (progress) throws(CLIError) in
-        try Stop.stop(project, call.arguments, call, progress)
+        try ComposeStopCommand.stopServices(project, call.arguments, call, progress)
       }
     }
     var stopped: [ComposeContainer] = []
-    for replica in try call.engine.replicas(ComposeContainerQuery(project: project.name, services: call.arguments))
+    for replica in try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name, services: call.arguments))
     where project.services.contains(replica.service) {
       // The container list may be stale, so each container is inspected.
       guard let state = try? call.engine.get("/containers/\(replica.id)/json")["State"] else { continue }
@@ -30,8 +30,8 @@ enum Remove {
     }
     if stopped.isEmpty { return call.session.warn("No stopped containers") }
     let message = "Going to remove \(stopped.map(\.name).joined(separator: ", "))"
-    if call.flags.isOn("force") { call.session.print(message) } else if !call.confirms(message) { return }
-    var query = Query()
+    if call.flags.isOn("force") { call.session.print(message) } else if !call.askForConfirmation(message) { return }
+    var query = URLQueryParameters()
     if call.flags.isOn("force") { query["force"] = "1" }
     if call.flags.isOn("volumes") { query["v"] = "1" }
     try call.withProgress("Removing") { (progress) throws(CLIError) in

@@ -4,14 +4,14 @@ import SimBase
 /// `docker compose scale`: sets the number of containers of services.
 ///
 /// Source: docker/compose `cmd/compose/scale.go`.
-enum Scale {
+enum ComposeScaleCommand {
   static let command = ComposeCommand(
     use: "scale [SERVICE=REPLICAS...]", short: "Scale services ", minimum: 1,
     options: [Option("no-deps", nil, .bool, "Don't start linked services")],
     run: { (call: ComposeInvocation) throws(CLIError) in
       var counts = SortedMap<String, Int>()
       for text in call.arguments {
-        guard let (name, count) = text.cut("="), !name.isEmpty, !count.isEmpty else {
+        guard let (name, count) = text.splitOnce("="), !name.isEmpty, !count.isEmpty else {
           throw CLIError("invalid scale specifier: \(text)")
         }
         guard let number = Int(count) else {
@@ -19,14 +19,14 @@ enum Scale {
         }
         counts[name] = number
       }
-      var project = try call.project(counts.keys)
-      if call.flags.isOn("no-deps") { project = try project.selecting(counts.keys, reaching: .none) }
+      var project = try call.loadProject(counts.keys)
+      if call.flags.isOn("no-deps") { project = try project.selectingServices(counts.keys, reaching: .none) }
       for (name, count) in counts {
         _ = try project.service(name)
         project.services[name]?.scale = count
       }
       try call.withProgress { (progress) throws(CLIError) in
-        try Convergence(call, project, CreateOptions(services: counts.keys), progress).create()
+        try ProjectReconciler(call, project, ComposeCreateOptions(services: counts.keys), progress).createMissingResources()
         try ServiceStarter(call: call, project: project, progress: progress).start()
       }
     })

@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 
 /// `docker compose stop`: stops the containers of services without removing them.
-enum Stop {
+enum ComposeStopCommand {
   static let timeout = Option("timeout", "t", .int, "Specify a shutdown timeout in seconds")
 
   static let command = ComposeCommand(
@@ -11,18 +11,18 @@ enum Stop {
     run: { (call: ComposeInvocation) throws(CLIError) in
       let project = try call.loadOrDiscoverProject(call.arguments)
       try call.withProgress("Stopping") { (progress) throws(CLIError) in
-        try stop(project, call.arguments, call, progress)
+        try stopServices(project, call.arguments, call, progress)
       }
     })
 
   /// Stops the services in reverse dependency order.
-  static func stop(
-    _ project: Project, _ services: [String], _ call: ComposeInvocation, _ progress: Progress
+  static func stopServices(
+    _ project: ComposeProject, _ services: [String], _ call: ComposeInvocation, _ progress: ComposeProgressDisplay
   ) throws(CLIError) {
-    let replicas = try call.engine.replicas(ComposeContainerQuery(project: project.name))
+    let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
     let timeout = ["up", "stop"].contains(call.command) ? call.timeout : nil
     let containers = ContainerStopper(engine: call.engine, progress: progress, timeout: timeout)
-    for wave in project.waves.reversed() {
+    for wave in project.dependencyLevels.reversed() {
       let names = services.isEmpty ? wave : wave.filter(services.contains)
       try containers.stop(replicas.filter { names.contains($0.service) })
     }
@@ -30,20 +30,20 @@ enum Stop {
 }
 
 /// `docker compose start`: starts the existing containers of services.
-enum Start {
+enum ComposeStartCommand {
   static let command = ComposeCommand(
     use: "start [SERVICE...]", short: "Start services",
     run: { (call: ComposeInvocation) throws(CLIError) in
-      let (file, name) = try call.projectOrName(call.arguments)
+      let (file, name) = try call.loadProjectOrName(call.arguments)
       var project = file
       if project == nil {
-        let replicas = try call.engine.replicas(ComposeContainerQuery(project: name))
+        let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: name))
         if replicas.isEmpty { throw CLIError("no container found for project \(name.goQuoted): not found") }
-        let found = try Project(name: name, from: replicas, with: call.engine)
+        let found = try ComposeProject(name: name, from: replicas, with: call.engine)
         if let unknown = call.arguments.first(where: { !found.services.contains($0) }) {
           throw CLIError("no such service: \(unknown.goQuoted): not found")
         }
-        project = try found.selecting(call.arguments)
+        project = try found.selectingServices(call.arguments)
       }
       guard let project else { return }
       try call.withProgress { (progress) throws(CLIError) in
@@ -53,39 +53,39 @@ enum Start {
 }
 
 /// `docker compose restart`: restarts the containers of services.
-enum Restart {
+enum ComposeRestartCommand {
   static let command = ComposeCommand(
     use: "restart [OPTIONS] [SERVICE...]", short: "Restart service containers",
-    options: [Option("no-deps", nil, .bool, "Don't restart dependent services"), Stop.timeout], run: run)
+    options: [Option("no-deps", nil, .bool, "Don't restart dependent services"), ComposeStopCommand.timeout], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
-    var project = try call.loadOrDiscoverProject([]).enabling(call.arguments)
+    var project = try call.loadOrDiscoverProject([]).enablingServices(call.arguments)
     // Only dependencies with `restart: true` are followed.
     for name in project.services.keys {
       let bound = (project.services[name]?.dependencies ?? SortedMap()).filter { $0.value.restarts }
       project.services[name]?.dependencies = SortedMap(bound.map { ($0.key, $0.value) })
     }
-    if call.flags.isOn("no-deps") { project = try project.selecting(call.arguments, reaching: .none) }
-    if !call.arguments.isEmpty { project = try project.selecting(call.arguments, reaching: .dependents) }
-    let replicas = try call.engine.replicas(ComposeContainerQuery(project: project.name))
+    if call.flags.isOn("no-deps") { project = try project.selectingServices(call.arguments, reaching: .none) }
+    if !call.arguments.isEmpty { project = try project.selectingServices(call.arguments, reaching: .dependents) }
+    let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
     try call.withProgress("Restarting") { (progress) throws(CLIError) in
       let containers = ContainerStopper(engine: call.engine, progress: progress)
-      for wave in project.waves {
+      for wave in project.dependencyLevels {
         for name in wave {
           try DependencyWaiter(call: call, project: project, progress: progress)
             .wait(for: project.services[name]?.dependencies ?? SortedMap(), by: name, among: replicas)
         }
         let own = replicas.filter { wave.contains($0.service) }
         progress.begin(own.map(\.name), "Restarting")
-        let query: Query = call.timeout.map { ["t": $0] } ?? [:]
-        try containers.sendToEach(own, "POST", "/restart", query, done: "Started", failed: "Error while Restarting")
+        let query: URLQueryParameters = call.timeout.map { ["t": $0] } ?? [:]
+        try containers.sendRequestToEach(own, "POST", "/restart", query, done: "Started", failed: "Error while Restarting")
       }
     }
   }
 }
 
 /// `docker compose kill`: sends a signal to the containers of services.
-enum Kill {
+enum ComposeKillCommand {
   static let command = ComposeCommand(
     use: "kill [OPTIONS] [SERVICE...]", short: "Force stop service containers",
     options: [
@@ -96,29 +96,29 @@ enum Kill {
       let project = try call.loadOrDiscoverProject(call.arguments)
       let query = ComposeContainerQuery(
         project: project.name, oneOffs: .with, hasStopped: false, services: call.arguments)
-      var replicas = try call.engine.replicas(query)
+      var replicas = try call.engine.listComposeContainers(query)
       if !call.flags.isOn("remove-orphans") { replicas = replicas.filter { project.services.contains($0.service) } }
       if replicas.isEmpty { return call.session.host.write(Array("no container to kill".utf8), to: .error) }
       try call.withProgress("Killing") { (progress) throws(CLIError) in
         progress.begin(replicas.map(\.name), "Killing")
-        try ContainerStopper(engine: call.engine, progress: progress).sendToEach(
-          replicas, "POST", "/kill", ["signal": call.flags.text("signal")], done: "Killed",
+        try ContainerStopper(engine: call.engine, progress: progress).sendRequestToEach(
+          replicas, "POST", "/kill", ["signal": call.flags.stringValue("signal")], done: "Killed",
           failed: "Error while Killing")
       }
     })
 }
 
 /// `docker compose pause` and `unpause`.
-enum Pause {
-  static let pause = command("pause", "Pause services", "Pausing", "Paused")
-  static let unpause = command("unpause", "Unpause services", "Running", "Unpaused")
+enum ComposePauseCommand {
+  static let pause = makeCommand("pause", "Pause services", "Pausing", "Paused")
+  static let unpause = makeCommand("unpause", "Unpause services", "Running", "Unpaused")
 
-  private static func command(
+  private static func makeCommand(
     _ name: String, _ short: String, _ title: String, _ done: String
   ) -> ComposeCommand {
     ComposeCommand(use: "\(name) [SERVICE...]", short: short) { (call: ComposeInvocation) throws(CLIError) in
-      let (project, projectName) = try call.projectOrName(call.arguments)
-      var replicas = try call.engine.replicas(
+      let (project, projectName) = try call.loadProjectOrName(call.arguments)
+      var replicas = try call.engine.listComposeContainers(
         ComposeContainerQuery(project: projectName, hasStopped: false, services: call.arguments))
       if let project { replicas = replicas.filter { project.services.contains($0.service) } }
       try call.withProgress(title) { (progress) throws(CLIError) in
@@ -133,10 +133,10 @@ enum Pause {
 
 extension ComposeInvocation {
   /// Loads the project from its files or, given only `-p`, reconstructs it from labels on the engine.
-  func loadOrDiscoverProject(_ services: [String]) throws(CLIError) -> Project {
-    let (project, name) = try projectOrName(services)
+  func loadOrDiscoverProject(_ services: [String]) throws(CLIError) -> ComposeProject {
+    let (project, name) = try loadProjectOrName(services)
     if let project { return project }
-    let replicas = try engine.replicas(ComposeContainerQuery(project: name.lowercased()))
-    return try Project(name: name.lowercased(), from: replicas, with: engine)
+    let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: name.lowercased()))
+    return try ComposeProject(name: name.lowercased(), from: replicas, with: engine)
   }
 }

@@ -6,7 +6,7 @@ import SimBase
 ///
 /// **Differs from Docker:** no interactive menu and no `--watch`; a second ^C does nothing more than the first.
 /// Source: docker/compose `cmd/compose/up.go`, `pkg/compose/up.go`.
-enum Up {
+enum ComposeUpCommand {
   static let command = ComposeCommand(
     use: "up [OPTIONS] [SERVICE...]", short: "Create and start containers",
     options: CreateFlags.options + [
@@ -47,29 +47,29 @@ enum Up {
       Option("wait-timeout", nil, .int, "Maximum duration in seconds to wait for the project to be running|healthy"),
       Option(
         "watch", "w", .bool, "Watch source code and rebuild/refresh containers when files are updated."),
-    ], legacy: LegacyUp.run, run: run)
+    ], legacy: LegacyComposeUpCommand.run, run: run)
 
   static func run(_ call: ComposeInvocation) throws(CLIError) {
     try validateFlags(call.flags)
-    var project = try call.project(call.arguments)
+    var project = try call.loadProject(call.arguments)
     if project.services.isEmpty { throw CLIError("no service selected") }
-    try CreateFlags.apply(call, to: &project)
-    if call.flags.isOn("no-deps") { project = try project.selecting(call.arguments, reaching: .none) }
-    let code = call.flags.text("exit-code-from")
+    try CreateFlags.applyFlags(call, to: &project)
+    if call.flags.isOn("no-deps") { project = try project.selectingServices(call.arguments, reaching: .none) }
+    let code = call.flags.stringValue("exit-code-from")
     if !code.isEmpty { _ = try project.service(code) }
-    if call.flags.isOn("no-start") { return try Create.create(project, call, "Creating") }
+    if call.flags.isOn("no-start") { return try ComposeCreateCommand.createContainers(project, call, "Creating") }
     if call.flags.isOn("detach") || call.flags.isOn("wait") { return try startDetached(project, call) }
     try startAttached(project, call)
   }
 
-  private static func validateFlags(_ flags: Flags) throws(CLIError) {
+  private static func validateFlags(_ flags: ParsedFlags) throws(CLIError) {
     let abortsOnExit = flags.isOn("abort-on-container-exit") || flags.isSet("exit-code-from")
     let abortsOnFailure = flags.isOn("abort-on-container-failure")
     if flags.isOn("watch") { throw CLIError("the built-in docker compose has no --watch") }
     if flags.isOn("abort-on-container-exit"), abortsOnFailure {
       throw CLIError("--abort-on-container-failure cannot be combined with --abort-on-container-exit")
     }
-    let isBound = flags.isOn("attach-dependencies") || abortsOnExit || abortsOnFailure || !flags.list("attach").isEmpty
+    let isBound = flags.isOn("attach-dependencies") || abortsOnExit || abortsOnFailure || !flags.allValues("attach").isEmpty
     if flags.isOn("wait"), isBound {
       throw CLIError("--wait cannot be combined with --abort-on-container-exit, --attach or --attach-dependencies")
     }
@@ -78,7 +78,7 @@ enum Up {
         "--detach cannot be combined with --abort-on-container-exit, --abort-on-container-failure, --attach,"
           + " --attach-dependencies or --watch")
     }
-    if !flags.list("attach").isEmpty, flags.isOn("attach-dependencies") {
+    if !flags.allValues("attach").isEmpty, flags.isOn("attach-dependencies") {
       throw CLIError("cannot combine --attach and --attach-dependencies")
     }
     for (a, b) in [
@@ -86,29 +86,29 @@ enum Up {
     ] where flags.isOn(a) && flags.isOn(b) { throw CLIError("--\(a) and --\(b) are incompatible") }
   }
 
-  private static func startDetached(_ project: Project, _ call: ComposeInvocation) throws(CLIError) {
+  private static func startDetached(_ project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) {
     try call.withProgress { (progress) throws(CLIError) in
-      let convergence = Convergence(call, project, CreateFlags.createOptions(call), progress)
-      try convergence.create()
+      let convergence = ProjectReconciler(call, project, CreateFlags.createOptions(call), progress)
+      try convergence.createMissingResources()
       var starting = ServiceStarter(call: call, project: convergence.project, progress: progress)
       starting.waitsForAll = call.flags.isOn("wait")
-      if call.flags.int("wait-timeout") > 0 { starting.timeout = .seconds(call.flags.int("wait-timeout")) }
+      if call.flags.intValue("wait-timeout") > 0 { starting.timeout = .seconds(call.flags.intValue("wait-timeout")) }
       try starting.start()
     }
   }
 
   // MARK: Attached
 
-  private static func startAttached(_ project: Project, _ call: ComposeInvocation) throws(CLIError) {
-    try Create.create(project, call, "Running")
+  private static func startAttached(_ project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) {
+    try ComposeCreateCommand.createContainers(project, call, "Running")
     let followed = try followedServices(project, call)
     let follower = LogFollower(call, project: project.name, services: call.arguments.isEmpty ? [] : followed)
     follower.separatesErrors = true
     defer { follower.close() }
-    try attach(followed, project, follower, call)
+    try attachToContainers(followed, project, follower, call)
     var firstExit: Int32?
     var chosenExit: Int32?
-    let chosen = call.flags.text("exit-code-from")
+    let chosen = call.flags.stringValue("exit-code-from")
     let onlyFailures = call.flags.isOn("abort-on-container-failure")
     let aborts = call.flags.isOn("abort-on-container-exit") || onlyFailures || !chosen.isEmpty
     follower.onExit = { service, code in
@@ -116,7 +116,7 @@ enum Up {
       if firstExit == nil, !(onlyFailures && code == 0) { firstExit = code }
     }
     try follower.subscribeToEvents()
-    let quiet = Progress(session: call.session, mode: .quiet, title: "")
+    let quiet = ComposeProgressDisplay(session: call.session, mode: .quiet, title: "")
     var starting = ServiceStarter(call: call, project: project, progress: quiet)
     starting.onPoll = { () throws(CLIError) in while try follower.poll() {} }
     do throws(CLIError) { try starting.start() } catch { if error.status != 130 { throw error } }
@@ -131,8 +131,8 @@ enum Up {
         } else {
           call.session.warn("Aborting on container exit...")
         }
-        let progress = Progress(session: call.session, mode: .plain, title: "")
-        try Stop.stop(project, call.arguments, call, progress)
+        let progress = ComposeProgressDisplay(session: call.session, mode: .plain, title: "")
+        try ComposeStopCommand.stopServices(project, call.arguments, call, progress)
       } else {
         call.engine.sleep(.milliseconds(50))
       }
@@ -142,27 +142,27 @@ enum Up {
   }
 
   /// Returns the services whose output is shown. By default, those started only as dependencies are left out.
-  private static func followedServices(_ project: Project, _ call: ComposeInvocation) throws(CLIError) -> [String] {
+  private static func followedServices(_ project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) -> [String] {
     let flags = call.flags
-    var names = flags.list("attach")
+    var names = flags.allValues("attach")
     if let unknown = names.first(where: { !project.services.contains($0) }) {
       throw CLIError("cannot attach to services not included in up: \(unknown)")
     }
     if names.isEmpty {
-      let reach: Project.SelectionScope = flags.isOn("attach-dependencies") ? .dependencies : .none
-      names = try project.names(from: call.arguments, reaching: reach)
+      let reach: ComposeProject.SelectionScope = flags.isOn("attach-dependencies") ? .dependencies : .none
+      names = try project.serviceNames(from: call.arguments, reaching: reach)
         .filter { project.services[$0]?["attach"].bool != false }
     }
-    return names.filter { !flags.list("no-attach").contains($0) }
+    return names.filter { !flags.allValues("no-attach").contains($0) }
   }
 
-  private static func attach(
-    _ services: [String], _ project: Project, _ follower: LogFollower, _ call: ComposeInvocation
+  private static func attachToContainers(
+    _ services: [String], _ project: ComposeProject, _ follower: LogFollower, _ call: ComposeInvocation
   ) throws(CLIError) {
-    let replicas = try call.engine.replicas(ComposeContainerQuery(project: project.name))
+    let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
       .filter { services.contains($0.service) }.sorted { $0.name < $1.name }
     if replicas.isEmpty { return }
-    follower.announce(replicas)
+    follower.printAttachingMessage(replicas)
     for replica in replicas { try follower.attach(replica) }
   }
 }

@@ -14,10 +14,10 @@ struct ComposeContainer: Sendable {
   }
 
   var id: String { json["Id"].string ?? "" }
-  func label(_ name: String) -> String { json["Labels"][name].string ?? "" }
-  var service: String { label(ComposeLabel.service) }
-  var number: Int { Int(label(ComposeLabel.number)) ?? 0 }
-  var isOneOff: Bool { label(ComposeLabel.oneOff) == "True" }
+  func labelValue(_ name: String) -> String { json["Labels"][name].string ?? "" }
+  var service: String { labelValue(ComposeLabel.service) }
+  var number: Int { Int(labelValue(ComposeLabel.number)) ?? 0 }
+  var isOneOff: Bool { labelValue(ComposeLabel.oneOff) == "True" }
 
   /// The container's name. Names with a second slash are link aliases and are skipped.
   var name: String {
@@ -28,10 +28,10 @@ struct ComposeContainer: Sendable {
 
   /// The container's name in logs: without the project prefix, unless `container_name` sets it.
   var shortName: String {
-    let project = label(ComposeLabel.project)
+    let project = labelValue(ComposeLabel.project)
     let name = name
     for separator in ["-", "_"]
-    where name == [project, service, label(ComposeLabel.number)].joined(separator: separator) {
+    where name == [project, service, labelValue(ComposeLabel.number)].joined(separator: separator) {
       return String(name.dropFirst(project.count + 1))
     }
     return name
@@ -40,10 +40,10 @@ struct ComposeContainer: Sendable {
 
 /// A filter that selects containers of a Compose project.
 struct ComposeContainerQuery {
-  enum OneOffs { case with, without }
+  enum OneOffContainerFilter { case with, without }
 
   var project: String
-  var oneOffs = OneOffs.without
+  var oneOffs = OneOffContainerFilter.without
   /// Whether stopped containers are included.
   var hasStopped = true
   var services: [String] = []
@@ -51,8 +51,8 @@ struct ComposeContainerQuery {
   /// Whether only containers with a config-hash label match. Compose omits this filter when starting services.
   var hasHash = true
 
-  var query: Query {
-    var filters = Filters(("label", "\(ComposeLabel.project)=\(project)"))
+  var query: URLQueryParameters {
+    var filters = APIListFilters(("label", "\(ComposeLabel.project)=\(project)"))
     if hasHash { filters.add("label", ComposeLabel.hash) }
     if services.count == 1 { filters.add("label", "\(ComposeLabel.service)=\(services[0])") }
     if oneOffs == .without { filters.add("label", "\(ComposeLabel.oneOff)=False") }
@@ -65,18 +65,18 @@ struct ComposeContainerQuery {
 
 extension DaemonClient {
   /// Lists the containers of a project that match `query`.
-  func replicas(_ query: ComposeContainerQuery) throws(CLIError) -> [ComposeContainer] {
+  func listComposeContainers(_ query: ComposeContainerQuery) throws(CLIError) -> [ComposeContainer] {
     let all = (try get("/containers/json", query.query).array ?? []).map { ComposeContainer($0) }
     return query.services.count > 1 ? all.filter { query.services.contains($0.service) } : all
   }
 
   /// Returns a service's running container with the lowest number, preferring regular containers to one-off ones.
-  func replica(
-    of service: String, in project: String, number: Int = 0, oneOffs: ComposeContainerQuery.OneOffs = .with
+  func findRunningContainer(
+    of service: String, in project: String, number: Int = 0, oneOffs: ComposeContainerQuery.OneOffContainerFilter = .with
   ) throws(CLIError) -> ComposeContainer {
     let query = ComposeContainerQuery(
       project: project, oneOffs: oneOffs, hasStopped: false, services: [service], number: number)
-    let found = try replicas(query).min { ($0.isOneOff ? 1 : 0, $0.number) < ($1.isOneOff ? 1 : 0, $1.number) }
+    let found = try listComposeContainers(query).min { ($0.isOneOff ? 1 : 0, $0.number) < ($1.isOneOff ? 1 : 0, $1.number) }
     if let found { return found }
     throw CLIError("service \(service.goQuoted) is not running\(number > 0 ? " container #\(number)" : "")")
   }

@@ -5,9 +5,9 @@ import SimBase
 /// Builds the body of `POST /containers/create` for a service's container. Unset fields are omitted.
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`getCreateConfigs`).
-struct ContainerRequest {
-  let project: Project
-  let service: Service
+struct ComposeContainerCreateRequest {
+  let project: ComposeProject
+  let service: ComposeProjectService
   /// The container's number within its service; nil for a one-off container of `run`.
   let number: Int?
   /// The container's final name. A replacement container is created under a temporary name first.
@@ -26,12 +26,12 @@ struct ContainerRequest {
   var takesInput = false
   var removesItself = false
 
-  func body() throws(CLIError) -> JSON {
+  func makeRequestBody() throws(CLIError) -> JSON {
     var body = JSON.object([])
-    func copy(_ keys: [(String, String)], to json: inout JSON) {
+    func copyFields(_ keys: [(String, String)], to json: inout JSON) {
       for (own, theirs) in keys { if let value = service.json[field: own] { json[field: theirs] = value } }
     }
-    copy(
+    copyFields(
       [
         ("hostname", "Hostname"), ("domainname", "Domainname"), ("user", "User"), ("tty", "Tty"),
         ("stdin_open", "OpenStdin"), ("working_dir", "WorkingDir"), ("stop_signal", "StopSignal"),
@@ -50,13 +50,13 @@ struct ContainerRequest {
       })
     body[field: "Cmd"] = service["command"]
     body[field: "Entrypoint"] = service["entrypoint"]
-    body[field: "Image"] = .string(project.image(of: service))
+    body[field: "Image"] = .string(project.imageName(of: service))
     body[field: "Labels"] = .object(allLabels.map { .init($0.key, .string($0.value)) })
-    if let health = service.json[field: "healthcheck"] { body[field: "Healthcheck"] = healthcheck(health) }
+    if let health = service.json[field: "healthcheck"] { body[field: "Healthcheck"] = encodeHealthcheck(health) }
     if let grace = parseNanoseconds(service["stop_grace_period"]) {
       body[field: "StopTimeout"] = .int(grace / 1_000_000_000)
     }
-    body[field: "HostConfig"] = try hostConfig()
+    body[field: "HostConfig"] = try makeHostConfig()
     let endpoints = endpoints
     if !endpoints.isEmpty {
       body[field: "NetworkingConfig"] = ["EndpointsConfig": .object(endpoints.map { .init($0.name, $0.settings) })]
@@ -86,7 +86,7 @@ struct ContainerRequest {
 
   private func parseNanoseconds(_ json: JSON) -> Int64? { json.string.flatMap { Duration(go: $0) }?.nanoseconds }
 
-  private func healthcheck(_ json: JSON) -> JSON {
+  private func encodeHealthcheck(_ json: JSON) -> JSON {
     var result: JSON = ["Test": json["disable"].bool == true ? ["NONE"] : json["test"]]
     for (own, theirs) in [
       ("interval", "Interval"), ("timeout", "Timeout"), ("start_period", "StartPeriod"),
@@ -112,9 +112,9 @@ struct ContainerRequest {
 
   // MARK: Host configuration
 
-  private func hostConfig() throws(CLIError) -> JSON {
-    var host = HostResources(service: service).json
-    let (binds, mounts) = try MountList(project: project, service: service, inherited: inherited).bindsAndMounts()
+  private func makeHostConfig() throws(CLIError) -> JSON {
+    var host = HostConfigResourceEncoder(service: service).json
+    let (binds, mounts) = try ServiceMountConverter(project: project, service: service, inherited: inherited).bindsAndMounts()
     if !binds.isEmpty { host[field: "Binds"] = .array(binds.map { .string($0) }) }
     if !mounts.isEmpty { host[field: "Mounts"] = .array(mounts) }
     host[field: "NetworkMode"] = .string(networkMode)
@@ -128,16 +128,16 @@ struct ContainerRequest {
   }
 
   private var restartPolicy: JSON {
-    func policy(_ condition: String, _ attempts: Int64) -> JSON {
+    func encodeRestartPolicy(_ condition: String, _ attempts: Int64) -> JSON {
       let names = ["none": "no", "any": "always"]
       return ["Name": .string(names[condition] ?? condition), "MaximumRetryCount": .int(attempts)]
     }
     if let deployed = service["deploy"][field: "restart_policy"] {
-      return policy(deployed["condition"].string ?? "", deployed["max_attempts"].int ?? 0)
+      return encodeRestartPolicy(deployed["condition"].string ?? "", deployed["max_attempts"].int ?? 0)
     }
     let text = service["restart"].string ?? ""
-    let (condition, attempts) = text.cut(":") ?? (text, "0")
-    return policy(condition, Int64(attempts) ?? 0)
+    let (condition, attempts) = text.splitOnce(":") ?? (text, "0")
+    return encodeRestartPolicy(condition, Int64(attempts) ?? 0)
   }
 
   // MARK: Networks
@@ -153,11 +153,11 @@ struct ContainerRequest {
     if service["network_mode"].string != nil { return [] }
     return service.networks.compactMap { key in
       guard let network = project.networks[key] else { return nil }
-      return (network["name"].string ?? key, endpoint(service["networks"][key], isFirst: key == service.networks.first))
+      return (network["name"].string ?? key, makeEndpointSettings(service["networks"][key], isFirst: key == service.networks.first))
     }
   }
 
-  private func endpoint(_ json: JSON, isFirst: Bool) -> JSON {
+  private func makeEndpointSettings(_ json: JSON, isFirst: Bool) -> JSON {
     let aliases = [name] + (hasAliases ? [service.name] + json["aliases"].texts : [])
     var settings: JSON = ["IPAMConfig": .null, "Links": .null, "Aliases": .array(aliases.map { .string($0) })]
     if !links.isEmpty { settings[field: "Links"] = .array(links.map { .string($0) }) }

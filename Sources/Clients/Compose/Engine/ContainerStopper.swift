@@ -7,7 +7,7 @@ import SimBase
 /// Source: docker/compose `pkg/compose/down.go`.
 struct ContainerStopper {
   let engine: DaemonClient
-  let progress: Progress
+  let progress: ComposeProgressDisplay
   /// Seconds until a container is killed; nil uses the container's own stop timeout.
   var timeout: String?
 
@@ -15,19 +15,19 @@ struct ContainerStopper {
   func stop(_ replicas: [ComposeContainer]) throws(CLIError) {
     if replicas.isEmpty { return }
     progress.begin(replicas.map(\.name), "Stopping")
-    let query: Query = timeout.map { ["t": $0] } ?? [:]
-    try sendToEach(replicas, "POST", "/stop", query, done: "Stopped", failed: "Error while Stopping")
+    let query: URLQueryParameters = timeout.map { ["t": $0] } ?? [:]
+    try sendRequestToEach(replicas, "POST", "/stop", query, done: "Stopped", failed: "Error while Stopping")
   }
 
-  func remove(_ replicas: [ComposeContainer], query: Query) throws(CLIError) {
+  func remove(_ replicas: [ComposeContainer], query: URLQueryParameters) throws(CLIError) {
     if replicas.isEmpty { return }
     progress.begin(replicas.map(\.name), "Removing")
-    try sendToEach(replicas, "DELETE", "", query, done: "Removed", failed: "Error while Removing")
+    try sendRequestToEach(replicas, "DELETE", "", query, done: "Removed", failed: "Error while Removing")
   }
 
   /// Sends the same request for each container and shows the result. A missing container is not an error.
-  func sendToEach(
-    _ replicas: [ComposeContainer], _ method: String, _ action: String, _ query: Query, done: String, failed: String
+  func sendRequestToEach(
+    _ replicas: [ComposeContainer], _ method: String, _ action: String, _ query: URLQueryParameters, done: String, failed: String
   ) throws(CLIError) {
     let answers = engine.send(together: replicas.map { (method, "/containers/\($0.id)\(action)", query) })
     var failure: CLIError?
@@ -45,7 +45,7 @@ struct ContainerStopper {
 
 extension ComposeInvocation {
   /// Prompts the user and returns true only if the answer is `y` or `yes`.
-  func confirms(_ question: String) -> Bool {
+  func askForConfirmation(_ question: String) -> Bool {
     session.write(session.host.isTerminal(.output) ? "? \(question) (y/N) " : question)
     return ["y", "yes"].contains(session.readLine().trimmed().lowercased())
   }

@@ -3,15 +3,15 @@ import EngineTypes
 import SimBase
 
 /// Options that control how a project's containers are created and recreated.
-struct CreateOptions {
-  enum Recreation { case changed, always, never }
+struct ComposeCreateOptions {
+  enum RecreatePolicy { case changed, always, never }
 
   /// The services named on the command line; empty means all.
   var services: [String] = []
   /// When the containers of the named services are recreated.
-  var recreation = Recreation.changed
+  var recreation = RecreatePolicy.changed
   /// When the containers of dependencies are recreated.
-  var recreationOfOthers = Recreation.changed
+  var recreationOfOthers = RecreatePolicy.changed
   /// Whether a recreated container inherits the anonymous volumes of the one it replaces.
   var inherits = true
   var timeout: String?
@@ -26,18 +26,18 @@ struct CreateOptions {
 /// Reconciles a project's containers with its Compose file by creating, recreating and removing them.
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`create`), `pkg/compose/convergence.go`.
-final class Convergence {
+final class ProjectReconciler {
   let call: ComposeInvocation
-  private(set) var project: Project
-  let progress: Progress
-  let options: CreateOptions
+  private(set) var project: ComposeProject
+  let progress: ComposeProgressDisplay
+  let options: ComposeCreateOptions
   /// The current containers of each service.
   private var replicas = SortedMap<String, [ComposeContainer]>()
   private var images = SortedMap<String, String>()
   private var networks = SortedMap<String, String>()
   private var volumes = SortedMap<String, String>()
 
-  init(_ call: ComposeInvocation, _ project: Project, _ options: CreateOptions, _ progress: Progress) {
+  init(_ call: ComposeInvocation, _ project: ComposeProject, _ options: ComposeCreateOptions, _ progress: ComposeProgressDisplay) {
     self.call = call
     self.project = project
     self.options = options
@@ -50,7 +50,7 @@ final class Convergence {
   }
 
   /// Creates missing images, networks, volumes and containers, but starts nothing.
-  func create() throws(CLIError) {
+  func createMissingResources() throws(CLIError) {
     try project.checkContainerNames()
     // docker-compose 1.29 created networks before it pulled images.
     if call.form == .standalone { try ensureResources() }
@@ -59,20 +59,20 @@ final class Convergence {
     supply.isQuiet = options.isQuiet
     images = try supply.ensureImages(progress)
     if call.form == .plugin { try ensureResources() }
-    let found = try engine.replicas(ComposeContainerQuery(project: project.name, oneOffs: .with))
-    try handleOrphans(found)
+    let found = try engine.listComposeContainers(ComposeContainerQuery(project: project.name, oneOffs: .with))
+    try removeOrWarnAboutOrphans(found)
     for replica in found where !replica.isOneOff { replicas[replica.service, default: []].append(replica) }
-    for wave in project.waves { for name in wave { try ensureService(name) } }
+    for wave in project.dependencyLevels { for name in wave { try ensureService(name) } }
   }
 
   private func ensureResources() throws(CLIError) {
-    var resources = ProjectResources(call: call, project: project, progress: progress)
+    var resources = ProjectResourceProvisioner(call: call, project: project, progress: progress)
     resources.assumesYes = options.assumesYes
     networks = try resources.ensureNetworks()
     volumes = try resources.ensureVolumes()
   }
 
-  private func handleOrphans(_ found: [ComposeContainer]) throws(CLIError) {
+  private func removeOrWarnAboutOrphans(_ found: [ComposeContainer]) throws(CLIError) {
     let orphans = found.filter { project.isOrphan($0) }
     if orphans.isEmpty || options.ignoresOrphans { return }
     if options.removesOrphans {
@@ -105,7 +105,7 @@ final class Convergence {
     for (replica, isOld) in sorted.prefix(service.scale) {
       if isOld {
         try stopDependents(of: name)
-        kept.append(try recreate(replica, service))
+        kept.append(try recreateContainer(replica, service))
       } else {
         if replica.state == "running" { progress.reportContainer(replica.name, "Running", .done) }
         kept.append(replica)
@@ -119,15 +119,15 @@ final class Convergence {
     replicas[name] = kept
   }
 
-  private func createContainers(_ service: Service, numbers: [Int]) throws(CLIError) -> [ComposeContainer] {
+  private func createContainers(_ service: ComposeProjectService, numbers: [Int]) throws(CLIError) -> [ComposeContainer] {
     let names = numbers.map { project.containerName(of: service, $0) }
     progress.begin(names, "Creating")
     var result: [ComposeContainer] = []
     for (number, name) in zip(numbers, names) {
-      var request = request(service, number)
-      request.links = links(of: service, number)
+      var request = makeCreateRequest(service, number)
+      request.links = containerLinks(of: service, number)
       do throws(CLIError) {
-        result.append(try create(request, named: name))
+        result.append(try createContainer(request, named: name))
       } catch {
         progress.reportContainer(name, error.message, .failed)
         throw error
@@ -137,30 +137,30 @@ final class Convergence {
     return result
   }
 
-  private func request(_ service: Service, _ number: Int?) -> ContainerRequest {
-    var request = ContainerRequest(
+  private func makeCreateRequest(_ service: ComposeProjectService, _ number: Int?) -> ComposeContainerCreateRequest {
+    var request = ComposeContainerCreateRequest(
       project: project, service: service, number: number, name: project.containerName(of: service, number ?? 1))
-    request.imageID = images[project.image(of: service)] ?? ""
+    request.imageID = images[project.imageName(of: service)] ?? ""
     return request
   }
 
-  private func create(_ request: ContainerRequest, named name: String) throws(CLIError) -> ComposeContainer {
-    try engine.create(request, named: name) { progress.report(request.service.name, "", .warning, text: $0) }
+  private func createContainer(_ request: ComposeContainerCreateRequest, named name: String) throws(CLIError) -> ComposeContainer {
+    try engine.createComposeContainer(request, named: name) { progress.report(request.service.name, "", .warning, text: $0) }
   }
 
   /// Creates a replacement under a temporary name, removes the old container, and renames the replacement.
-  private func recreate(_ old: ComposeContainer, _ service: Service) throws(CLIError) -> ComposeContainer {
+  private func recreateContainer(_ old: ComposeContainer, _ service: ComposeProjectService) throws(CLIError) -> ComposeContainer {
     progress.reportContainer(old.name, "Recreate")
     do throws(CLIError) {
       let name = project.containerName(of: service, old.number)
       let passing = "\(old.id.prefix(12))_\(name)"
-      var request = request(service, old.number)
-      request.links = links(of: service, old.number)
+      var request = makeCreateRequest(service, old.number)
+      request.links = containerLinks(of: service, old.number)
       request.labels = [
         (ComposeLabel.replaces, service.containerName ?? "\(service.name)\(project.separator)\(old.number)")
       ]
       if options.inherits { request.inherited = try anonymousVolumes(of: old, service) }
-      let new = try create(request, named: passing)
+      let new = try createContainer(request, named: passing)
       try engine.post("/containers/\(old.id)/stop", options.timeout.map { ["t": $0] } ?? [:])
       try engine.delete("/containers/\(old.id)")
       try engine.post("/containers/\(new.id)/rename", ["name": name])
@@ -175,10 +175,10 @@ final class Convergence {
   }
 
   /// Returns a container's anonymous volumes: those of its image, and those that the service gives no source for.
-  private func anonymousVolumes(of old: ComposeContainer, _ service: Service) throws(CLIError) -> [JSON] {
+  private func anonymousVolumes(of old: ComposeContainer, _ service: ComposeProjectService) throws(CLIError) -> [JSON] {
     let mounts = (old.json["Mounts"].array ?? []).filter { $0["Type"].string == "volume" }
     if mounts.isEmpty { return [] }
-    let image = try engine.get("/images/\(pathEscaped(project.image(of: service)))/json")
+    let image = try engine.get("/images/\(pathEscaped(project.imageName(of: service)))/json")
     let volumes = service["volumes"].array ?? []
     return mounts.compactMap { mount in
       let target = mount["Destination"].string ?? ""
@@ -205,14 +205,14 @@ final class Convergence {
 
   // MARK: Comparing
 
-  private func isOutdated(_ replica: ComposeContainer, _ service: Service, _ policy: CreateOptions.Recreation) -> Bool {
+  private func isOutdated(_ replica: ComposeContainer, _ service: ComposeProjectService, _ policy: ComposeCreateOptions.RecreatePolicy) -> Bool {
     switch policy {
     case .always: return true
     case .never: return false
     case .changed: break
     }
-    if replica.label(ComposeLabel.hash) != service.hash { return true }
-    if replica.label(ComposeLabel.image) != images[project.image(of: service)] ?? "" { return true }
+    if replica.labelValue(ComposeLabel.hash) != service.hash { return true }
+    if replica.labelValue(ComposeLabel.image) != images[project.imageName(of: service)] ?? "" { return true }
     let attached = (replica.json["NetworkSettings"]["Networks"].fields ?? []).map { $0.value["NetworkID"].string ?? "" }
     if replica.state == "running" {
       let missing = service.networks.contains { networks[$0] != "swarm" && !attached.contains(networks[$0] ?? "") }
@@ -225,8 +225,8 @@ final class Convergence {
   }
 
   /// Replaces service names with container IDs in `network_mode`, `ipc`, `pid` and `volumes_from`.
-  private func resolveServiceReferences(_ service: inout Service) throws(CLIError) {
-    func first(_ name: String, _ what: String) throws(CLIError) -> String {
+  private func resolveServiceReferences(_ service: inout ComposeProjectService) throws(CLIError) {
+    func firstContainerID(_ name: String, _ what: String) throws(CLIError) -> String {
       guard let found = (replicas[name] ?? []).min(by: { $0.name < $1.name }) else {
         throw CLIError("cannot share \(what) with service \(name): container missing")
       }
@@ -234,22 +234,22 @@ final class Convergence {
     }
     for (key, what) in [("network_mode", "network namespace"), ("ipc", "IPC namespace"), ("pid", "PID namespace")] {
       guard let text = service[key].string, text.hasPrefix("service:") else { continue }
-      service.set(key, .string("container:" + (try first(String(text.dropFirst(8)), what))))
+      service.setField(key, .string("container:" + (try firstContainerID(String(text.dropFirst(8)), what))))
     }
     if !service["volumes_from"].isNull {
-      service.set(
+      service.setField(
         "volumes_from",
         try service["volumes_from"].mapElements { (entry) throws(CLIError) in
-          let parts = (entry.string ?? "").pieces(separatedBy: ":")
-          return .string(parts[0] == "container" && parts.count > 1 ? parts[1] : try first(parts[0], "volume"))
+          let parts = (entry.string ?? "").splitKeepingEmpty(separatedBy: ":")
+          return .string(parts[0] == "container" && parts.count > 1 ? parts[1] : try firstContainerID(parts[0], "volume"))
         })
     }
   }
 
-  private func links(of service: Service, _ number: Int) -> [String] {
+  private func containerLinks(of service: ComposeProjectService, _ number: Int) -> [String] {
     var result: [String] = []
     for text in service["links"].texts {
-      let (name, alias) = text.cut(":") ?? (text, text)
+      let (name, alias) = text.splitOnce(":") ?? (text, text)
       for replica in replicas[name] ?? [] {
         result += [alias, "\(name)-\(number)", "\(project.name)-\(name)-\(number)"].map { "\(replica.name):\($0)" }
       }
@@ -258,9 +258,9 @@ final class Convergence {
   }
 }
 
-extension Project {
+extension ComposeProject {
   /// Returns the name of a service's container. Numbers start at 1.
-  func containerName(of service: Service, _ number: Int) -> String {
+  func containerName(of service: ComposeProjectService, _ number: Int) -> String {
     service.containerName ?? [name, service.name, String(number)].joined(separator: separator)
   }
 
@@ -273,10 +273,10 @@ extension Project {
 
 extension DaemonClient {
   /// Creates and inspects a container. Before API 1.44, additional networks are connected one at a time.
-  func create(
-    _ request: ContainerRequest, named name: String, warning: (String) -> Void
+  func createComposeContainer(
+    _ request: ComposeContainerCreateRequest, named name: String, warning: (String) -> Void
   ) throws(CLIError) -> ComposeContainer {
-    let answer = try post("/containers/create", ["name": name], body: try request.body())
+    let answer = try post("/containers/create", ["name": name], body: try request.makeRequestBody())
     for text in answer["Warnings"].array ?? [] { warning(text.string ?? "") }
     let id = answer["Id"].string ?? ""
     if naturallyPrecedes(version, "1.44") {

@@ -7,8 +7,8 @@ import SimBase
 /// Source: docker/compose `pkg/compose/convergence.go` (`waitDependencies`).
 struct DependencyWaiter {
   let call: ComposeInvocation
-  let project: Project
-  let progress: Progress
+  let project: ComposeProject
+  let progress: ComposeProgressDisplay
   var onPoll: () throws(CLIError) -> Void = {}
   var timeout: Duration?
   /// Whether the wait is for the whole project (`--wait`). This selects the timeout message.
@@ -16,14 +16,14 @@ struct DependencyWaiter {
 
   private struct PendingDependency {
     var name: String
-    var dependency: Dependency
+    var dependency: ServiceDependency
     var replicas: [ComposeContainer]
   }
 
   private enum ConditionStatus { case waiting, done(String), failed(String, skips: String) }
 
   init(
-    call: ComposeInvocation, project: Project, progress: Progress, meanwhile: @escaping () throws(CLIError) -> Void = {}
+    call: ComposeInvocation, project: ComposeProject, progress: ComposeProgressDisplay, meanwhile: @escaping () throws(CLIError) -> Void = {}
   ) {
     self.call = call
     self.project = project
@@ -33,7 +33,7 @@ struct DependencyWaiter {
 
   /// Waits until every dependency meets its condition. Throws at the first required dependency that fails.
   func wait(
-    for dependencies: SortedMap<String, Dependency>, by dependant: String, among replicas: [ComposeContainer]
+    for dependencies: SortedMap<String, ServiceDependency>, by dependant: String, among replicas: [ComposeContainer]
   ) throws(CLIError) {
     var waits: [PendingDependency] = []
     for (name, dependency) in dependencies where dependency.condition != "service_started" {
@@ -57,7 +57,7 @@ struct DependencyWaiter {
       try onPoll()
       if call.session.host.isInterrupted { throw CLIError("", status: 130) }
       var left: [PendingDependency] = []
-      for wait in waits { if try !isSettled(wait) { left.append(wait) } }
+      for wait in waits { if try !checkAndReportCondition(wait) { left.append(wait) } }
       waits = left
       if let end, !waits.isEmpty, call.session.now > end {
         throw CLIError(
@@ -66,19 +66,19 @@ struct DependencyWaiter {
     }
   }
 
-  private func isSettled(_ wait: PendingDependency) throws(CLIError) -> Bool {
-    func show(_ status: String, _ state: Progress.State) {
+  private func checkAndReportCondition(_ wait: PendingDependency) throws(CLIError) -> Bool {
+    func reportStatus(_ status: String, _ state: ComposeProgressDisplay.State) {
       for replica in wait.replicas { progress.reportContainer(replica.name, status, state) }
     }
     switch try checkCondition(wait) {
     case .waiting: return false
-    case .done(let status): show(status, .done)
+    case .done(let status): reportStatus(status, .done)
     case .failed(let words, let skips):
       if wait.dependency.isRequired {
-        show(wait.dependency.condition == "service_completed_successfully" ? words : "Error", .failed)
+        reportStatus(wait.dependency.condition == "service_completed_successfully" ? words : "Error", .failed)
         throw CLIError(words)
       }
-      show("Skipped: optional dependency \(skips)", .warning)
+      reportStatus("Skipped: optional dependency \(skips)", .warning)
       call.notices.warn("optional dependency \(skips)")
     }
     return true
@@ -97,22 +97,22 @@ struct DependencyWaiter {
         return code == 0 ? .done("Exited") : .failed("service \(words)", skips: words)
       }
       let isLenient = wait.dependency.condition == "running_or_healthy"
-      func failure(_ reason: String) -> ConditionStatus {
+      func failedStatus(_ reason: String) -> ConditionStatus {
         let words = "container \(replica.name) \(reason)"
         return .failed(
           isLenient ? words : "dependency failed to start: \(words)", skips: "\(name) failed to start: \(words)")
       }
-      if status == "exited" { return failure("exited (\(code))") }
+      if status == "exited" { return failedStatus("exited (\(code))") }
       if isLenient, container["Config"]["Healthcheck"]["Test"].isNull {
         if status != "running" { return .waiting }
         continue
       }
       switch state["Health"]["Status"].string {
       case "healthy": continue
-      case "unhealthy": return failure("is unhealthy")
+      case "unhealthy": return failedStatus("is unhealthy")
       case "starting": return .waiting
-      case nil: return failure("has no healthcheck configured")
-      case let other?: return failure("had unexpected health status \(other.goQuoted)")
+      case nil: return failedStatus("has no healthcheck configured")
+      case let other?: return failedStatus("had unexpected health status \(other.goQuoted)")
       }
     }
     return wait.dependency.condition == "service_completed_successfully" ? .waiting : .done("Healthy")

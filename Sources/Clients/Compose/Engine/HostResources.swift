@@ -5,8 +5,8 @@ import SimBase
 /// Converts a service's resource limits and privileges into fields of `HostConfig`.
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`getDeployResources`).
-struct HostResources {
-  let service: Service
+struct HostConfigResourceEncoder {
+  let service: ComposeProjectService
 
   var json: JSON {
     var host = JSON.object([])
@@ -18,7 +18,7 @@ struct HostResources {
       host[field: "ExtraHosts"] = .array(
         hosts.map { entry in
           let text = entry.string ?? ""
-          return .string(text.cut("=").map { "\($0.before):\($0.after)" } ?? text)
+          return .string(text.splitOnce("=").map { "\($0.before):\($0.after)" } ?? text)
         })
     }
     if let processors = service["cpus"].double {
@@ -28,7 +28,7 @@ struct HostResources {
     if let logging = service.json[field: "logging"] {
       host[field: "LogConfig"] = ["Type": .string(logging["driver"].string ?? ""), "Config": logging["options"]]
     }
-    let places = service["tmpfs"].texts.map { $0.cut(":") ?? ($0, "") }
+    let places = service["tmpfs"].texts.map { $0.splitOnce(":") ?? ($0, "") }
     if !places.isEmpty { host[field: "Tmpfs"] = .object(places.map { .init($0.0, .string($0.1)) }) }
     if let devices = service["devices"].array {
       host[field: "Devices"] = .array(

@@ -7,7 +7,7 @@ import SimBase
 /// The streams are polled in turn without blocking, so that no container delays another's output.
 /// Source: docker/compose `pkg/compose/monitor.go`, `pkg/compose/attach.go`, `pkg/compose/logs.go`.
 final class LogFollower {
-  private struct Source {
+  private struct ContainerOutputStream {
     var name: String
     var stream: any EngineStream
     var frames: LogFrameDecoder
@@ -20,7 +20,7 @@ final class LogFollower {
   /// The services that are followed; empty means all.
   private let services: [String]
   private var printer: LogPrinter
-  private var sources: [Source] = []
+  private var sources: [ContainerOutputStream] = []
   private var events: (any EngineStream)?
   private var eventLines = LineBuffer()
   /// The IDs of containers that have not exited. The command runs until there are none.
@@ -48,18 +48,18 @@ final class LogFollower {
 
   /// Subscribes to the project's container events. Call this before starting the containers.
   func subscribeToEvents() throws(CLIError) {
-    let known = try engine.replicas(ComposeContainerQuery(project: project))
+    let known = try engine.listComposeContainers(ComposeContainerQuery(project: project))
     alive = Set(known.filter { services.isEmpty || services.contains($0.service) }.map(\.id))
-    let filters = Filters(("type", "container"), ("label", "\(ComposeLabel.project)=\(project)"))
+    let filters = APIListFilters(("type", "container"), ("label", "\(ComposeLabel.project)=\(project)"))
     events = try engine.open("GET", "/events", filters.query)
   }
 
   /// Prints "Attaching to …". As `docker-compose`, also registers all names at once to fix the prefix width.
-  func announce(_ replicas: [ComposeContainer]) {
+  func printAttachingMessage(_ replicas: [ComposeContainer]) {
     let isLegacy = call.form == .standalone
     let names = replicas.map { isLegacy ? $0.name : $0.shortName }
     call.session.print("Attaching to \(names.joined(separator: ", "))")
-    if isLegacy { for replica in replicas { printer.register(replica.shortName) } }
+    if isLegacy { for replica in replicas { printer.registerContainer(replica.shortName) } }
   }
 
   /// Attaches to a container before it starts, so that none of its output is lost.
@@ -67,32 +67,32 @@ final class LogFollower {
     let isTerminal = try engine.get("/containers/\(replica.id)/json")["Config"]["Tty"].bool == true
     let attachment = ContainerAttachment(
       id: replica.id, hasInput: true, hasOutput: true, hasErrors: true, isTerminal: isTerminal)
-    add(replica.shortName, try attachment.open(in: call.session), isTerminal)
+    addStream(replica.shortName, try attachment.openAttachStream(in: call.session), isTerminal)
     attached.insert(replica.id)
   }
 
   /// Reads a container's logs.
-  func read(_ id: String, named name: String, _ query: Query) throws(CLIError) {
+  func openLogStream(_ id: String, named name: String, _ query: URLQueryParameters) throws(CLIError) {
     let isTerminal = try engine.get("/containers/\(id)/json")["Config"]["Tty"].bool == true
-    add(name, try engine.open("GET", "/containers/\(id)/logs", query), isTerminal)
+    addStream(name, try engine.open("GET", "/containers/\(id)/logs", query), isTerminal)
   }
 
-  private func add(_ name: String, _ stream: any EngineStream, _ isTerminal: Bool) {
-    sources.append(Source(name: name, stream: stream, frames: LogFrameDecoder(isFramed: !isTerminal)))
+  private func addStream(_ name: String, _ stream: any EngineStream, _ isTerminal: Bool) {
+    sources.append(ContainerOutputStream(name: name, stream: stream, frames: LogFrameDecoder(isFramed: !isTerminal)))
   }
 
   /// Prints the available output and events without blocking. Returns whether anything was read.
   @discardableResult
   func poll() throws(CLIError) -> Bool {
     var hasRead = false
-    var left: [Source] = []
+    var left: [ContainerOutputStream] = []
     for var source in sources {
       if let bytes = source.stream.readNow() {
         if !bytes.isEmpty { hasRead = true }
-        print(bytes, of: &source)
+        printOutput(bytes, of: &source)
         left.append(source)
       } else {
-        finish(&source)
+        flushAndClose(&source)
         hasRead = true
       }
       if let failure = source.frames.failure { throw failure }
@@ -112,17 +112,17 @@ final class LogFollower {
   }
 
   /// Follows until all containers have exited or the user interrupts.
-  func run() throws(CLIError) {
+  func followUntilExit() throws(CLIError) {
     while !isOver, !call.session.host.isInterrupted {
       if try !poll() { engine.sleep(.milliseconds(50)) }
     }
   }
 
   /// Prints each stream to its end, one after another. Used for logs without `--follow`.
-  func drain() throws(CLIError) {
+  func printRemainingOutput() throws(CLIError) {
     for var source in sources {
-      while let bytes = source.stream.read() { print(bytes, of: &source) }
-      finish(&source)
+      while let bytes = source.stream.read() { printOutput(bytes, of: &source) }
+      flushAndClose(&source)
       if let failure = source.frames.failure { throw failure }
     }
     sources = []
@@ -135,7 +135,7 @@ final class LogFollower {
     events = nil
   }
 
-  private func print(_ bytes: [UInt8], of source: inout Source) {
+  private func printOutput(_ bytes: [UInt8], of source: inout ContainerOutputStream) {
     for (piece, target) in source.frames.decode(bytes) {
       let isError = target == .error && separatesErrors
       let lines = isError ? source.errors.extractLines(piece) : source.output.extractLines(piece)
@@ -143,7 +143,7 @@ final class LogFollower {
     }
   }
 
-  private func finish(_ source: inout Source) {
+  private func flushAndClose(_ source: inout ContainerOutputStream) {
     if let line = source.output.flush() { printer.printLine(line, of: source.name) }
     if let line = source.errors.flush() { printer.printLine(line, of: source.name, to: .error) }
     source.stream.close()
@@ -168,10 +168,10 @@ final class LogFollower {
       alive.insert(id)
       if attached.contains(id), !restarting.contains(id) { return }
       let state = try engine.get("/containers/\(id)/json")["State"]
-      let since = state["StartedAt"].string.map { (try? engineDate($0, now: call.session.now, of: "since")) ?? $0 }
-      var query: Query = ["follow": "1", "stdout": "1", "stderr": "1"]
+      let since = state["StartedAt"].string.map { (try? parseTimeFlag($0, now: call.session.now, of: "since")) ?? $0 }
+      var query: URLQueryParameters = ["follow": "1", "stdout": "1", "stderr": "1"]
       if let since { query["since"] = since }
-      try read(id, named: name, query)
+      try openLogStream(id, named: name, query)
     case "die":
       let code = Int32(attributes["exitCode"].string ?? "") ?? 0
       let state = (try? engine.get("/containers/\(id)/json"))?["State"] ?? .null

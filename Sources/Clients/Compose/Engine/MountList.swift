@@ -6,9 +6,9 @@ import SimBase
 /// and otherwise into `Mounts`.
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`buildContainerVolumes`).
-struct MountList {
-  let project: Project
-  let service: Service
+struct ServiceMountConverter {
+  let project: ComposeProject
+  let service: ComposeProjectService
   /// Anonymous volumes of the container that is being replaced.
   var inherited: [JSON] = []
 
@@ -17,20 +17,20 @@ struct MountList {
     var mounts = inherited
     let taken = inherited.compactMap { $0["Target"].string }
     for volume in service["volumes"].array ?? [] where !taken.contains(volume["target"].string ?? "") {
-      if let text = bind(volume) { binds.append(text) } else { mounts.append(mount(volume)) }
+      if let text = formatBindString(volume) { binds.append(text) } else { mounts.append(makeMountSpec(volume)) }
     }
     mounts += try fileMounts("secrets", project.secrets, "/run/secrets/")
     mounts += try fileMounts("configs", project.configs, "/")
     return (binds, mounts)
   }
 
-  private func source(_ volume: JSON) -> String {
+  private func resolveMountSource(_ volume: JSON) -> String {
     let source = volume["source"].string ?? ""
     return volume["type"].string == "volume" ? project.volumes[source]?["name"].string ?? source : source
   }
 
   /// Returns the mount as `source:target:options`, or nil if that syntax cannot express it.
-  private func bind(_ volume: JSON) -> String? {
+  private func formatBindString(_ volume: JSON) -> String? {
     let target = volume["target"].string ?? ""
     var options = [volume["read_only"].bool == true ? "ro" : "rw"]
     switch volume["type"].string {
@@ -46,23 +46,23 @@ struct MountList {
       if !isPlain || volume["source"].string == nil { return nil }
     default: return nil
     }
-    return "\(source(volume)):\(target):\(options.joined(separator: ","))"
+    return "\(resolveMountSource(volume)):\(target):\(options.joined(separator: ","))"
   }
 
-  private func mount(_ volume: JSON) -> JSON {
+  private func makeMountSpec(_ volume: JSON) -> JSON {
     var mount: JSON = ["Type": volume["type"]]
-    if !source(volume).isEmpty { mount[field: "Source"] = .string(source(volume)) }
+    if !resolveMountSource(volume).isEmpty { mount[field: "Source"] = .string(resolveMountSource(volume)) }
     mount[field: "Target"] = volume["target"]
     if volume["read_only"].bool == true { mount[field: "ReadOnly"] = true }
-    func options(_ key: String, _ title: String, _ names: [(String, String)]) {
+    func copyMountOptions(_ key: String, _ title: String, _ names: [(String, String)]) {
       guard let given = volume[field: key] else { return }
       var result = JSON.object([])
       for (own, theirs) in names { if let value = given[field: own] { result[field: theirs] = value } }
       mount[field: title] = result
     }
-    options("bind", "BindOptions", [("propagation", "Propagation"), ("create_host_path", "CreateMountpoint")])
-    options("volume", "VolumeOptions", [("nocopy", "NoCopy"), ("labels", "Labels"), ("subpath", "Subpath")])
-    options("image", "ImageOptions", [("subpath", "Subpath")])
+    copyMountOptions("bind", "BindOptions", [("propagation", "Propagation"), ("create_host_path", "CreateMountpoint")])
+    copyMountOptions("volume", "VolumeOptions", [("nocopy", "NoCopy"), ("labels", "Labels"), ("subpath", "Subpath")])
+    copyMountOptions("image", "ImageOptions", [("subpath", "Subpath")])
     if let tmpfs = volume[field: "tmpfs"] {
       mount[field: "TmpfsOptions"] = [
         "SizeBytes": .int(tmpfs["size"].string.flatMap { Int64($0) } ?? 0), "Mode": .int(tmpfs["mode"].int ?? 0),

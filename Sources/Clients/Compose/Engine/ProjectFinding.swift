@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-extension Project {
+extension ComposeProject {
   /// Reconstructs a project from the labels of its containers, networks and volumes, without a Compose file.
   ///
   /// Source: docker/compose `pkg/compose/compose.go` (`projectFromName`), `down.go` (`getProjectWithResources`).
@@ -14,12 +14,12 @@ extension Project {
         services[key]?.scale += 1
         continue
       }
-      var service = Service(name: key, json: ["image": .string(replica.json["Image"].string ?? "")])
+      var service = ComposeProjectService(name: key, json: ["image": .string(replica.json["Image"].string ?? "")])
       service.scale = 1
-      service.dependencies = Self.dependencies(replica.label(ComposeLabel.dependencies))
+      service.dependencies = Self.parseDependsOnLabel(replica.labelValue(ComposeLabel.dependencies))
       services[key] = service
     }
-    let filters = Filters(("label", "\(ComposeLabel.project)=\(name)")).query
+    let filters = APIListFilters(("label", "\(ComposeLabel.project)=\(name)")).query
     for network in try engine.get("/networks", filters).array ?? [] {
       networks[network["Labels"][ComposeLabel.network].string ?? ""] = ["name": network["Name"]]
     }
@@ -29,13 +29,13 @@ extension Project {
   }
 
   /// Parses a `depends_on` label such as `db:service_healthy:false,job:service_started:false`.
-  private static func dependencies(_ label: String) -> SortedMap<String, Dependency> {
+  private static func parseDependsOnLabel(_ label: String) -> SortedMap<String, ServiceDependency> {
     SortedMap(
       label.split(separator: ",").map { entry in
         let parts = entry.split(separator: ":").map(String.init)
         return (
           parts[0],
-          Dependency(
+          ServiceDependency(
             condition: parts.count > 1 ? parts[1] : "running_or_healthy",
             restarts: parts.count > 2 ? parts[2] == "true" : true, isRequired: false)
         )

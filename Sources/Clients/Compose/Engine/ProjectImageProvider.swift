@@ -7,26 +7,26 @@ import SimBase
 /// Source: docker/compose `pkg/compose/build.go` (`ensureImagesExists`), `pkg/compose/pull.go`.
 struct ProjectImageProvider {
   let call: ComposeInvocation
-  let project: Project
+  let project: ComposeProject
   var isQuiet = false
   /// Whether missing images are built; false with `--no-build`.
   var builds = true
   /// The IDs of the images that the engine has, by name.
   private(set) var known = SortedMap<String, String>()
 
-  init(call: ComposeInvocation, project: Project) {
+  init(call: ComposeInvocation, project: ComposeProject) {
     self.call = call
     self.project = project
   }
 
   /// Pulls and builds images as needed and returns the IDs of all images by name. `progress` shows the builds.
-  mutating func ensureImages(_ progress: Progress) throws(CLIError) -> SortedMap<String, String> {
+  mutating func ensureImages(_ progress: ComposeProgressDisplay) throws(CLIError) -> SortedMap<String, String> {
     try inspectLocalImages()
     let missing = project.services.map { $0.value }.filter(mustPull)
-    if !missing.isEmpty { try pull(missing) }
+    if !missing.isEmpty { try pullImages(missing) }
     if builds {
       let wanted = project.services.map { $0.value }.filter { service in
-        service.hasBuild && (known[project.image(of: service)] == nil || service["pull_policy"].string == "build")
+        service.hasBuild && (known[project.imageName(of: service)] == nil || service["pull_policy"].string == "build")
       }
       if !wanted.isEmpty {
         let built = try ServiceImageBuilder(call: call, project: project).build(wanted.map(\.name), progress)
@@ -39,7 +39,7 @@ struct ProjectImageProvider {
   /// Inspects the project's images and records those that the engine already has.
   mutating func inspectLocalImages() throws(CLIError) {
     for (_, service) in project.services {
-      let image = project.image(of: service)
+      let image = project.imageName(of: service)
       if known[image] != nil { continue }
       do throws(CLIError) {
         known[image] = try call.engine.get("/images/\(pathEscaped(image))/json")["Id"].string
@@ -49,7 +49,7 @@ struct ProjectImageProvider {
     }
   }
 
-  private func mustPull(_ service: Service) -> Bool {
+  private func mustPull(_ service: ComposeProjectService) -> Bool {
     guard let image = service.image else { return false }
     // docker-compose 1.29 did not pull an image that it could build.
     if call.form == .standalone, service.hasBuild { return false }
@@ -60,13 +60,13 @@ struct ProjectImageProvider {
     }
   }
 
-  private mutating func pull(_ services: [Service]) throws(CLIError) {
+  private mutating func pullImages(_ services: [ComposeProjectService]) throws(CLIError) {
     let images = known
     known = try call.withProgress { (progress) throws(CLIError) in
       var images = images
       for service in services {
         do throws(CLIError) {
-          if let id = try pull(service, progress) { images[service.image ?? ""] = id }
+          if let id = try pullImage(service, progress) { images[service.image ?? ""] = id }
         } catch {
           // A failed pull is not an error if the image can be built.
           let isBuilt = project.services.contains { $0.value.hasBuild && $0.value.image == service.image }
@@ -79,16 +79,16 @@ struct ProjectImageProvider {
 
   /// Pulls a service's image and returns its ID.
   @discardableResult
-  func pull(_ service: Service, _ progress: Progress) throws(CLIError) -> String? {
+  func pullImage(_ service: ComposeProjectService, _ progress: ComposeProgressDisplay) throws(CLIError) -> String? {
     if call.form == .standalone { return try pullWithLegacyOutput(service) }
     let name = service.image ?? ""
     progress.report(service.name, "", text: "Pulling")
     do throws(CLIError) {
       let reference = try ImageReference(argument: name).withDefaultTag
-      var query: Query = ["fromImage": reference.name]
+      var query: URLQueryParameters = ["fromImage": reference.name]
       if let tag = reference.digest ?? reference.tag { query["tag"] = tag }
       if let platform = service["platform"].string { query["platform"] = platform }
-      let login = HTTPHeader("X-Registry-Auth", RegistryLogin(session: call.session).header(for: reference.name))
+      let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
       let stream = try call.engine.open("POST", "/images/create", query, headers: [login])
       try JSONMessageStream(stream).forEach { message throws(CLIError) in
         if !isQuiet { progress.showLayerProgress(message, of: service.name, call.session) }
@@ -114,7 +114,7 @@ struct JSONMessageStream {
   func forEach(_ body: (JSON) throws(CLIError) -> Void) throws(CLIError) {
     defer { stream.close() }
     var pending: [UInt8] = []
-    func handleLine(_ line: [UInt8]) throws(CLIError) {
+    func decodeMessageLine(_ line: [UInt8]) throws(CLIError) {
       guard let message = try? JSON.parse(line) else { return }
       if let error = message["error"].string { throw CLIError(error) }
       try body(message)
@@ -124,23 +124,23 @@ struct JSONMessageStream {
       while let end = pending.firstIndex(of: UInt8(ascii: "\n")) {
         let line = Array(pending[..<end])
         pending.removeSubrange(...end)
-        try handleLine(line)
+        try decodeMessageLine(line)
       }
     }
-    try handleLine(pending)
+    try decodeMessageLine(pending)
   }
 }
 
-extension Progress {
+extension ComposeProgressDisplay {
   /// Shows a layer's progress message beneath the row `parent`.
-  func showLayerProgress(_ message: JSON, of parent: String, _ session: Session) {
+  func showLayerProgress(_ message: JSON, of parent: String, _ session: CLISession) {
     guard let id = message["id"].string, !id.isEmpty, message["progressDetail"].fields != nil else { return }
     let detail = message["progressDetail"]
     let current = detail["current"].int ?? 0
     let total = detail["total"].int ?? 0
     let status = message["status"].string ?? ""
     let isDone = ["Download complete", "Already exists", "Pull complete"].contains(status)
-    let bar = ProgressPrinter(session: session, stream: .error).bar(.init(current: current, total: total))
+    let bar = ProgressPrinter(session: session, stream: .error).formatProgressBar(.init(current: current, total: total))
     report(id, bar, isDone ? .done : .working, text: status, parent: parent)
   }
 }

@@ -6,16 +6,16 @@ import SimBase
 /// Finds or creates a project's networks and volumes.
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`ensureNetwork`, `ensureVolume`).
-struct ProjectResources {
+struct ProjectResourceProvisioner {
   let call: ComposeInvocation
-  let project: Project
-  let progress: Progress
+  let project: ComposeProject
+  let progress: ComposeProgressDisplay
   /// Whether confirmation prompts are answered with yes.
   var assumesYes = false
 
   private var engine: DaemonClient { call.engine }
 
-  private func labels(_ json: JSON, _ kind: String, _ key: String, _ hash: String) -> JSON {
+  private func makeResourceLabels(_ json: JSON, _ kind: String, _ key: String, _ hash: String) -> JSON {
     var all = json["labels"].textTable
     all[kind] = key
     all[ComposeLabel.project] = project.name
@@ -39,7 +39,7 @@ struct ProjectResources {
   }
 
   private func findExternalNetwork(_ name: String) throws(CLIError) -> String {
-    let listed = try engine.get("/networks", Filters(("name", name)).query).array ?? []
+    let listed = try engine.get("/networks", APIListFilters(("name", name)).query).array ?? []
     if let found = listed.first(where: { $0["Name"].string == name }) { return found["Id"].string ?? "" }
     if let found = try? engine.get("/networks/\(pathEscaped(name))"), found["Id"].string == name { return name }
     let state = try engine.get("/info")["Swarm"]["LocalNodeState"].string ?? "inactive"
@@ -71,13 +71,13 @@ struct ProjectResources {
       if known.isEmpty || known == hash { return found["Id"].string ?? "" }
       disconnected = try removeOutdatedNetwork(key, name)
     }
-    let listed = try engine.get("/networks", Filters(("name", name)).query).array ?? []
+    let listed = try engine.get("/networks", APIListFilters(("name", name)).query).array ?? []
     if let found = listed.first(where: { $0["Name"].string == name }) { return found["Id"].string ?? "" }
     progress.report("Network \(name)", "Creating")
     let answer: JSON
     do throws(CLIError) {
       answer = try engine.post(
-        "/networks/create", body: request(name, network, labels(network, ComposeLabel.network, key, hash)))
+        "/networks/create", body: makeNetworkCreateBody(name, network, makeResourceLabels(network, ComposeLabel.network, key, hash)))
     } catch {
       progress.report("Network \(name)", "Error", .failed)
       throw CLIError("failed to create network \(name): \(error.message)")
@@ -92,7 +92,7 @@ struct ProjectResources {
   /// Stops and disconnects the containers of a network whose configuration changed, removes it, and returns them.
   private func removeOutdatedNetwork(_ key: String, _ name: String) throws(CLIError) -> [ComposeContainer] {
     let users = project.services.filter { $0.value.networks.contains(key) }.map { $0.key }
-    let replicas = try engine.replicas(ComposeContainerQuery(project: project.name)).filter {
+    let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: project.name)).filter {
       users.contains($0.service)
     }
     try ContainerStopper(engine: engine, progress: progress).stop(replicas)
@@ -105,7 +105,7 @@ struct ProjectResources {
     return replicas
   }
 
-  private func request(_ name: String, _ network: JSON, _ labels: JSON) -> JSON {
+  private func makeNetworkCreateBody(_ name: String, _ network: JSON, _ labels: JSON) -> JSON {
     var body: JSON = [
       "Name": .string(name), "Driver": .string(network["driver"].string ?? ""),
       "Internal": .bool(network["internal"].bool ?? false), "Attachable": .bool(network["attachable"].bool ?? false),
@@ -154,7 +154,7 @@ struct ProjectResources {
 
   private func createVolume(_ key: String, _ name: String, _ volume: JSON) throws(CLIError) {
     progress.report("Volume \(name)", "Creating")
-    let labels = labels(volume, ComposeLabel.volume, key, Self.volumeHash(volume))
+    let labels = makeResourceLabels(volume, ComposeLabel.volume, key, Self.volumeHash(volume))
     do throws(CLIError) {
       try engine.post(
         "/volumes/create",
@@ -183,9 +183,9 @@ struct ProjectResources {
     guard let known = found["Labels"][ComposeLabel.hash].string, known != Self.volumeHash(volume) else { return }
     let question =
       "Volume \(name.goQuoted) exists but doesn't match configuration in compose file. Recreate (data will be lost)?"
-    if !assumesYes, !call.confirms(question) { return }
+    if !assumesYes, !call.askForConfirmation(question) { return }
     let users = project.services.filter { $0.value.volumes.contains(key) }.map { $0.key }
-    let replicas = try engine.replicas(ComposeContainerQuery(project: project.name)).filter {
+    let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: project.name)).filter {
       users.contains($0.service)
     }
     let containers = ContainerStopper(engine: engine, progress: progress)

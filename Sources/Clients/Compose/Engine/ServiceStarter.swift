@@ -8,8 +8,8 @@ import SimBase
 /// Source: docker/compose `pkg/compose/start.go`, `pkg/compose/convergence.go` (`startService`), `pkg/compose/secrets.go`.
 struct ServiceStarter {
   let call: ComposeInvocation
-  let project: Project
-  let progress: Progress
+  let project: ComposeProject
+  let progress: ComposeProgressDisplay
   /// Whether to wait until all services are running or healthy (`--wait`).
   var waitsForAll = false
   /// The time limit of that wait (`--wait-timeout`).
@@ -17,7 +17,7 @@ struct ServiceStarter {
   /// Called between steps, so that an attached `up` can print pending container output.
   var onPoll: () throws(CLIError) -> Void = {}
 
-  init(call: ComposeInvocation, project: Project, progress: Progress) {
+  init(call: ComposeInvocation, project: ComposeProject, progress: ComposeProgressDisplay) {
     self.call = call
     self.project = project
     self.progress = progress
@@ -26,8 +26,8 @@ struct ServiceStarter {
   private var engine: DaemonClient { call.engine }
 
   func start() throws(CLIError) {
-    let replicas = try engine.replicas(ComposeContainerQuery(project: project.name, hasHash: false))
-    for wave in project.waves {
+    let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: project.name, hasHash: false))
+    for wave in project.dependencyLevels {
       // Services in one group are independent, so a failure is thrown only after the others have started.
       var failure: CLIError?
       for name in wave {
@@ -37,12 +37,12 @@ struct ServiceStarter {
       if let failure { throw failure }
     }
     if !waitsForAll { return }
-    var all = SortedMap<String, Dependency>()
+    var all = SortedMap<String, ServiceDependency>()
     for name in project.services.keys {
       let isJob = project.services.contains {
         $0.value.dependencies[name]?.condition == "service_completed_successfully"
       }
-      all[name] = Dependency(condition: isJob ? "service_completed_successfully" : "running_or_healthy")
+      all[name] = ServiceDependency(condition: isJob ? "service_completed_successfully" : "running_or_healthy")
     }
     var waiting = DependencyWaiter(call: call, project: project, progress: progress, meanwhile: onPoll)
     waiting.timeout = timeout
@@ -50,7 +50,7 @@ struct ServiceStarter {
     try waiting.wait(for: all, by: project.name, among: replicas)
   }
 
-  private func start(_ service: Service, among replicas: [ComposeContainer]) throws(CLIError) {
+  private func start(_ service: ComposeProjectService, among replicas: [ComposeContainer]) throws(CLIError) {
     if service["deploy"]["replicas"].int == 0 { return }
     try DependencyWaiter(call: call, project: project, progress: progress, meanwhile: onPoll)
       .wait(for: service.dependencies, by: service.name, among: replicas)
@@ -71,21 +71,21 @@ struct ServiceStarter {
 /// Copies secrets and configs defined by `content` or `environment` into a container before it starts.
 struct InlineSecretWriter {
   let call: ComposeInvocation
-  let project: Project
-  let service: Service
+  let project: ComposeProject
+  let service: ComposeProjectService
 
   func write(into id: String) throws(CLIError) {
-    try write("secrets", "secret", project.secrets, "/run/secrets/", id)
-    try write("configs", "config", project.configs, "/", id)
+    try copyInlineFiles("secrets", "secret", project.secrets, "/run/secrets/", id)
+    try copyInlineFiles("configs", "config", project.configs, "/", id)
   }
 
-  private func write(
+  private func copyInlineFiles(
     _ key: String, _ kind: String, _ known: SortedMap<String, JSON>, _ folder: String, _ id: String
   ) throws(CLIError) {
     for reference in service[key].array ?? [] {
       let source = reference["source"].string ?? ""
       let object = known[source] ?? .null
-      guard let content = try content(of: object, kind, source), !content.isEmpty else { continue }
+      guard let content = try inlineContent(of: object, kind, source), !content.isEmpty else { continue }
       if service["read_only"].bool == true {
         throw CLIError(
           "cannot create \(kind) \((object["name"].string ?? source).goQuoted) in read-only service \(service.name):"
@@ -105,7 +105,7 @@ struct InlineSecretWriter {
     }
   }
 
-  private func content(of object: JSON, _ kind: String, _ source: String) throws(CLIError) -> String? {
+  private func inlineContent(of object: JSON, _ kind: String, _ source: String) throws(CLIError) -> String? {
     if let text = object["content"].string { return text }
     guard let name = object["environment"].string else { return nil }
     if let value = project.contents["\(kind)s.\(source)"] { return value }

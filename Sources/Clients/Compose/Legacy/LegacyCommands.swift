@@ -6,7 +6,7 @@ import SimBase
 // progress lines.
 
 /// `docker-compose up`: warns if the engine is in swarm mode, then runs `up`.
-enum LegacyUp {
+enum LegacyComposeUpCommand {
   private static let swarmNote = """
     The Docker Engine you're using is running in swarm mode.
 
@@ -18,46 +18,46 @@ enum LegacyUp {
 
   static func run(_ call: ComposeInvocation) throws(CLIError) {
     if try call.engine.get("/info")["Swarm"]["LocalNodeState"].string == "active" { call.notices.warn(swarmNote) }
-    try Up.run(call)
+    try ComposeUpCommand.run(call)
   }
 }
 
 /// `docker-compose push`: pushes images and prints the output of `docker push`.
-enum LegacyPush {
+enum LegacyComposePushCommand {
   static func run(_ call: ComposeInvocation) throws(CLIError) {
-    for (name, service) in try call.project(call.arguments).services where service.hasBuild {
+    for (name, service) in try call.loadProject(call.arguments).services where service.hasBuild {
       guard let image = service.image else { continue }
       let reference = try ImageReference(argument: image).withDefaultTag
       call.session.warn("Pushing \(name) (\(reference.familiarName):\(reference.tag ?? "latest"))...")
-      let login = HTTPHeader("X-Registry-Auth", RegistryLogin(session: call.session).header(for: reference.name))
+      let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
       let answer = try call.engine.open(
         "POST", "/images/\(pathEscaped(reference.familiarName))/push", ["tag": reference.tag ?? "latest"],
         headers: [login])
       var printer = ProgressPrinter(session: call.session)
-      try printer.follow(answer)
+      try printer.printMessageStream(answer)
     }
   }
 }
 
 /// `docker-compose build`: builds images and also reports the services that it skips.
-enum LegacyBuild {
+enum LegacyComposeBuildCommand {
   static func run(_ call: ComposeInvocation) throws(CLIError) {
-    let project = try call.project(call.arguments)
+    let project = try call.loadProject(call.arguments)
     for (name, service) in project.services {
       if !call.arguments.isEmpty, !call.arguments.contains(name) { continue }
       call.session.warn(service.hasBuild ? "Building \(name)" : "\(name) uses an image, skipping")
-      if service.hasBuild { try Build.makeBuilder(call, project).build(service, labelled: false) }
+      if service.hasBuild { try ComposeBuildCommand.makeImageBuilder(call, project).build(service, labelled: false) }
     }
   }
 }
 
 extension ProjectImageProvider {
   /// Pulls as docker-compose 1.29 did: prints the service's name, then the output of `docker pull`.
-  func pullWithLegacyOutput(_ service: Service) throws(CLIError) -> String? {
+  func pullWithLegacyOutput(_ service: ComposeProjectService) throws(CLIError) -> String? {
     let image = service.image ?? ""
     call.session.warn("Pulling \(service.name) (\(image))...")
     let reference = try ImageReference(argument: image).withDefaultTag
-    try ImagePull.pull(reference, platform: "", in: call.session, to: .output, isQuiet: isQuiet)
+    try ImagePullCommand.pullImage(reference, platform: "", in: call.session, to: .output, isQuiet: isQuiet)
     return try call.engine.get("/images/\(pathEscaped(image))/json")["Id"].string
   }
 }
@@ -66,10 +66,10 @@ extension ProjectImageProvider {
 ///
 /// **Differs from Docker:** a table that is wider than the terminal is not wrapped.
 /// Source: docker/compose 1.29.2 `compose/cli/main.py` (`ps`), `compose/container.py`, `compose/cli/formatter.py`.
-enum LegacyPs {
+enum LegacyComposePsCommand {
   static func run(_ call: ComposeInvocation) throws(CLIError) {
-    let project = try call.project(call.arguments)
-    let replicas = try call.engine.replicas(ComposeContainerQuery(project: project.name, services: call.arguments))
+    let project = try call.loadProject(call.arguments)
+    let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name, services: call.arguments))
       .sorted { $0.name < $1.name }
     if call.flags.isOn("quiet") {
       for replica in replicas { call.session.print(replica.id) }
@@ -82,17 +82,17 @@ enum LegacyPs {
     var rows: [[String]] = []
     for replica in replicas {
       let container = try call.engine.get("/containers/\(replica.id)/json")
-      rows.append([replica.name, command(container["Config"]), state(container["State"]), ports(replica.json["Ports"])])
+      rows.append([replica.name, formatCommand(container["Config"]), formatState(container["State"]), formatPorts(replica.json["Ports"])])
     }
-    call.session.write(table(["Name", "Command", "State", "Ports"], rows))
+    call.session.write(formatTable(["Name", "Command", "State", "Ports"], rows))
   }
 
-  private static func command(_ config: JSON) -> String {
+  private static func formatCommand(_ config: JSON) -> String {
     let words = (config["Entrypoint"].texts + config["Cmd"].texts).joined(separator: " ")
     return words.count > 30 ? words.prefix(26) + " ..." : words
   }
 
-  private static func state(_ state: JSON) -> String {
+  private static func formatState(_ state: JSON) -> String {
     if state["Paused"].bool == true { return "Paused" }
     if state["Restarting"].bool == true { return "Restarting" }
     if state["Running"].bool != true { return "Exit \(state["ExitCode"].int ?? 0)" }
@@ -100,7 +100,7 @@ enum LegacyPs {
     return "Up (\(health == "starting" ? "health: starting" : health))"
   }
 
-  private static func ports(_ json: JSON) -> String {
+  private static func formatPorts(_ json: JSON) -> String {
     var targets = SortedMap<String, [String]>()
     for port in json.array ?? [] {
       let target = "\(port["PrivatePort"].int ?? 0)/\(port["Type"].string ?? "")"
@@ -108,13 +108,13 @@ enum LegacyPs {
       if !published.isEmpty || targets[target] == nil { targets[target, default: []].append(published + target) }
     }
     let sorted = targets.map { $0 }.sorted {
-      (Int($0.key.cut("/")?.before ?? "") ?? 0) < (Int($1.key.cut("/")?.before ?? "") ?? 0)
+      (Int($0.key.splitOnce("/")?.before ?? "") ?? 0) < (Int($1.key.splitOnce("/")?.before ?? "") ?? 0)
     }
     return sorted.map { $0.value.joined(separator: ",") }.joined(separator: ", ")
   }
 
   /// Formats a table with centred headers and left-aligned cells.
-  static func table(_ headers: [String], _ rows: [[String]]) -> String {
+  static func formatTable(_ headers: [String], _ rows: [[String]]) -> String {
     let widths = headers.indices.map { column in ([headers] + rows).map { displayWidth($0[column]) }.max() ?? 0 }
     let head = zip(headers, widths).map { title, width in
       (String(repeating: " ", count: (width - title.count) / 2) + title).padded(to: width)

@@ -5,14 +5,14 @@ import SimBase
 ///
 /// Creating and starting a container are one step. In a pipe each line appears twice; on a terminal it is overwritten.
 /// Source: docker/compose 1.29.2 `compose/parallel.py` (`ParallelStreamWriter`).
-final class LegacyProgress: Progress {
-  private struct Line {
+final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
+  private struct ContainerProgressLine {
     var title: String
     var isDone = false
   }
 
   private let call: ComposeInvocation
-  private var lines: [Line] = []
+  private var lines: [ContainerProgressLine] = []
   private var width = 0
 
   init(_ call: ComposeInvocation) {
@@ -28,7 +28,7 @@ final class LegacyProgress: Progress {
   override func report(
     _ id: String, _ status: String, _ state: State = .working, text: String = "", parent: String? = nil
   ) {
-    guard let (kind, name) = id.cut(" ") else { return }
+    guard let (kind, name) = id.splitOnce(" ") else { return }
     switch (kind, status) {
     case ("Network", "Creating"): call.session.warn("Creating network \(name.goQuoted) with the default driver")
     case ("Volume", "Creating"): call.session.warn("Creating volume \(name.goQuoted) with default driver")
@@ -58,7 +58,7 @@ final class LegacyProgress: Progress {
       if isOpen { return }
       let title = "\(verb) \(name)"
       width = max(width, title.count)
-      lines.append(Line(title: title))
+      lines.append(ContainerProgressLine(title: title))
       call.session.host.write(Array("\(title.padded(to: width)) ... \r\n".utf8), to: .error)
     } else if state == .failed {
       finishLine(name, "error", "31")
@@ -81,7 +81,7 @@ final class LegacyProgress: Progress {
 
   /// Marks all unfinished lines as done, such as those of containers that were created but not started.
   override func finish() {
-    for line in lines where !line.isDone { finishLine(line.title.cut(" ")?.after ?? "", "done", "32") }
+    for line in lines where !line.isDone { finishLine(line.title.splitOnce(" ")?.after ?? "", "done", "32") }
     super.finish()
   }
 }

@@ -9,7 +9,7 @@ import YAML
 /// Source: compose-spec/compose-go `loader/loader.go` (`loadYamlFile`), `loader/extends.go`, `loader/include.go`,
 /// `loader/reset.go`.
 struct ComposeFileMerger {
-  let session: Session
+  let session: CLISession
   let notices: WarningPrinter
   var environment: ProjectEnvironment
   /// The directory that `include` paths are relative to.
@@ -22,11 +22,11 @@ struct ComposeFileMerger {
   /// The chain of files that include or extend this one, for detecting cycles.
   var including: [String] = []
   /// The paths that the current file tags with `!reset` or `!override`.
-  private var resets: [ModelPath] = []
+  private var resets: [ComposeKeyPath] = []
   /// The files merged so far, in long syntax.
   private(set) var document = JSON.object([])
 
-  init(session: Session, notices: WarningPrinter, environment: ProjectEnvironment, folder: String) {
+  init(session: CLISession, notices: WarningPrinter, environment: ProjectEnvironment, folder: String) {
     self.session = session
     self.notices = notices
     self.environment = environment
@@ -34,20 +34,20 @@ struct ComposeFileMerger {
   }
 
   /// Parses a file and merges its YAML documents into `document`.
-  mutating func add(_ bytes: [UInt8], from path: String) throws(CLIError) {
+  mutating func mergeFile(_ bytes: [UInt8], from path: String) throws(CLIError) {
     if including.count > InputLimits.nesting {
       throw CLIError("\(path): extends and include are \(InputLimits.tooDeep)")
     }
-    for (raw, resets) in try documents(bytes, path) { try add(raw, resets, from: path) }
+    for (raw, resets) in try parseYAMLDocuments(bytes, path) { try mergeDocument(raw, resets, from: path) }
   }
 
-  private func documents(_ bytes: [UInt8], _ path: String) throws(CLIError) -> [(JSON, ModelResets)] {
+  private func parseYAMLDocuments(_ bytes: [UInt8], _ path: String) throws(CLIError) -> [(JSON, ComposeResetTagCollector)] {
     do throws(YAMLError) {
       var stream = try YAMLStream(bytes)
-      var result: [(JSON, ModelResets)] = []
+      var result: [(JSON, ComposeResetTagCollector)] = []
       while let root = try stream.next() {
-        var resets = ModelResets()
-        let node = resets.strippingTags(from: root, at: ModelPath())
+        var resets = ComposeResetTagCollector()
+        let node = resets.strippingTags(from: root, at: ComposeKeyPath())
         if let failure = resets.failure { throw YAMLError(failure, problem: failure, line: nil) }
         result.append((try JSON(node), resets))
       }
@@ -90,16 +90,16 @@ struct ComposeFileMerger {
     return "failed to parse \(path): \((lines.first.map(String.init) ?? failure.message).trimmed())"
   }
 
-  private mutating func add(_ raw: JSON, _ resets: ModelResets, from path: String) throws(CLIError) {
+  private mutating func mergeDocument(_ raw: JSON, _ resets: ComposeResetTagCollector, from path: String) throws(CLIError) {
     guard raw.fields != nil else { throw CLIError("top-level object must be a mapping") }
     self.resets = resets.paths
-    var file = interpolates ? try Interpolation(environment: environment, notices: notices).apply(to: raw) : raw
+    var file = interpolates ? try ComposeVariableInterpolator(environment: environment, notices: notices).apply(to: raw) : raw
     if !isPart || file["services"].fields != nil {
       file = try resolvingExtends(file, path)
       if !isPart { file = try resolvingIncludes(file, path) }
     }
-    for reset in resets.paths { document = ModelResets.removing(reset.parts[...], from: document) }
-    document = try ListDeduplicator.deduplicated(try ModelMerging.merged(document, file))
+    for reset in resets.paths { document = ComposeResetTagCollector.removingValue(reset.parts[...], from: document) }
+    document = try ListDeduplicator.deduplicated(try ComposeOverrideRules.merged(document, file))
     if !isPart {
       if let complaint = ComposeSchemaValidator.validationError(about: document) {
         throw CLIError("validating \(path): \(complaint)")
@@ -152,9 +152,9 @@ struct ComposeFileMerger {
     }
     var whole = try resolvingExtends(base, named: reference, among: others, otherPath, seen + [mark])
     for reset in resets where reset.parts.count > 2 && reset.parts[1] == name {
-      whole = ModelResets.removing(reset.parts[2...], from: whole)
+      whole = ComposeResetTagCollector.removingValue(reset.parts[2...], from: whole)
     }
-    var merged = try ModelMerging.merged(whole, service, at: ModelPath(["services", "x"]))
+    var merged = try ComposeOverrideRules.merged(whole, service, at: ComposeKeyPath(["services", "x"]))
     merged[field: "extends"] = nil
     return merged
   }
@@ -166,8 +166,8 @@ struct ComposeFileMerger {
     file.isPart = true
     file.interpolates = interpolates
     file.including = including + [path]
-    try file.add(try ProjectLoader.read(path, session), from: path)
-    return try ComposePathResolver(folder: file.folder, home: session.host.environment("HOME") ?? "").resolved(
+    try file.mergeFile(try ProjectLoader.readComposeFile(path, session), from: path)
+    return try ComposePathResolver(folder: file.folder, home: session.host.environmentVariable("HOME") ?? "").resolvingPaths(
       file.document)
   }
 
@@ -179,7 +179,7 @@ struct ComposeFileMerger {
     var file = file
     file[field: "include"] = nil
     for entry in list {
-      let paths = (entry.string.map { [$0] } ?? ComposeForms.texts(entry["path"])).map { absolutePath($0, folder) }
+      let paths = (entry.string.map { [$0] } ?? ComposeValueNormalizer.toStringList(entry["path"])).map { absolutePath($0, folder) }
       guard let main = paths.first else { continue }
       let chain = including + [path]
       if chain.contains(main) {
@@ -187,16 +187,16 @@ struct ComposeFileMerger {
       }
       let home = entry["project_directory"].string.map { absolutePath($0, folder) } ?? parentFolder(main)
       var variables = environment
-      let named = ComposeForms.texts(entry["env_file"]).map { absolutePath($0, folder) }
+      let named = ComposeValueNormalizer.toStringList(entry["env_file"]).map { absolutePath($0, folder) }
       let own = home + "/.env"
-      try variables.read(named.isEmpty && session.host.fileExists(own) ? [own] : named)
+      try variables.loadEnvFiles(named.isEmpty && session.host.fileExists(own) ? [own] : named)
       var other = ComposeFileMerger(session: session, notices: notices, environment: variables, folder: home)
       other.interpolates = interpolates
       other.isLegacy = isLegacy
       other.including = chain
-      for path in paths { try other.add(try ProjectLoader.read(path, session), from: path) }
-      let resolved = try ComposePathResolver(folder: home, home: session.host.environment("HOME") ?? "")
-        .resolved(ModelDefaults.applyingDefaults(other.document))
+      for path in paths { try other.mergeFile(try ProjectLoader.readComposeFile(path, session), from: path) }
+      let resolved = try ComposePathResolver(folder: home, home: session.host.environmentVariable("HOME") ?? "")
+        .resolvingPaths(ComposeFileDefaults.applyingDefaults(other.document))
       try mergeIncluded(resolved, into: &file)
     }
     return file
@@ -225,18 +225,18 @@ struct ComposeFileMerger {
 func parentFolder(_ path: String) -> String { "/" + path.split(separator: "/").dropLast().joined(separator: "/") }
 
 /// Collects a file's merge tags: `!reset` removes a value of earlier files, and `!override` replaces it.
-struct ModelResets {
-  private(set) var paths: [ModelPath] = []
+struct ComposeResetTagCollector {
+  private(set) var paths: [ComposeKeyPath] = []
   /// The error message for the first mapping key that is not a string.
   private(set) var failure: String?
 
   /// Returns the node without `!reset` and `!override` tags, and records their paths.
-  mutating func strippingTags(from node: YAMLNode, at path: ModelPath) -> YAMLNode {
+  mutating func strippingTags(from node: YAMLNode, at path: ComposeKeyPath) -> YAMLNode {
     var node = node
     switch node.content {
     case .scalar: break
     case .sequence(let elements):
-      node.content = .sequence(elements.map { strippingTags(from: $0, at: path.next("[]")) })
+      node.content = .sequence(elements.map { strippingTags(from: $0, at: path.appending("[]")) })
     case .mapping(let pairs):
       var kept: [YAMLNode.Pair] = []
       for var pair in pairs {
@@ -244,7 +244,7 @@ struct ModelResets {
           let place = path.parts.isEmpty ? "at top level" : "in \(path)"
           failure = "non-string key \(place): \(pair.key.text ?? "")"
         }
-        let place = path.next(pair.key.text ?? "")
+        let place = path.appending(pair.key.text ?? "")
         let tag = pair.value.tag
         if tag == "!reset" || tag == "!override" { paths.append(place) }
         if tag == "!reset" { continue }
@@ -258,10 +258,10 @@ struct ModelResets {
   }
 
   /// Returns the document without the value at a path.
-  static func removing(_ parts: ArraySlice<String>, from json: JSON) -> JSON {
+  static func removingValue(_ parts: ArraySlice<String>, from json: JSON) -> JSON {
     guard let first = parts.first, let value = json[field: first] else { return json }
     var json = json
-    json[field: first] = parts.count == 1 ? nil : removing(parts.dropFirst(), from: value)
+    json[field: first] = parts.count == 1 ? nil : removingValue(parts.dropFirst(), from: value)
     return json
   }
 }

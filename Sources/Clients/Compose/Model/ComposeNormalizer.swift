@@ -48,17 +48,17 @@ struct ComposeNormalizer {
       if build[field: "dockerfile"] == nil, build[field: "dockerfile_inline"] == nil {
         build[field: "dockerfile"] = "Dockerfile"
       }
-      if let arguments = build[field: "args"] { build[field: "args"] = resolved(arguments, keepsEmpty: false) }
+      if let arguments = build[field: "args"] { build[field: "args"] = resolvingUnsetVariables(arguments, keepsEmpty: false) }
       service[field: "build"] = build
     }
     if let variables = service[field: "environment"] {
-      service[field: "environment"] = resolved(variables, keepsEmpty: true)
+      service[field: "environment"] = resolvingUnsetVariables(variables, keepsEmpty: true)
     }
     let found = impliedDependencies(service)
     if !found.isEmpty {
       var all = service[field: "depends_on"] ?? .object([])
       for (name, restarts) in found where all[field: name] == nil {
-        all[field: name] = Dependency(condition: "service_started", restarts: restarts).json
+        all[field: name] = ServiceDependency(condition: "service_started", restarts: restarts).json
       }
       service[field: "depends_on"] = all
     }
@@ -67,20 +67,20 @@ struct ComposeNormalizer {
 
   /// Returns the dependencies implied by `links`, shared namespaces and `volumes_from`, each with its `restart` flag.
   private func impliedDependencies(_ service: JSON) -> [(name: String, restarts: Bool)] {
-    var result = service["links"].texts.map { ($0.cut(":")?.before ?? $0, true) }
+    var result = service["links"].texts.map { ($0.splitOnce(":")?.before ?? $0, true) }
     for key in ["network_mode", "ipc", "pid", "uts", "cgroup"] {
       if let text = service[key].string, text.hasPrefix("service:") { result.append((String(text.dropFirst(8)), true)) }
     }
     for text in service["volumes_from"].texts where !text.hasPrefix("container:") {
-      result.append((text.cut(":")?.before ?? text, false))
+      result.append((text.splitOnce(":")?.before ?? text, false))
     }
     return result
   }
 
   /// Fills variables that have no value from the project's environment.
-  private func resolved(_ json: JSON, keepsEmpty: Bool) -> JSON {
+  private func resolvingUnsetVariables(_ json: JSON, keepsEmpty: Bool) -> JSON {
     var result: [JSON.Field] = []
-    for field in ComposeForms.dictionary(json).fields ?? [] {
+    for field in ComposeValueNormalizer.toObject(json).fields ?? [] {
       if !field.value.isNull {
         result.append(field)
       } else if let value = environment[field.key] {

@@ -12,20 +12,20 @@ struct ComposeSchemaValidator {
   /// Returns the most specific schema error in a document, or nil if the document is valid.
   static func validationError(about document: JSON) -> String? {
     var check = ComposeSchemaValidator()
-    check.checkStructure("Project", document, ModelPath())
+    check.checkStructure("Project", document, ComposeKeyPath())
     return check.depth < 0 ? nil : check.errorMessage
   }
 
-  private mutating func recordError(_ path: ModelPath, _ text: String, isAboutProperties: Bool = false) {
+  private mutating func recordError(_ path: ComposeKeyPath, _ text: String, isAboutProperties: Bool = false) {
     let deepness = path.parts.count + (isAboutProperties ? 1 : 0)
     guard deepness > depth else { return }
     depth = deepness
     errorMessage = "\(path) \(text)"
   }
 
-  private mutating func checkStructure(_ name: String, _ value: JSON, _ path: ModelPath) {
+  private mutating func checkStructure(_ name: String, _ value: JSON, _ path: ComposeKeyPath) {
     guard let fields = value.fields else { return recordError(path, "must be a mapping") }
-    let known = ModelSchema.compose[name]
+    let known = ComposeSpecSchema.compose[name]
     let others = fields.map(\.key).filter { key in !key.hasPrefix("x-") && !known.contains { $0.name == key } }
     rejectUnknownProperties(others, path)
     let required = ["Dependency": ["condition"], "Mount": ["type"], "Device": ["source"]][name] ?? []
@@ -35,17 +35,17 @@ struct ComposeSchemaValidator {
     if !missing.isEmpty { recordError(path, words) }
     for field in fields {
       guard let declared = known.first(where: { $0.name == field.key }) else { continue }
-      check(declared.kind, field.value, path.next(field.key))
+      checkValue(declared.kind, field.value, path.appending(field.key))
     }
   }
 
-  private mutating func rejectUnknownProperties(_ names: [String], _ path: ModelPath) {
+  private mutating func rejectUnknownProperties(_ names: [String], _ path: ComposeKeyPath) {
     if names.isEmpty { return }
     let list = names.sorted().map { "'\($0)'" }.joined(separator: ", ")
     recordError(path, "additional properties \(list) not allowed", isAboutProperties: true)
   }
 
-  private mutating func check(_ kind: String, _ value: JSON, _ path: ModelPath) {
+  private mutating func checkValue(_ kind: String, _ value: JSON, _ path: ComposeKeyPath) {
     if kind.hasPrefix("[]") { return checkList(String(kind.dropFirst(2)), value, path) }
     if kind.hasPrefix("{}") { return checkMapping(String(kind.dropFirst(2)), value, path) }
     if kind.first?.isUppercase == true {
@@ -53,27 +53,27 @@ struct ComposeSchemaValidator {
       if kind == "Build", value.string != nil { return }
       return checkStructure(kind, value, path)
     }
-    if let words = kind.cut(":")?.after {
+    if let words = kind.splitOnce(":")?.after {
       return checkEnumValue(words.split(separator: "|").map(String.init), value, path)
     }
     checkBasicType(kind, value, path)
   }
 
-  private mutating func checkList(_ element: String, _ value: JSON, _ path: ModelPath) {
+  private mutating func checkList(_ element: String, _ value: JSON, _ path: ComposeKeyPath) {
     guard let elements = value.array else { return recordError(path, "must be a array") }
     for (place, entry) in elements.enumerated() {
-      let here = path.next(String(place))
+      let here = path.appending(String(place))
       let isShort = entry.string != nil || element == "Port" && entry.double != nil
       if isShort, ["Port", "Mount", "Reference", "Device"].contains(element) { continue }
       if element == "Port", entry.fields == nil { return recordError(here, "must be a number") }
       if entry.fields == nil, ["Mount", "Reference", "Device"].contains(element) {
         return recordError(here, "must be a string")
       }
-      check(element, entry, here)
+      checkValue(element, entry, here)
     }
   }
 
-  private mutating func checkMapping(_ element: String, _ value: JSON, _ path: ModelPath) {
+  private mutating func checkMapping(_ element: String, _ value: JSON, _ path: ComposeKeyPath) {
     let hasListForm = element == "Dependency" || element == "Attachment"
     if hasListForm, value.array != nil { return checkBasicType("texts", value, path) }
     guard let fields = value.fields else {
@@ -86,17 +86,17 @@ struct ComposeSchemaValidator {
     for field in fields where isNamed(field.key) {
       let mayBeEmpty = ["Attachment", "Network", "Volume"].contains(element)
       if field.value.isNull, mayBeEmpty { continue }
-      check(element, field.value, path.next(field.key))
+      checkValue(element, field.value, path.appending(field.key))
     }
   }
 
-  private mutating func checkEnumValue(_ words: [String], _ value: JSON, _ path: ModelPath) {
+  private mutating func checkEnumValue(_ words: [String], _ value: JSON, _ path: ComposeKeyPath) {
     guard let text = value.string else { return recordError(path, "must be a string") }
     if words.contains(text) { return }
     recordError(path, "value must be one of \(words.map { "'\($0)'" }.joined(separator: ", "))")
   }
 
-  private mutating func checkBasicType(_ kind: String, _ value: JSON, _ path: ModelPath) {
+  private mutating func checkBasicType(_ kind: String, _ value: JSON, _ path: ComposeKeyPath) {
     let isText = value.string != nil
     let isNumber = value.double != nil
     let isWhole = value.int != nil
@@ -115,7 +115,7 @@ struct ComposeSchemaValidator {
       guard let elements = value.array else { return recordError(path, "must be a array") }
       for (place, element) in elements.enumerated() where element.string == nil {
         if kind == "textsOrNumbers", element.double != nil { continue }
-        recordError(path.next(String(place)), kind == "texts" ? "must be a string" : "must be a number or string")
+        recordError(path.appending(String(place)), kind == "texts" ? "must be a string" : "must be a number or string")
       }
     case "textOrTexts", "test", "command":
       if isText || value.isNull && kind == "command" { return }
@@ -128,20 +128,20 @@ struct ComposeSchemaValidator {
       guard let fields = value.fields else { return recordError(path, "must be a mapping") }
       for field in fields where field.value.int == nil && field.value.string == nil {
         let isWhole = ["soft", "hard"].allSatisfy { field.value[field: $0] != nil }
-        if !isWhole { recordError(path.next(field.key), "must be a integer or string") }
+        if !isWhole { recordError(path.appending(field.key), "must be a integer or string") }
       }
     default: preconditionFailure("no kind \(kind) in the model")
     }
   }
 
-  private mutating func checkKeyValuePairs(_ kind: String, _ value: JSON, _ path: ModelPath) {
+  private mutating func checkKeyValuePairs(_ kind: String, _ value: JSON, _ path: ComposeKeyPath) {
     if kind != "options", value.array != nil { return checkBasicType("texts", value, path) }
     guard let fields = value.fields else { return recordError(path, "must be a mapping") }
     for field in fields {
       let isHosts = kind == "hosts" && field.value.array != nil
       if field.value.fields == nil && field.value.array == nil || isHosts { continue }
       recordError(
-        path.next(field.key), kind == "hosts" ? "must be a string" : "must be a boolean, null, number or string")
+        path.appending(field.key), kind == "hosts" ? "must be a string" : "must be a boolean, null, number or string")
     }
   }
 

@@ -5,22 +5,22 @@ import SimBase
 /// Substitutes variables in every value of a Compose file, and casts strings to the type that the field expects.
 ///
 /// Source: compose-spec/compose-go `interpolation/interpolation.go`, `loader/interpolate.go`.
-struct Interpolation {
+struct ComposeVariableInterpolator {
   let environment: ProjectEnvironment
   let notices: WarningPrinter
 
   /// Returns the value with its variables substituted.
-  func apply(to value: JSON, at path: ModelPath = ModelPath()) throws(CLIError) -> JSON {
+  func apply(to value: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError) -> JSON {
     switch value {
-    case .string(let text): return try cast(try substituted(text, path), path)
+    case .string(let text): return try castToFieldType(try substituteVariables(text, path), path)
     case .array:
-      return try value.mapElements { (element) throws(CLIError) in try apply(to: element, at: path.next("[]")) }
-    case .object: return try value.mapValues { (key, held) throws(CLIError) in try apply(to: held, at: path.next(key)) }
+      return try value.mapElements { (element) throws(CLIError) in try apply(to: element, at: path.appending("[]")) }
+    case .object: return try value.mapValues { (key, held) throws(CLIError) in try apply(to: held, at: path.appending(key)) }
     default: return value
     }
   }
 
-  private func substituted(_ text: String, _ path: ModelPath) throws(CLIError) -> String {
+  private func substituteVariables(_ text: String, _ path: ComposeKeyPath) throws(CLIError) -> String {
     if !text.contains("$") { return text }
     do throws(InterpolationError) {
       let template = try VariableTemplate(text) { environment[$0] }
@@ -52,24 +52,24 @@ struct Interpolation {
       "networks.*.enable_ipv6", "volumes.*.external", "secrets.*.external", "configs.*.external",
     ]
 
-  private func cast(_ text: String, _ path: ModelPath) throws(CLIError) -> JSON {
-    func refuse(_ reason: String) -> CLIError {
+  private func castToFieldType(_ text: String, _ path: ComposeKeyPath) throws(CLIError) -> JSON {
+    func makeCastError(_ reason: String) -> CLIError {
       CLIError("error while interpolating \(path): failed to cast to expected type: \(reason)")
     }
     if path.parts.count < 3 { return .string(text) }
     if Self.integerPaths.contains(where: path.matches) {
-      guard let number = Int64(text) else { throw refuse("strconv.Atoi: parsing \(text.goQuoted): invalid syntax") }
+      guard let number = Int64(text) else { throw makeCastError("strconv.Atoi: parsing \(text.goQuoted): invalid syntax") }
       return .int(number)
     }
     if Self.floatPaths.contains(where: path.matches) {
       guard let number = Double(text) else {
-        throw refuse("strconv.ParseFloat: parsing \(text.goQuoted): invalid syntax")
+        throw makeCastError("strconv.ParseFloat: parsing \(text.goQuoted): invalid syntax")
       }
       return Int64(exactly: number).map { .int($0) } ?? .double(number)
     }
     guard Self.booleanPaths.contains(where: path.matches) else { return .string(text) }
     let isTrue = ["true", "y", "yes", "on"].contains(text.lowercased())
-    if !isTrue, !["false", "n", "no", "off"].contains(text.lowercased()) { throw refuse("invalid boolean: \(text)") }
+    if !isTrue, !["false", "n", "no", "off"].contains(text.lowercased()) { throw makeCastError("invalid boolean: \(text)") }
     if !["true", "false"].contains(text.lowercased()) {
       notices.warn("\(text.goQuoted) for boolean is not supported by YAML 1.2, please use `\(isTrue)`")
     }

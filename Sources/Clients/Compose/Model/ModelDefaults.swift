@@ -5,30 +5,30 @@ import SimBase
 /// Fills in Compose's default values, and checks the rules that the schema cannot express.
 ///
 /// Source: compose-spec/compose-go `transform/defaults.go`, `validation/validation.go`.
-enum ModelDefaults {
+enum ComposeFileDefaults {
   /// Returns the document with defaults for build contexts, ports and secret targets.
   static func applyingDefaults(_ document: JSON) -> JSON {
     var document = document
     guard let services = document[field: "services"]?.fields else { return document }
-    document[field: "services"] = .object(services.map { .init($0.key, service($0.value)) })
+    document[field: "services"] = .object(services.map { .init($0.key, applyingServiceDefaults($0.value)) })
     return document
   }
 
-  private static func service(_ json: JSON) -> JSON {
+  private static func applyingServiceDefaults(_ json: JSON) -> JSON {
     var json = json
-    func fill(_ value: inout JSON, _ key: String, _ initial: JSON) {
+    func setIfMissing(_ value: inout JSON, _ key: String, _ initial: JSON) {
       if value[field: key] == nil { value[field: key] = initial }
     }
     if var build = json[field: "build"] {
-      fill(&build, "context", ".")
+      setIfMissing(&build, "context", ".")
       json[field: "build"] = build
     }
     if let ports = json[field: "ports"]?.array {
       json[field: "ports"] = .array(
         ports.map { port in
           var port = port
-          fill(&port, "protocol", "tcp")
-          fill(&port, "mode", "ingress")
+          setIfMissing(&port, "protocol", "tcp")
+          setIfMissing(&port, "mode", "ingress")
           return port
         })
     }
@@ -36,7 +36,7 @@ enum ModelDefaults {
       json[field: "secrets"] = .array(
         secrets.map { secret in
           var secret = secret
-          fill(&secret, "target", .string("/run/secrets/\(secret["source"].string ?? "")"))
+          setIfMissing(&secret, "target", .string("/run/secrets/\(secret["source"].string ?? "")"))
           return secret
         })
     }
@@ -44,7 +44,7 @@ enum ModelDefaults {
   }
 
   /// Rejects conflicting attributes of volumes, configs and secrets, and invalid host addresses in ports.
-  static func check(_ document: JSON) throws(CLIError) {
+  static func validateAttributes(_ document: JSON) throws(CLIError) {
     for field in document["volumes"].fields ?? [] where field.value["external"].bool == true {
       for other in field.value.fields ?? []
       where !["name", "external"].contains(other.key) && !other.key.hasPrefix("x-") {
@@ -79,20 +79,20 @@ struct ComposePathResolver {
   let folder: String
   let home: String
 
-  func resolved(_ document: JSON) throws(CLIError) -> JSON {
+  func resolvingPaths(_ document: JSON) throws(CLIError) -> JSON {
     try document.mapValues { (section, entries) throws(CLIError) in
       switch section {
-      case "services": return try entries.mapValues { (_, value) throws(CLIError) in try service(value) }
+      case "services": return try entries.mapValues { (_, value) throws(CLIError) in try resolvingServicePaths(value) }
       case "configs", "secrets":
         return try entries.mapValues { (_, value) throws(CLIError) in resolvingPath(value, "file") }
-      case "volumes": return try entries.mapValues { (_, value) throws(CLIError) in volume(value) }
+      case "volumes": return try entries.mapValues { (_, value) throws(CLIError) in resolvingVolumePaths(value) }
       default: return entries
       }
     }
   }
 
   /// Resolves `device` in a `local` volume that binds a host directory.
-  private func volume(_ json: JSON) -> JSON {
+  private func resolvingVolumePaths(_ json: JSON) -> JSON {
     let options = json["driver_opts"]
     guard json["driver"].string == "local", options["o"].string == "bind", options["device"].string != nil else {
       return json
@@ -104,7 +104,7 @@ struct ComposePathResolver {
     return json
   }
 
-  private func service(_ json: JSON) throws(CLIError) -> JSON {
+  private func resolvingServicePaths(_ json: JSON) throws(CLIError) -> JSON {
     try json.mapValues { (key, value) throws(CLIError) in
       switch key {
       case "build": return resolvingPath(value, "context")
@@ -113,7 +113,7 @@ struct ComposePathResolver {
           try watches.mapElements { (watch) throws(CLIError) in resolvingPath(watch, "path") }
         }
       case "env_file": return try value.mapElements { (file) throws(CLIError) in resolvingPath(file, "path") }
-      case "label_file": return .array(ComposeForms.texts(value).map { .string(absolutePath($0)) })
+      case "label_file": return .array(ComposeValueNormalizer.toStringList(value).map { .string(absolutePath($0)) })
       case "volumes":
         return try value.mapElements { (mount) throws(CLIError) in
           if mount["type"].string != "bind" { return mount }

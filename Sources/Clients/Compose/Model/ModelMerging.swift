@@ -5,9 +5,9 @@ import SimBase
 /// Merges a later Compose file over an earlier one: scalars are replaced, mappings merged and lists appended.
 ///
 /// Source: compose-spec/compose-go `override/merge.go`, `override/uncity.go`.
-enum ModelMerging {
+enum ComposeOverrideRules {
   /// Returns `new` merged over `old`.
-  static func merged(_ old: JSON, _ new: JSON, at path: ModelPath = ModelPath()) throws(CLIError) -> JSON {
+  static func merged(_ old: JSON, _ new: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError) -> JSON {
     if let special = try mergedBySpecialRule(old, new, path) { return special }
     if new.isNull { return old }
     switch old {
@@ -33,18 +33,18 @@ enum ModelMerging {
   private static let hosts = ["services.*.extra_hosts", "services.*.build.extra_hosts"]
 
   /// Merges a field that has its own merge rule. Returns nil for all other fields.
-  private static func mergedBySpecialRule(_ old: JSON, _ new: JSON, _ path: ModelPath) throws(CLIError) -> JSON? {
+  private static func mergedBySpecialRule(_ old: JSON, _ new: JSON, _ path: ComposeKeyPath) throws(CLIError) -> JSON? {
     if path.parts.count < 3 { return nil }
     if replaced.contains(where: path.matches) { return new }
-    if sequences.contains(where: path.matches) { return .array(sequence(old) + sequence(new)) }
+    if sequences.contains(where: path.matches) { return .array(keyValueList(old) + keyValueList(new)) }
     if hosts.contains(where: path.matches) {
-      let known = sequence(old)
-      return .array(known + sequence(new).filter { !known.contains($0) })
+      let known = keyValueList(old)
+      return .array(known + keyValueList(new).filter { !known.contains($0) })
     }
-    if path.matches("networks.*.ipam.config") { return pools(old, new) }
-    if path.matches("services.*.build") { return try mergedMappings(build(old), build(new), path) }
+    if path.matches("networks.*.ipam.config") { return mergeAddressPools(old, new) }
+    if path.matches("services.*.build") { return try mergedMappings(expandBuildShorthand(old), expandBuildShorthand(new), path) }
     if path.matches("services.*.depends_on") || path.matches("services.*.networks") {
-      return try mergedMappings(mapping(old, path), mapping(new, path), path)
+      return try mergedMappings(expandNameList(old, path), expandNameList(new, path), path)
     }
     if path.matches("services.*.logging") {
       // Logging options are merged only if the drivers do not differ.
@@ -55,40 +55,40 @@ enum ModelMerging {
     return nil
   }
 
-  private static func mergedMappings(_ old: JSON, _ new: JSON, _ path: ModelPath) throws(CLIError) -> JSON {
+  private static func mergedMappings(_ old: JSON, _ new: JSON, _ path: ComposeKeyPath) throws(CLIError) -> JSON {
     var result = old.fields == nil ? JSON.object([]) : old
     for field in new.fields ?? [] {
       let known = result[field: field.key]
       result[field: field.key] =
-        try known.map { (value) throws(CLIError) in try merged(value, field.value, at: path.next(field.key)) }
+        try known.map { (value) throws(CLIError) in try merged(value, field.value, at: path.appending(field.key)) }
         ?? field.value
     }
     return result
   }
 
-  private static func build(_ json: JSON) -> JSON { json.string.map { ["context": .string($0)] } ?? json }
+  private static func expandBuildShorthand(_ json: JSON) -> JSON { json.string.map { ["context": .string($0)] } ?? json }
 
   /// Expands a list of names in `depends_on` or `networks` into the equivalent mapping.
-  private static func mapping(_ json: JSON, _ path: ModelPath) -> JSON {
+  private static func expandNameList(_ json: JSON, _ path: ComposeKeyPath) -> JSON {
     guard let names = json.array else { return json }
     let isDependency = path.parts.last == "depends_on"
     let value: JSON = isDependency ? ["condition": "service_started", "required": true] : .null
-    return .object(names.map { .init(ComposeForms.scalar($0), value) })
+    return .object(names.map { .init(ComposeValueNormalizer.scalarToString($0), value) })
   }
 
   /// Converts a mapping into a sorted list of `KEY=value` strings. A list is returned unchanged.
-  private static func sequence(_ json: JSON) -> [JSON] {
+  private static func keyValueList(_ json: JSON) -> [JSON] {
     if json.string != nil { return [json] }
     guard let fields = json.fields else { return json.array ?? [] }
     let pairs = fields.flatMap { field -> [String] in
       if field.value.isNull { return [field.key] }
-      return ComposeForms.texts(field.value).map { "\(field.key)=\($0)" }
+      return ComposeValueNormalizer.toStringList(field.value).map { "\(field.key)=\($0)" }
     }
     return pairs.sorted().map { .string($0) }
   }
 
   /// Merges IPAM address pools, matching them by subnet.
-  private static func pools(_ old: JSON, _ new: JSON) -> JSON {
+  private static func mergeAddressPools(_ old: JSON, _ new: JSON) -> JSON {
     var result = old.array ?? []
     for pool in new.array ?? [] {
       if let place = result.firstIndex(where: { $0["subnet"] == pool["subnet"] }) {
@@ -112,9 +112,9 @@ enum ListDeduplicator {
   ]
 
   /// Returns the document with duplicate list elements removed.
-  static func deduplicated(_ value: JSON, at path: ModelPath = ModelPath()) throws(CLIError) -> JSON {
+  static func deduplicated(_ value: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError) -> JSON {
     if value.fields != nil {
-      return try value.mapValues { (key, held) throws(CLIError) in try deduplicated(held, at: path.next(key)) }
+      return try value.mapValues { (key, held) throws(CLIError) in try deduplicated(held, at: path.appending(key)) }
     }
     guard let elements = value.array, path.parts.count > 2, let name = keyExtractor(path) else { return value }
     var result: [JSON] = []
@@ -136,34 +136,34 @@ enum ListDeduplicator {
     return .array(result)
   }
 
-  private static func keyExtractor(_ path: ModelPath) -> ((JSON) -> String?)? {
-    if pairs.contains(where: path.matches) { return { text($0).cut("=")?.before ?? text($0) } }
-    if path.matches("services.*.volumes") { return { $0["target"].string ?? target($0, default: 0) } }
-    if path.matches("services.*.devices") { return { $0["target"].string ?? target($0, default: 0) } }
-    if path.matches("services.*.configs") { return { mount($0, "") } }
-    if path.matches("services.*.secrets") { return { mount($0, "/run/secrets") } }
-    if path.matches("services.*.env_file") { return { $0["path"].string ?? text($0) } }
+  private static func keyExtractor(_ path: ComposeKeyPath) -> ((JSON) -> String?)? {
+    if pairs.contains(where: path.matches) { return { scalarText($0).splitOnce("=")?.before ?? scalarText($0) } }
+    if path.matches("services.*.volumes") { return { $0["target"].string ?? shortSyntaxTarget($0, default: 0) } }
+    if path.matches("services.*.devices") { return { $0["target"].string ?? shortSyntaxTarget($0, default: 0) } }
+    if path.matches("services.*.configs") { return { fileMountTarget($0, "") } }
+    if path.matches("services.*.secrets") { return { fileMountTarget($0, "/run/secrets") } }
+    if path.matches("services.*.env_file") { return { $0["path"].string ?? scalarText($0) } }
     if path.matches("services.*.ports") {
       return { port in
-        if port.fields == nil { return text(port) }
+        if port.fields == nil { return scalarText(port) }
         let address = port["host_ip"].string ?? "0.0.0.0"
         let transport = port["protocol"].string ?? "tcp"
         return
-          "\(address):\(ComposeForms.scalar(port["published"])):\(ComposeForms.scalar(port["target"]))/\(transport)"
+          "\(address):\(ComposeValueNormalizer.scalarToString(port["published"])):\(ComposeValueNormalizer.scalarToString(port["target"]))/\(transport)"
       }
     }
     return nil
   }
 
-  private static func text(_ json: JSON) -> String { ComposeForms.scalar(json) }
+  private static func scalarText(_ json: JSON) -> String { ComposeValueNormalizer.scalarToString(json) }
 
-  private static func target(_ json: JSON, default place: Int) -> String {
-    let parts = text(json).split(separator: ":").map(String.init)
+  private static func shortSyntaxTarget(_ json: JSON, default place: Int) -> String {
+    let parts = scalarText(json).split(separator: ":").map(String.init)
     return parts.count > 1 ? parts[1] : parts.first ?? ""
   }
 
-  private static func mount(_ json: JSON, _ folder: String) -> String {
-    json["target"].string ?? "\(folder)/\(json["source"].string ?? text(json))"
+  private static func fileMountTarget(_ json: JSON, _ folder: String) -> String {
+    json["target"].string ?? "\(folder)/\(json["source"].string ?? scalarText(json))"
   }
 }
 

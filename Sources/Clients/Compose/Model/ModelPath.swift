@@ -1,11 +1,11 @@
 /// The path of a value in a Compose file. It can be matched against patterns such as `services.*.ports.[]`.
-struct ModelPath: Sendable, CustomStringConvertible {
+struct ComposeKeyPath: Sendable, CustomStringConvertible {
   private(set) var parts: [String]
 
   init(_ parts: [String] = []) { self.parts = parts }
 
   /// Returns the path with `part` appended; `[]` stands for any element of a list.
-  func next(_ part: String) -> ModelPath { ModelPath(parts + [part]) }
+  func appending(_ part: String) -> ComposeKeyPath { ComposeKeyPath(parts + [part]) }
 
   /// Returns whether the path matches `pattern`, in which `*` matches any one component.
   func matches(_ pattern: String) -> Bool {

@@ -5,7 +5,7 @@
 /// `[]kind` is a list, `{}kind` is a mapping, and a capitalised type names another structure.
 ///
 /// Source: compose-spec/compose-go `schema/compose-spec.json`, `types/types.go`.
-struct ModelSchema: Sendable {
+struct ComposeSpecSchema: Sendable {
   /// A field of a structure.
   struct Field: Sendable {
     var name: String
@@ -43,7 +43,7 @@ struct ModelSchema: Sendable {
   }
 
   /// The file format of Compose v2.40.
-  static let compose = ModelSchema(
+  static let compose = ComposeSpecSchema(
     """
     Project
       name text

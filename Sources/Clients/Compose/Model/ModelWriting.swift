@@ -5,22 +5,22 @@ import SimBase
 /// Converts Compose values to canonical form: fields in schema order, each value in its declared type.
 ///
 /// Source: compose-spec/compose-go `types/` (`DecodeMapstructure`, `MarshalJSON`, `MarshalYAML`).
-struct ModelWriter {
+struct CanonicalComposeEncoder {
   /// Whether the output is JSON, which has `null` or `{}` for some fields that YAML omits.
   var isJSON: Bool
 
   /// Returns the canonical form of a schema structure, omitting empty fields. Errors name the field's path.
-  func structure(_ name: String, _ value: JSON, at place: String = "") throws(CLIError) -> JSON {
+  func encodeStructure(_ name: String, _ value: JSON, at place: String = "") throws(CLIError) -> JSON {
     var result: [JSON.Field] = []
-    for field in ModelSchema.compose[name] {
+    for field in ComposeSpecSchema.compose[name] {
       let written = value[field: field.name]
       let settled = try written.map { (json) throws(CLIError) in
-        try write(field.kind, json, at: "\(place).\(field.name)")
+        try encodeValue(field.kind, json, at: "\(place).\(field.name)")
       }
-      if let settled, isWritten(settled, field) {
+      if let settled, survivesOmitEmpty(settled, field) {
         result.append(.init(field.name, settled))
       } else if field.isAlwaysInJSON, isJSON {
-        result.append(.init(field.name, field.kind == "command" ? .null : try structure(field.kind, .object([]))))
+        result.append(.init(field.name, field.kind == "command" ? .null : try encodeStructure(field.kind, .object([]))))
       }
     }
     if !isJSON { result += (value.withSortedKeys.fields ?? []).filter { $0.key.hasPrefix("x-") } }
@@ -28,7 +28,7 @@ struct ModelWriter {
   }
 
   /// Returns whether Go's `omitempty` keeps the value. A pointer field keeps its zero value.
-  private func isWritten(_ value: JSON, _ field: ModelSchema.Field) -> Bool {
+  private func survivesOmitEmpty(_ value: JSON, _ field: ComposeSpecSchema.Field) -> Bool {
     switch value {
     case .null: return false
     case .bool(let truth): return truth || field.keepsZero
@@ -42,32 +42,32 @@ struct ModelWriter {
     }
   }
 
-  private func write(_ kind: String, _ value: JSON, at place: String) throws(CLIError) -> JSON {
+  private func encodeValue(_ kind: String, _ value: JSON, at place: String) throws(CLIError) -> JSON {
     if value.isNull { return .null }
     if kind.hasPrefix("[]") {
       var number = -1
       return try value.mapElements { (element) throws(CLIError) in
         number += 1
-        return try structure(String(kind.dropFirst(2)), element, at: "\(place)[\(number)]")
+        return try encodeStructure(String(kind.dropFirst(2)), element, at: "\(place)[\(number)]")
       }
     }
     if kind.hasPrefix("{}") {
       let element = String(kind.dropFirst(2))
       return try JSON.object(value.sortedFields).mapValues { (key, entry) throws(CLIError) in
-        entry.isNull ? .null : try structure(element, entry, at: "\(place)[\(key)]")
+        entry.isNull ? .null : try encodeStructure(element, entry, at: "\(place)[\(key)]")
       }
     }
-    if kind.first?.isUppercase == true { return try structure(kind, value, at: place) }
+    if kind.first?.isUppercase == true { return try encodeStructure(kind, value, at: place) }
     do throws(CLIError) { return try canonicalBasicValue(kind, value) } catch {
       throw CLIError("decoding failed due to the following error(s):\n\n'\(place)' \(error.message)")
     }
   }
 
   /// Returns a mapping of `fields`, which are in byte order as JSON needs, reordering them for YAML.
-  private func map(_ fields: [JSON.Field]) -> JSON { isJSON ? .object(fields) : YAMLWriter.map(fields) }
+  private func makeOrderedMapping(_ fields: [JSON.Field]) -> JSON { isJSON ? .object(fields) : YAMLWriter.sortedMapping(fields) }
 
   private func canonicalBasicValue(_ kind: String, _ value: JSON) throws(CLIError) -> JSON {
-    func texts(_ all: [String]) -> JSON { .array(all.map { .string($0) }) }
+    func jsonArray(_ all: [String]) -> JSON { .array(all.map { .string($0) }) }
     switch kind {
     case "truth": return value.string.map { .bool(["true", "yes", "y", "on", "1"].contains($0.lowercased())) } ?? value
     case "whole", "count":
@@ -78,7 +78,7 @@ struct ModelWriter {
       return Int64(exactly: number).map { .int($0) } ?? .double(number)
     case "bytes":
       if let size = value.int { return .string(String(size)) }
-      do throws(FlagError) { return .string(String(try parsedSize(value.string ?? ""))) } catch {
+      do throws(FlagError) { return .string(String(try parseByteSize(value.string ?? ""))) } catch {
         throw error.failure
       }
     case "span":
@@ -89,25 +89,25 @@ struct ModelWriter {
     case "mode":
       let bits = value.int ?? value.string.flatMap { Int64($0, radix: 8) } ?? 0
       return .string("0" + String(bits, radix: 8))
-    case "textOrNumber", "text", "name": return .string(ComposeForms.scalar(value))
-    case "texts", "textOrTexts", "textsOrNumbers": return texts(ComposeForms.texts(value))
+    case "textOrNumber", "text", "name": return .string(ComposeValueNormalizer.scalarToString(value))
+    case "texts", "textOrTexts", "textsOrNumbers": return jsonArray(ComposeValueNormalizer.toStringList(value))
     case "files":
       // A required file is written as just its path.
       return .array(
-        ComposeForms.list(value).map { file in
+        ComposeValueNormalizer.toList(value).map { file in
           file["required"].bool == false ? ["path": file["path"], "required": false] : file[field: "path"] ?? file
         })
-    case "command": return texts(try commandArguments(value))
+    case "command": return jsonArray(try commandArguments(value))
     case "test":
       if let text = value.string { return ["CMD-SHELL", .string(text)] }
       return value
-    case "map", "options": return map(ComposeForms.map(value).map { .init($0.key, .string($0.value)) })
+    case "map", "options": return makeOrderedMapping(ComposeValueNormalizer.toStringMap(value).map { .init($0.key, .string($0.value)) })
     case "environment":
-      return map(
-        (ComposeForms.dictionary(value).fields ?? []).sorted { $0.key < $1.key }.map {
-          .init($0.key, $0.value.isNull ? .null : .string(ComposeForms.scalar($0.value)))
+      return makeOrderedMapping(
+        (ComposeValueNormalizer.toObject(value).fields ?? []).sorted { $0.key < $1.key }.map {
+          .init($0.key, $0.value.isNull ? .null : .string(ComposeValueNormalizer.scalarToString($0.value)))
         })
-    case "hosts": return texts(try hosts(value).sorted())
+    case "hosts": return jsonArray(try formatExtraHosts(value).sorted())
     case "ulimits":
       return try JSON.object(value.sortedFields).mapValues { (_, limit) throws(CLIError) in
         if limit.fields == nil { return try canonicalBasicValue("whole", limit) }
@@ -122,26 +122,26 @@ struct ModelWriter {
 
   private func commandArguments(_ value: JSON) throws(CLIError) -> [String] {
     guard let text = value.string else { return value.texts }
-    do throws(FlagError) { return try shellWords(text, hasComments: false) } catch {
+    do throws(FlagError) { return try splitShellWords(text, hasComments: false) } catch {
       throw CLIError("invalid command line string")
     }
   }
 
   /// Returns `extra_hosts` as `name=address` strings, one for each address.
-  private func hosts(_ value: JSON) throws(CLIError) -> [String] {
-    func bare(_ address: String) -> String {
+  private func formatExtraHosts(_ value: JSON) throws(CLIError) -> [String] {
+    func strippingBrackets(_ address: String) -> String {
       address.count > 2 && address.hasPrefix("[") && address.hasSuffix("]")
         ? String(address.dropFirst().dropLast()) : address
     }
     if let fields = value.fields {
-      return fields.flatMap { field in ComposeForms.texts(field.value).map { "\(field.key)=\(bare($0))" } }
+      return fields.flatMap { field in ComposeValueNormalizer.toStringList(field.value).map { "\(field.key)=\(strippingBrackets($0))" } }
     }
     var result: [String] = []
     for text in value.texts {
-      guard let (name, addresses) = text.cut("=") ?? text.cut(":") else {
+      guard let (name, addresses) = text.splitOnce("=") ?? text.splitOnce(":") else {
         throw CLIError("invalid additional host, missing IP: \(text)")
       }
-      result += addresses.split(separator: ",").map { "\(name)=\(bare(String($0)))" }
+      result += addresses.split(separator: ",").map { "\(name)=\(strippingBrackets(String($0)))" }
     }
     return result
   }

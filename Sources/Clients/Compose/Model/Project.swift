@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 
 /// A loaded Compose project: its services, networks, volumes, secrets and configs.
-struct Project: Sendable {
+struct ComposeProject: Sendable {
   var name: String
   /// The project directory, against which relative paths are resolved.
   var folder = ""
@@ -11,9 +11,9 @@ struct Project: Sendable {
   var files: [String] = []
   /// The `--env-file` paths as given.
   var environmentFiles: [String] = []
-  var services = SortedMap<String, Service>()
+  var services = SortedMap<String, ComposeProjectService>()
   /// Services whose profile is inactive, or that were not selected on the command line.
-  var disabled = SortedMap<String, Service>()
+  var disabled = SortedMap<String, ComposeProjectService>()
   var profiles: [String] = []
   /// The networks by their key in the file; each has a `name`.
   var networks = SortedMap<String, JSON>()
@@ -29,7 +29,7 @@ struct Project: Sendable {
   init(name: String) { self.name = name }
 
   /// Returns the named service. Throws if it is unknown or disabled.
-  func service(_ name: String) throws(CLIError) -> Service {
+  func service(_ name: String) throws(CLIError) -> ComposeProjectService {
     guard let found = services[name] else {
       let isDisabled = disabled.contains(name)
       throw CLIError("no such service: \(name)\(isDisabled ? ": disabled" : "")")
@@ -38,19 +38,19 @@ struct Project: Sendable {
   }
 
   /// Returns a service's image name: its `image`, or else the project and service names joined.
-  func image(of service: Service) -> String { service.image ?? "\(name)\(separator)\(service.name)" }
+  func imageName(of service: ComposeProjectService) -> String { service.image ?? "\(name)\(separator)\(service.name)" }
 
   // MARK: Selection
 
   /// Returns the project with the named services' profiles activated.
-  func enabling(_ names: [String]) -> Project {
+  func enablingServices(_ names: [String]) -> ComposeProject {
     var wanted = profiles
     for name in names where !services.contains(name) { wanted += disabled[name]?.profiles ?? [] }
     return names.isEmpty ? self : withProfiles(wanted)
   }
 
   /// Returns the project with only those services enabled that have one of these profiles, or no profile.
-  func withProfiles(_ profiles: [String]) -> Project {
+  func withProfiles(_ profiles: [String]) -> ComposeProject {
     var result = self
     result.profiles = profiles
     let all = services.map { $0.value } + disabled.map { $0.value }
@@ -68,7 +68,7 @@ struct Project: Sendable {
   enum SelectionScope { case dependencies, dependents, none }
 
   /// Returns the names of `roots` and their related services, related ones first. Empty `roots` means all services.
-  func names(from roots: [String], reaching reach: SelectionScope = .dependencies) throws(CLIError) -> [String] {
+  func serviceNames(from roots: [String], reaching reach: SelectionScope = .dependencies) throws(CLIError) -> [String] {
     var seen: Set<String> = []
     var order: [String] = []
     func visit(_ name: String, isRequired: Bool) throws(CLIError) {
@@ -91,14 +91,14 @@ struct Project: Sendable {
   }
 
   /// Returns the project with only `roots` and their related services enabled.
-  func selecting(_ roots: [String], reaching reach: SelectionScope = .dependencies) throws(CLIError) -> Project {
+  func selectingServices(_ roots: [String], reaching reach: SelectionScope = .dependencies) throws(CLIError) -> ComposeProject {
     if roots.isEmpty { return self }
-    let kept = Set(try names(from: roots, reaching: reach))
-    return disabling(services.keys.filter { !kept.contains($0) })
+    let kept = Set(try serviceNames(from: roots, reaching: reach))
+    return disablingServices(services.keys.filter { !kept.contains($0) })
   }
 
   /// Returns the project with the named services disabled and removed from the others' dependencies.
-  func disabling(_ names: [String]) -> Project {
+  func disablingServices(_ names: [String]) -> ComposeProject {
     var result = self
     for name in names {
       if let service = result.services.removeValue(name) { result.disabled[name] = service }
@@ -116,17 +116,17 @@ struct Project: Sendable {
   }
 
   /// The project without the networks, volumes, secrets and configs that no service uses.
-  var withoutUnused: Project {
+  var withoutUnused: ComposeProject {
     var result = self
-    func keep(_ table: SortedMap<String, JSON>, _ used: (Service) -> [String]) -> SortedMap<String, JSON> {
+    func filterUsed(_ table: SortedMap<String, JSON>, _ used: (ComposeProjectService) -> [String]) -> SortedMap<String, JSON> {
       let names = Set(services.flatMap { used($0.value) })
       return SortedMap(table.filter { names.contains($0.key) }.map { ($0.key, $0.value) })
     }
-    func sources(_ json: JSON) -> [String] { (json.array ?? []).compactMap { $0["source"].string } }
-    result.networks = keep(networks) { $0.networks }
-    result.volumes = keep(volumes) { $0.volumes }
-    result.secrets = keep(secrets) { sources($0["secrets"]) + sources($0["build"]["secrets"]) }
-    result.configs = keep(configs) { sources($0["configs"]) }
+    func sourceNames(_ json: JSON) -> [String] { (json.array ?? []).compactMap { $0["source"].string } }
+    result.networks = filterUsed(networks) { $0.networks }
+    result.volumes = filterUsed(volumes) { $0.volumes }
+    result.secrets = filterUsed(secrets) { sourceNames($0["secrets"]) + sourceNames($0["build"]["secrets"]) }
+    result.configs = filterUsed(configs) { sourceNames($0["configs"]) }
     return result
   }
 
@@ -134,7 +134,7 @@ struct Project: Sendable {
 
   /// The services in groups, each depending only on earlier groups. Real Compose handles the services of one group
   /// concurrently.
-  var waves: [[String]] {
+  var dependencyLevels: [[String]] {
     var done: Set<String> = []
     var left = services.keys
     var result: [[String]] = []

@@ -10,13 +10,13 @@ struct ProjectEnvironment {
   /// Variables that override all others: the project's name, once it is known.
   var fixed = SortedMap<String, String>()
 
-  subscript(name: String) -> String? { fixed[name] ?? host.environment(name) ?? fromFiles[name] }
+  subscript(name: String) -> String? { fixed[name] ?? host.environmentVariable(name) ?? fromFiles[name] }
 
   /// Returns whether a boolean variable is true (`1`, `true`, `yes` and so on).
   func isOn(_ name: String) -> Bool { ["1", "true", "yes", "y", "on", "t"].contains((self[name] ?? "").lowercased()) }
 
   /// Loads env files and adds their variables to `fromFiles`.
-  mutating func read(_ paths: [String]) throws(CLIError) {
+  mutating func loadEnvFiles(_ paths: [String]) throws(CLIError) {
     for path in paths {
       let whole = host.absolute(path)
       if !host.fileExists(whole) { throw CLIError("couldn't find env file: \(whole)") }
@@ -24,7 +24,7 @@ struct ProjectEnvironment {
       let known = self
       var values = fromFiles
       do throws(CLIError) {
-        try DotEnv.read(whole, into: &values, host) { known[$0] }
+        try DotEnvParser.read(whole, into: &values, host) { known[$0] }
       } catch {
         throw CLIError("failed to read \(whole): \(error.message)")
       }
@@ -36,7 +36,7 @@ struct ProjectEnvironment {
 /// Parses `.env` files: `KEY=value` lines with quotes, comments and `$VAR` references.
 ///
 /// Source: compose-spec/compose-go `dotenv/parser.go`.
-struct DotEnv {
+struct DotEnvParser {
   private var rest: Substring
   private var line = 1
   private let known: (String) -> String?
@@ -49,7 +49,7 @@ struct DotEnv {
     let saved = SavedText(try host.contents(of: path))
     // Real Compose fails on the first character of a UTF-16 file.
     if saved.encoding.isUTF16 { throw CLIError("line 1: unexpected character of UTF-16: save the file as UTF-8") }
-    var reader = DotEnv(rest: saved.text[...], known: known)
+    var reader = DotEnvParser(rest: saved.text[...], known: known)
     try reader.parse(into: &values)
   }
 
@@ -110,14 +110,14 @@ struct DotEnv {
       line += 1
       if let comment = text.firstRange(of: " #") { text = String(text[..<comment.lowerBound]) }
       while text.last?.isWhitespace == true { text.removeLast() }
-      return try expanded(text, values)
+      return try expandVariables(text, values)
     }
     let start = rest
     rest.removeFirst()
     var text = ""
     while let character = rest.popFirst() {
       if character == "\n" { line += 1 }
-      if character == quote { return quote == "'" ? text : try expanded(unescaped(text), values) }
+      if character == quote { return quote == "'" ? text : try expandVariables(decodeEscapes(text), values) }
       if character == "\\", let next = rest.popFirst() {
         text += next == quote ? String(next) : "\\" + String(next)
       } else {
@@ -127,7 +127,7 @@ struct DotEnv {
     throw CLIError("line \(line): unterminated quoted value \(start.prefix { $0 != "\n" })")
   }
 
-  private func unescaped(_ text: String) -> String {
+  private func decodeEscapes(_ text: String) -> String {
     let plain: [Character: String] = ["n": "\n", "r": "\r", "t": "\t", "\\": "\\", "\"": "\"", "$": "$$"]
     var result = ""
     var rest = text[...]
@@ -142,7 +142,7 @@ struct DotEnv {
     return result
   }
 
-  private func expanded(_ text: String, _ values: SortedMap<String, String>) throws(CLIError) -> String {
+  private func expandVariables(_ text: String, _ values: SortedMap<String, String>) throws(CLIError) -> String {
     let known = known
     do throws(InterpolationError) {
       return try VariableTemplate(text) { known($0) ?? values[$0] }.value

@@ -7,7 +7,7 @@ import YAML
 ///
 /// Source: compose-spec/compose-go `loader/loader.go`, `loader/normalize.go`.
 struct ProjectLoader {
-  let session: Session
+  let session: CLISession
   let notices: WarningPrinter
   let options: ProjectOptions
   private(set) var place: ProjectLocation
@@ -15,24 +15,24 @@ struct ProjectLoader {
   private let name: String
 
   /// Finds and reads the project's Compose files. Throws if there are none.
-  init(_ options: ProjectOptions, _ session: Session, _ notices: WarningPrinter) throws(CLIError) {
+  init(_ options: ProjectOptions, _ session: CLISession, _ notices: WarningPrinter) throws(CLIError) {
     self.options = options
     self.session = session
     self.notices = notices
-    if let name = options.name, projectName(name) != name { throw Self.invalidNameError(name) }
+    if let name = options.name, normalizeProjectName(name) != name { throw Self.invalidNameError(name) }
     place = try ProjectLocation(options, session, notices)
     environment = place.environment
     var contents: [String: [UInt8]] = [:]
-    for path in place.files { contents[path] = try Self.read(path, session) }
+    for path in place.files { contents[path] = try Self.readComposeFile(path, session) }
     self.contents = contents
-    name = try Self.name(options, place, contents, environment, notices)
+    name = try Self.resolveProjectName(options, place, contents, environment, notices)
     environment.fixed["COMPOSE_PROJECT_NAME"] = name
   }
 
   /// The contents of the files by path. They are cached because standard input can be read only once.
   private let contents: [String: [UInt8]]
 
-  static func read(_ path: String, _ session: Session) throws(CLIError) -> [UInt8] {
+  static func readComposeFile(_ path: String, _ session: CLISession) throws(CLIError) -> [UInt8] {
     if path == "-" { return session.readAllInput() }
     do throws(HostFileError) { return try session.host.readFile(path) } catch {
       throw CLIError("open \(path): \(error.reason)")
@@ -46,14 +46,14 @@ struct ProjectLoader {
   }
 
   /// Returns the project name from `-p`, else `COMPOSE_PROJECT_NAME`, else a file's `name`, else the directory.
-  private static func name(
+  private static func resolveProjectName(
     _ options: ProjectOptions, _ place: ProjectLocation, _ contents: [String: [UInt8]],
     _ environment: ProjectEnvironment,
     _ notices: WarningPrinter
   ) throws(CLIError) -> String {
     if let name = options.name, !name.isEmpty { return name }
     if let name = environment["COMPOSE_PROJECT_NAME"], !name.isEmpty {
-      if projectName(name) != name { throw invalidNameError(name) }
+      if normalizeProjectName(name) != name { throw invalidNameError(name) }
       return name
     }
     var named = ""
@@ -63,22 +63,22 @@ struct ProjectLoader {
       }
     }
     if !named.isEmpty, options.interpolates {
-      let value = try Interpolation(environment: environment, notices: notices).apply(to: .string(named))
+      let value = try ComposeVariableInterpolator(environment: environment, notices: notices).apply(to: .string(named))
       named = value.string ?? ""
     }
-    let own = projectName(named)
-    return own.isEmpty ? projectName(place.folder.split(separator: "/").last.map(String.init) ?? "") : own
+    let own = normalizeProjectName(named)
+    return own.isEmpty ? normalizeProjectName(place.folder.split(separator: "/").last.map(String.init) ?? "") : own
   }
 
   /// Loads, normalizes and validates the project.
-  func load() throws(CLIError) -> Project {
-    var document = try model()
+  func load() throws(CLIError) -> ComposeProject {
+    var document = try loadMergedDocument()
     if document.fields?.isEmpty ?? true { throw CLIError("empty compose file") }
     if name.isEmpty { throw CLIError("project name must not be empty") }
     if options.normalizes { document = try ComposeNormalizer(name: name, environment: environment).apply(to: document) }
-    var project = try project(of: document)
+    var project = try makeProject(of: document)
     project = project.withProfiles(profiles)
-    if options.checksConsistency { try ProjectValidator(project: project).run() }
+    if options.checksConsistency { try ProjectValidator(project: project).validate() }
     if options.resolvesEnvironment { try resolveEnvironment(&project) }
     try resolveLabels(&project)
     return project
@@ -90,44 +90,44 @@ struct ProjectLoader {
   }
 
   /// Returns the files merged into one document in long syntax.
-  func model() throws(CLIError) -> JSON {
+  func loadMergedDocument() throws(CLIError) -> JSON {
     var file = ComposeFileMerger(session: session, notices: notices, environment: environment, folder: place.folder)
     file.interpolates = options.interpolates
     file.isLegacy = options.isLegacy
-    for path in place.files { try file.add(contents[path] ?? [], from: path) }
-    var document = ModelDefaults.applyingDefaults(file.document)
-    try ModelDefaults.check(document)
+    for path in place.files { try file.mergeFile(contents[path] ?? [], from: path) }
+    var document = ComposeFileDefaults.applyingDefaults(file.document)
+    try ComposeFileDefaults.validateAttributes(document)
     if options.resolvesPaths {
-      document = try ComposePathResolver(folder: place.folder, home: session.host.environment("HOME") ?? "").resolved(
+      document = try ComposePathResolver(folder: place.folder, home: session.host.environmentVariable("HOME") ?? "").resolvingPaths(
         document)
     }
     return document
   }
 
-  private func project(of document: JSON) throws(CLIError) -> Project {
-    var project = Project(name: name)
+  private func makeProject(of document: JSON) throws(CLIError) -> ComposeProject {
+    var project = ComposeProject(name: name)
     project.folder = place.folder
     project.files = place.files
     project.environmentFiles = options.environmentFiles
     if options.isLegacy || options.isCompatible || environment.isOn("COMPOSE_COMPATIBILITY") { project.separator = "_" }
-    let writer = ModelWriter(isJSON: true)
-    func table(_ section: String, _ structure: String) throws(CLIError) -> SortedMap<String, JSON> {
+    let writer = CanonicalComposeEncoder(isJSON: true)
+    func decodeSection(_ section: String, _ structure: String) throws(CLIError) -> SortedMap<String, JSON> {
       var result = SortedMap<String, JSON>()
       for field in document[section].fields ?? [] {
-        result[field.key] = try writer.structure(
+        result[field.key] = try writer.encodeStructure(
           structure, field.value.isNull ? .object([]) : field.value, at: "\(section)[\(field.key)]")
       }
       return result
     }
     for field in document["services"].fields ?? [] {
-      var json = try writer.structure("Service", field.value, at: "services[\(field.key)]")
+      var json = try writer.encodeStructure("Service", field.value, at: "services[\(field.key)]")
       for other in field.value.sortedFields where other.key.hasPrefix("x-") { json[field: other.key] = other.value }
-      project.services[field.key] = Service(name: field.key, json: json)
+      project.services[field.key] = ComposeProjectService(name: field.key, json: json)
     }
-    project.networks = try table("networks", "Network")
-    project.volumes = try table("volumes", "Volume")
-    project.secrets = try table("secrets", "Secret")
-    project.configs = try table("configs", "Config")
+    project.networks = try decodeSection("networks", "Network")
+    project.volumes = try decodeSection("volumes", "Volume")
+    project.secrets = try decodeSection("secrets", "Secret")
+    project.configs = try decodeSection("configs", "Config")
     for (section, objects) in [("secrets", project.secrets), ("configs", project.configs)] {
       for (key, object) in objects {
         if let variable = object["environment"].string { project.contents["\(section).\(key)"] = environment[variable] }
@@ -138,25 +138,25 @@ struct ProjectLoader {
   }
 
   /// Loads each service's `label_file`. The service's own `labels` take precedence.
-  private func resolveLabels(_ project: inout Project) throws(CLIError) {
+  private func resolveLabels(_ project: inout ComposeProject) throws(CLIError) {
     for (key, service) in project.services where !service["label_file"].isNull {
       var labels = SortedMap<String, String>()
       for path in service["label_file"].texts {
         if !session.host.fileExists(path) {
           throw CLIError("label file \(path) not found: stat \(path): no such file or directory")
         }
-        do throws(CLIError) { try DotEnv.read(path, into: &labels, session.host) { _ in nil } } catch {
+        do throws(CLIError) { try DotEnvParser.read(path, into: &labels, session.host) { _ in nil } } catch {
           throw CLIError("failed to read \(path): \(error.message)")
         }
       }
       for (name, value) in service["labels"].textTable { labels[name] = value }
-      project.services[key]?.set("labels", .object(labels.map { .init($0.key, .string($0.value)) }))
-      project.services[key]?.set("label_file", nil)
+      project.services[key]?.setField("labels", .object(labels.map { .init($0.key, .string($0.value)) }))
+      project.services[key]?.setField("label_file", nil)
     }
   }
 
   /// Loads each service's `env_file`. The service's own `environment` takes precedence.
-  private func resolveEnvironment(_ project: inout Project) throws(CLIError) {
+  private func resolveEnvironment(_ project: inout ComposeProject) throws(CLIError) {
     for key in project.services.keys {
       guard var service = project.services[key] else { continue }
       let own = service["environment"]
@@ -170,9 +170,9 @@ struct ProjectLoader {
         let known = environment
         do throws(CLIError) {
           if file["format"].string == "raw" {
-            for (name, value) in keyValues(try Environment.read(path, in: session.host)) { variables[name] = value }
+            for (name, value) in parseKeyValuePairs(try EnvVariableReader.readEnvFile(path, in: session.host)) { variables[name] = value }
           } else {
-            try DotEnv.read(path, into: &variables, session.host) { known[$0] ?? own[$0].string }
+            try DotEnvParser.read(path, into: &variables, session.host) { known[$0] ?? own[$0].string }
           }
         } catch {
           throw CLIError("failed to read \(path): \(error.message)")
@@ -182,8 +182,8 @@ struct ProjectLoader {
       for field in own.fields ?? [] {
         all[field: field.key] = field.value.isNull ? environment[field.key].map { .string($0) } ?? .null : field.value
       }
-      service.set("environment", all == .object([]) ? nil : all)
-      service.set("env_file", nil)
+      service.setField("environment", all == .object([]) ? nil : all)
+      service.setField("env_file", nil)
       project.services[key] = service
     }
   }

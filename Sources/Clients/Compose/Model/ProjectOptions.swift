@@ -40,42 +40,42 @@ struct ProjectLocation {
   private(set) var folder = ""
   private let host: any CLIHost
 
-  init(_ options: ProjectOptions, _ session: Session, _ notices: WarningPrinter) throws(CLIError) {
+  init(_ options: ProjectOptions, _ session: CLISession, _ notices: WarningPrinter) throws(CLIError) {
     host = session.host
     environment = ProjectEnvironment(host: host)
     files = options.files
-    folder = folder(options)
-    try readVariables(options)
+    folder = projectDirectory(options)
+    try loadDotEnvFiles(options)
     if files.isEmpty, let list = environment["COMPOSE_FILE"], !list.isEmpty {
       let separator = environment["COMPOSE_PATH_SEPARATOR"].flatMap { $0.isEmpty ? nil : $0 } ?? ":"
-      files = list.pieces(separatedBy: separator)
+      files = list.splitKeepingEmpty(separatedBy: separator)
     }
-    if files.isEmpty { search(from: folder, notices) }
+    if files.isEmpty { findComposeFiles(from: folder, notices) }
     if files.isEmpty { throw CLIError("no configuration file provided: not found") }
     files = files.map { [host] in $0 == "-" ? $0 : cleanPath(host.absolute($0)) }
-    folder = folder(options)
-    try readVariables(options)
+    folder = projectDirectory(options)
+    try loadDotEnvFiles(options)
   }
 
   /// Returns `--project-directory`, else the directory of the first file, else the working directory.
-  private func folder(_ options: ProjectOptions) -> String {
+  private func projectDirectory(_ options: ProjectOptions) -> String {
     if let folder = options.folder, !folder.isEmpty { return cleanPath(host.absolute(folder)) }
     guard let first = files.first(where: { $0 != "-" }) else { return cleanPath(host.workingDirectory) }
     let parts = cleanPath(host.absolute(first)).split(separator: "/").dropLast()
     return "/" + parts.joined(separator: "/")
   }
 
-  private mutating func readVariables(_ options: ProjectOptions) throws(CLIError) {
-    if !options.environmentFiles.isEmpty { return try environment.read(options.environmentFiles) }
+  private mutating func loadDotEnvFiles(_ options: ProjectOptions) throws(CLIError) {
+    if !options.environmentFiles.isEmpty { return try environment.loadEnvFiles(options.environmentFiles) }
     if environment.isOn("COMPOSE_DISABLE_ENV_FILE") { return }
     let path = folder + "/.env"
-    if host.fileExists(path), !host.isFolder(path) { try environment.read([path]) }
+    if host.fileExists(path), !host.isFolder(path) { try environment.loadEnvFiles([path]) }
   }
 
   /// Searches `start` and its parents for a Compose file, and for an override file beside it.
-  private mutating func search(from start: String, _ notices: WarningPrinter) {
+  private mutating func findComposeFiles(from start: String, _ notices: WarningPrinter) {
     var parts = start.split(separator: "/")
-    func found(_ names: [String], _ title: String) -> [String] {
+    func firstExistingFile(_ names: [String], _ title: String) -> [String] {
       let folder = parts.isEmpty ? "/" : "/" + parts.joined(separator: "/") + "/"
       let all = names.map { folder + $0 }.filter { host.fileExists($0) }
       if all.count > 1 {
@@ -85,9 +85,9 @@ struct ProjectLocation {
       return Array(all.prefix(1))
     }
     while true {
-      files = found(Self.names, "config")
+      files = firstExistingFile(Self.names, "config")
       if !files.isEmpty {
-        files += found(Self.overrides, "override")
+        files += firstExistingFile(Self.overrides, "override")
         return
       }
       if parts.popLast() == nil { return }
@@ -96,7 +96,7 @@ struct ProjectLocation {
 }
 
 /// Returns `text` as a valid project name: lower-cased, with invalid characters removed.
-func projectName(_ text: String) -> String {
+func normalizeProjectName(_ text: String) -> String {
   let kept = text.lowercased().filter { $0.isASCII && ($0.isLetter || $0.isNumber || "_-".contains($0)) }
   return String(kept.drop { "_-".contains($0) })
 }

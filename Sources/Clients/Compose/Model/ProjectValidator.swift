@@ -6,32 +6,32 @@ import SimBase
 ///
 /// Source: compose-spec/compose-go `loader/validate.go`, `graph/cycle.go`.
 struct ProjectValidator {
-  let project: Project
+  let project: ComposeProject
 
-  func run() throws(CLIError) {
+  func validate() throws(CLIError) {
     for (_, service) in project.services {
       try checkImage(service)
       try checkReferences(service)
       try checkScale(service)
-      try checkTargets(service)
+      try checkMountTargets(service)
     }
     var cleared: Set<String> = []
     for name in project.services.keys { try detectCycle([name], &cleared) }
   }
 
-  private func invalid(_ text: String) -> CLIError { CLIError(text + ": invalid compose project") }
+  private func invalidProjectError(_ text: String) -> CLIError { CLIError(text + ": invalid compose project") }
 
-  private func checkImage(_ service: Service) throws(CLIError) {
+  private func checkImage(_ service: ComposeProjectService) throws(CLIError) {
     let name = service.name
     if !service.hasBuild, service.image == nil, service.json[field: "provider"] == nil {
-      throw invalid("service \(name.goQuoted) has neither an image nor a build context specified")
+      throw invalidProjectError("service \(name.goQuoted) has neither an image nor a build context specified")
     }
     if service["build"]["dockerfile_inline"].string != nil, service["build"]["dockerfile"].string != nil {
-      throw invalid("service \(name.goQuoted) declares mutualy exclusive dockerfile and dockerfile_inline")
+      throw invalidProjectError("service \(name.goQuoted) declares mutualy exclusive dockerfile and dockerfile_inline")
     }
     let platforms = service["build"]["platforms"].texts
     if let platform = service["platform"].string, !platforms.isEmpty, !platforms.contains(platform) {
-      throw invalid("service.build.platforms MUST include service.platform \(platform.goQuoted)")
+      throw invalidProjectError("service.build.platforms MUST include service.platform \(platform.goQuoted)")
     }
     let test = service["healthcheck"]["test"].texts
     if let first = test.first, !["CMD", "CMD-SHELL", "NONE"].contains(first) {
@@ -39,35 +39,35 @@ struct ProjectValidator {
     }
   }
 
-  private func checkReferences(_ service: Service) throws(CLIError) {
+  private func checkReferences(_ service: ComposeProjectService) throws(CLIError) {
     let name = service.name.goQuoted
     if service["network_mode"].string != nil, !service.networks.isEmpty {
-      throw invalid("service \(service.name) declares mutually exclusive `network_mode` and `networks`")
+      throw invalidProjectError("service \(service.name) declares mutually exclusive `network_mode` and `networks`")
     }
     for network in service.networks.sorted() where !project.networks.contains(network) {
-      throw invalid("service \(name) refers to undefined network \(network)")
+      throw invalidProjectError("service \(name) refers to undefined network \(network)")
     }
     for (other, dependency) in service.dependencies where !project.services.contains(other) {
       if project.disabled.contains(other), !dependency.isRequired { continue }
-      throw invalid("service \(name) depends on undefined service \(other.goQuoted)")
+      throw invalidProjectError("service \(name) depends on undefined service \(other.goQuoted)")
     }
     for volume in service.volumes where !project.volumes.contains(volume) {
-      throw invalid("service \(name) refers to undefined volume \(volume)")
+      throw invalidProjectError("service \(name) refers to undefined volume \(volume)")
     }
     for (key, known) in [("config", project.configs), ("secret", project.secrets)] {
       for entry in service[key + "s"].array ?? [] {
         let source = entry["source"].string ?? ""
-        if !known.contains(source) { throw invalid("service \(name) refers to undefined \(key) \(source)") }
+        if !known.contains(source) { throw invalidProjectError("service \(name) refers to undefined \(key) \(source)") }
       }
     }
   }
 
-  private func checkScale(_ service: Service) throws(CLIError) {
+  private func checkScale(_ service: ComposeProjectService) throws(CLIError) {
     let name = service.name
     let scale = service["scale"].int
     let replicas = service["deploy"]["replicas"].int
     if let scale, let replicas, scale != replicas {
-      throw invalid("services.\(name): can't set distinct values on 'scale' and 'deploy.replicas'")
+      throw invalidProjectError("services.\(name): can't set distinct values on 'scale' and 'deploy.replicas'")
     }
     if let scale, scale < 0 { throw CLIError("services.\(name).scale: must be greater than or equal to 0") }
     if let replicas, replicas < 0 {
@@ -75,19 +75,19 @@ struct ProjectValidator {
     }
     if service.scale > 1, service.containerName != nil {
       let attribute = scale == nil ? "deploy.replicas" : "scale"
-      throw invalid(
+      throw invalidProjectError(
         "services.\(attribute): can't set container_name and \(name) as container name must be unique")
     }
   }
 
-  private func checkTargets(_ service: Service) throws(CLIError) {
+  private func checkMountTargets(_ service: ComposeProjectService) throws(CLIError) {
     var mounts: [String: String] = [:]
     func recordMount(_ target: String, _ place: String) throws(CLIError) {
       if let other = mounts[target] { throw CLIError("\(place): target \(target) already mounted as \(other)") }
       mounts[target] = place
     }
     for (place, text) in service["tmpfs"].texts.enumerated() {
-      try recordMount(text.cut(":")?.before ?? text, "services.\(service.name).tmpfs[\(place)]")
+      try recordMount(text.splitOnce(":")?.before ?? text, "services.\(service.name).tmpfs[\(place)]")
     }
     for (place, volume) in (service["volumes"].array ?? []).enumerated() {
       try recordMount(volume["target"].string ?? "", "services.\(service.name).volumes[\(place)]")
@@ -107,7 +107,7 @@ struct ProjectValidator {
   }
 }
 
-extension Project {
+extension ComposeProject {
   /// Rejects two services with the same `container_name`. The message copies Compose's, including its typos.
   func checkContainerNames() throws(CLIError) {
     var names: Set<String> = []

@@ -4,7 +4,7 @@ import EngineTypes
 import SimBase
 
 /// A Compose service: its name and its definition in long syntax.
-struct Service: Sendable {
+struct ComposeProjectService: Sendable {
   var name: String
   /// The service's fields as Compose writes them in JSON, plus its `x-` extensions.
   var json: JSON
@@ -30,8 +30,8 @@ struct Service: Sendable {
   }
 
   /// The service's `depends_on` entries, by service name.
-  var dependencies: SortedMap<String, Dependency> {
-    get { SortedMap((json["depends_on"].fields ?? []).map { ($0.key, Dependency($0.value)) }) }
+  var dependencies: SortedMap<String, ServiceDependency> {
+    get { SortedMap((json["depends_on"].fields ?? []).map { ($0.key, ServiceDependency($0.value)) }) }
     set { json[field: "depends_on"] = newValue.isEmpty ? nil : .object(newValue.map { .init($0.key, $0.value.json) }) }
   }
 
@@ -51,9 +51,9 @@ struct Service: Sendable {
   }
 
   /// Sets a field and keeps the fields in schema order, on which `hash` depends.
-  mutating func set(_ key: String, _ value: JSON?) {
+  mutating func setField(_ key: String, _ value: JSON?) {
     json[field: key] = value
-    let order = ModelSchema.compose["Service"].map(\.name)
+    let order = ComposeSpecSchema.compose["Service"].map(\.name)
     json = .object(
       (json.fields ?? []).sorted { (order.firstIndex(of: $0.key) ?? .max) < (order.firstIndex(of: $1.key) ?? .max) })
   }
@@ -74,7 +74,7 @@ struct Service: Sendable {
 }
 
 /// A `depends_on` entry: the condition that another service must meet before this one starts.
-struct Dependency: Sendable {
+struct ServiceDependency: Sendable {
   /// `service_started`, `service_healthy` or `service_completed_successfully`.
   var condition: String
   /// Whether the dependent service restarts when its dependency does.

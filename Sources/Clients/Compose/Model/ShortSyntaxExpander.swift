@@ -11,32 +11,32 @@ enum ShortSyntaxExpander {
     try document.mapValues { (section, entries) throws(CLIError) in
       switch section {
       case "services":
-        return try entries.mapValues { (name, entry) throws(CLIError) in try service(entry, named: name) }
+        return try entries.mapValues { (name, entry) throws(CLIError) in try expandService(entry, named: name) }
       case "networks", "volumes", "secrets", "configs":
         return try entries.mapValues { (name, entry) throws(CLIError) in
-          try external(entry, at: "\(section).\(name)", warn)
+          try expandExternal(entry, at: "\(section).\(name)", warn)
         }
       default: return entries
       }
     }
   }
 
-  private static func service(_ json: JSON, named name: String) throws(CLIError) -> JSON {
+  private static func expandService(_ json: JSON, named name: String) throws(CLIError) -> JSON {
     try json.mapValues { (key, value) throws(CLIError) in
       switch key {
       case "build":
         if let context = value.string { return ["context": .string(context)] }
         return try value.mapValues { (key, held) throws(CLIError) in
-          key == "secrets" ? try held.mapElements(reference) : held
+          key == "secrets" ? try held.mapElements(expandFileReference) : held
         }
-      case "depends_on": return dependencies(value)
+      case "depends_on": return expandDependsOn(value)
       case "networks":
         return value.array == nil ? value : .object(value.texts.map { .init($0, .null) })
-      case "env_file": return .array(ComposeForms.list(value).map(environmentFile))
-      case "ports": return .array(try ports(value))
+      case "env_file": return .array(ComposeValueNormalizer.toList(value).map(expandEnvFile))
+      case "ports": return .array(try expandPorts(value))
       case "volumes": return try value.mapElements(parseMount)
-      case "devices": return try value.mapElements(device)
-      case "secrets", "configs": return try value.mapElements(reference)
+      case "devices": return try value.mapElements(expandDevice)
+      case "secrets", "configs": return try value.mapElements(expandFileReference)
       case "gpus": return value.string == nil ? value : [["count": "all"]]
       case "extends": return value.string.map { ["service": .string($0)] } ?? value
       default: return value
@@ -44,7 +44,7 @@ enum ShortSyntaxExpander {
     }
   }
 
-  private static func dependencies(_ json: JSON) -> JSON {
+  private static func expandDependsOn(_ json: JSON) -> JSON {
     if json.array != nil {
       return .object(json.texts.map { .init($0, ["condition": "service_started", "required": true]) })
     }
@@ -57,20 +57,20 @@ enum ShortSyntaxExpander {
       })
   }
 
-  private static func environmentFile(_ json: JSON) -> JSON {
+  private static func expandEnvFile(_ json: JSON) -> JSON {
     if let path = json.string { return ["path": .string(path), "required": true] }
     var json = json
     if json[field: "required"] == nil { json[field: "required"] = true }
     return json
   }
 
-  private static func reference(_ json: JSON) throws(CLIError) -> JSON {
+  private static func expandFileReference(_ json: JSON) throws(CLIError) -> JSON {
     json.string.map { ["source": .string($0)] } ?? json
   }
 
-  private static func device(_ json: JSON) throws(CLIError) -> JSON {
+  private static func expandDevice(_ json: JSON) throws(CLIError) -> JSON {
     guard let text = json.string else { return json }
-    let parts = text.pieces(separatedBy: ":")
+    let parts = text.splitKeepingEmpty(separatedBy: ":")
     if parts.count > 3 { throw CLIError("confusing device mapping, please use long syntax: \(text)") }
     let target = parts.count > 1 && !parts[1].isEmpty ? parts[1] : parts[0]
     return [
@@ -80,7 +80,7 @@ enum ShortSyntaxExpander {
   }
 
   /// Converts the deprecated `external: {name: x}` to `name: x` and `external: true`.
-  private static func external(_ json: JSON, at path: String, _ warn: (String) -> Void) throws(CLIError) -> JSON {
+  private static func expandExternal(_ json: JSON, at path: String, _ warn: (String) -> Void) throws(CLIError) -> JSON {
     guard json["external"].fields != nil else { return json }
     var result = json
     result[field: "external"] = true
@@ -95,10 +95,10 @@ enum ShortSyntaxExpander {
 
   // MARK: Ports
 
-  private static func ports(_ json: JSON) throws(CLIError) -> [JSON] {
+  private static func expandPorts(_ json: JSON) throws(CLIError) -> [JSON] {
     var result: [JSON] = []
     for entry in json.array ?? [] {
-      if entry.fields != nil { result.append(entry) } else { result += try parsePorts(ComposeForms.scalar(entry)) }
+      if entry.fields != nil { result.append(entry) } else { result += try parsePorts(ComposeValueNormalizer.scalarToString(entry)) }
     }
     return result
   }
@@ -114,18 +114,18 @@ enum ShortSyntaxExpander {
         reason.replacing("invalid IP", with: "invalid ip").prefix(1).uppercased()
           + reason.replacing("IP", with: "ip").dropFirst())
     }
-    func entry(_ target: Int, _ published: String?) -> JSON {
+    func makePortEntry(_ target: Int, _ published: String?) -> JSON {
       var fields: [JSON.Field] = [.init("mode", "ingress")]
       if !mapping.address.isEmpty { fields.append(.init("host_ip", .string(mapping.address))) }
       fields.append(.init("target", .int(Int64(target))))
       if let published { fields.append(.init("published", .string(published))) }
       return .object(fields + [.init("protocol", .string(mapping.transport))])
     }
-    guard let published = mapping.published else { return mapping.targets.map { entry($0, nil) } }
+    guard let published = mapping.published else { return mapping.targets.map { makePortEntry($0, nil) } }
     if mapping.targets.count == 1, published.count > 1 {
-      return [entry(mapping.targets.lowerBound, "\(published.lowerBound)-\(published.upperBound)")]
+      return [makePortEntry(mapping.targets.lowerBound, "\(published.lowerBound)-\(published.upperBound)")]
     }
-    return zip(mapping.targets, published).map { entry($0, String($1)) }
+    return zip(mapping.targets, published).map { makePortEntry($0, String($1)) }
   }
 
   // MARK: Volumes

@@ -6,7 +6,7 @@ import SimBase
 ///
 /// The column of names is as wide as the longest name so far. Source: docker/compose `cmd/formatter/logs.go`.
 struct LogPrinter {
-  private let session: Session
+  private let session: CLISession
   private let hasColours: Bool
   private let hasPrefix: Bool
   private var names: [String] = []
@@ -25,11 +25,11 @@ struct LogPrinter {
   }
 
   /// Assigns a container its colour and widens the name column to fit it.
-  mutating func register(_ name: String) { if !names.contains(name) { names.append(name) } }
+  mutating func registerContainer(_ name: String) { if !names.contains(name) { names.append(name) } }
 
   /// Prints one line of a container's output.
   mutating func printLine(_ text: String, of name: String, to stream: CLIStream = .output) {
-    register(name)
+    registerContainer(name)
     let width = (names.map(\.count).max() ?? 0) + 1
     let prefix = hasPrefix ? coloured(name.padded(to: width) + " | ", name) : ""
     session.host.write(Array((prefix + text + "\n").utf8), to: stream)
@@ -37,7 +37,7 @@ struct LogPrinter {
 
   /// Prints a container's status change, such as "exited with code 0".
   mutating func printStatus(_ text: String, of name: String) {
-    register(name)
+    registerContainer(name)
     session.write(coloured("\r\u{1B}[K\(name) \(text)\n", name))
   }
 }

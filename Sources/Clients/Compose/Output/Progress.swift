@@ -7,7 +7,7 @@ import SimBase
 ///
 /// **Differs from Docker:** the block is drawn at each event, not ten times a second.
 /// Source: docker/compose `pkg/progress/plain.go`, `pkg/progress/tty.go`.
-class Progress {
+class ComposeProgressDisplay {
   enum Mode: Sendable {
     case plain, terminal, quiet
 
@@ -40,7 +40,7 @@ class Progress {
     var end: Timestamp?
   }
 
-  private let session: Session
+  private let session: CLISession
   private let mode: Mode
   private let title: String
   private var entries: [Entry] = []
@@ -49,7 +49,7 @@ class Progress {
   /// Lines to print after the final draw.
   private var tail: [String] = []
 
-  init(session: Session, mode: Mode, title: String) {
+  init(session: CLISession, mode: Mode, title: String) {
     self.session = session
     self.mode = mode
     self.title = title
@@ -109,7 +109,7 @@ class Progress {
     for entry in entries where entry.parent == nil {
       let parts = entries.count > room ? [] : entries.filter { $0.parent == entry.id }
       for (place, shown) in ([entry] + parts).enumerated() {
-        text += (place == 0 ? "" : "  ") + line(shown, column: column, width: width - (place == 0 ? 0 : 2)) + "\n"
+        text += (place == 0 ? "" : "  ") + formatEntryLine(shown, column: column, width: width - (place == 0 ? 0 : 2)) + "\n"
         count += 1
       }
     }
@@ -117,12 +117,12 @@ class Progress {
     session.host.write(Array((text + "\u{1B}[?25h").utf8), to: .error)
   }
 
-  private func line(_ entry: Entry, column: Int, width: Int) -> String {
+  private func formatEntryLine(_ entry: Entry, column: Int, width: Int) -> String {
     let text = "\(entry.id) \(entry.text)"
     let room = width - displayWidth(text) - column - 15
     let status = room > 0 && entry.status.count > room ? entry.status.prefix(room) + "..." : entry.status
     let duration = (entry.end ?? session.now) - entry.start
-    let (mark, colour) = style(entry.state, after: duration)
+    let (mark, colour) = markAndColour(entry.state, after: duration)
     let left = " \(coloured(mark, entry.state == .working ? "33" : colour)) \(text.padded(to: column)) "
     let shown = colour.isEmpty ? status : coloured(status, colour)
     let time = "\(fixed(Double(duration.milliseconds) / 1000, 1))s "
@@ -130,7 +130,7 @@ class Progress {
     return left + shown + String(repeating: " ", count: max(0, width - used)) + coloured(time, "34")
   }
 
-  private func style(_ state: State, after duration: Duration) -> (mark: String, colour: String) {
+  private func markAndColour(_ state: State, after duration: Duration) -> (mark: String, colour: String) {
     let wheel = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"]
     switch state {
     case .working: return (wheel[Int(max(0, duration.milliseconds) / 100) % wheel.count], "")
@@ -143,7 +143,7 @@ class Progress {
   private func coloured(_ text: String, _ colour: String) -> String { "\u{1B}[\(colour)m\(text)\u{1B}[0m" }
 }
 
-extension Progress {
+extension ComposeProgressDisplay {
   /// Shows a new status for the named container.
   func reportContainer(_ name: String, _ status: String, _ state: State = .working) {
     report("Container \(name)", status, state)

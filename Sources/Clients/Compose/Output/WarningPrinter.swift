@@ -2,12 +2,12 @@ import DockerCLI
 
 /// Prints warnings to standard error in the format of Compose's logger.
 final class WarningPrinter {
-  private let session: Session
+  private let session: CLISession
 
   /// Whether to use docker-compose 1.29's format: a `WARNING: ` prefix on a terminal, and no prefix in a pipe.
   private let isLegacy: Bool
 
-  init(_ session: Session, isLegacy: Bool = false) {
+  init(_ session: CLISession, isLegacy: Bool = false) {
     self.session = session
     self.isLegacy = isLegacy
   }

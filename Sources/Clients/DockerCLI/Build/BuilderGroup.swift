@@ -1,24 +1,24 @@
 import EngineTypes
 import SimBase
 
-extension CommandTree {
-  static let builder = Command.group("builder", "Manage builds", [ImageBuild.command, BuilderPrune.command])
+extension DockerCommandTree {
+  static let builder = CLICommand.group("builder", "Manage builds", [ImageBuildCommand.command, BuilderPruneCommand.command])
 
   /// Returns the legacy-builder deprecation warning that `build` and `builder` print when the buildx plugin is missing,
   /// or nil for other commands.
   ///
   /// Source: docker/cli `cmd/docker/builder.go`.
-  static func builderNotice(_ words: [String], _ host: any CLIHost) throws(CLIError) -> String? {
+  static func legacyBuilderWarning(_ words: [String], _ host: any CLIHost) throws(CLIError) -> String? {
     let isBuild = words.first == "build" || words.first == "builder" || words.prefix(2) == ["image", "build"]
     if !isBuild { return nil }
     let deprecated = "DEPRECATED: The legacy builder is deprecated and will be removed in a future release.\n"
     let install = "Install the buildx component to build images with BuildKit:\n"
-    guard let choice = host.environment("DOCKER_BUILDKIT"), !choice.isEmpty else {
+    guard let choice = host.environmentVariable("DOCKER_BUILDKIT"), !choice.isEmpty else {
       return deprecated + "            \(install)            https://docs.docker.com/go/buildx/\n"
     }
     let isWanted: Bool
     do throws(FlagError) {
-      isWanted = try goBool(choice)
+      isWanted = try parseGoBool(choice)
     } catch {
       throw CLIError("DOCKER_BUILDKIT environment variable expects boolean value: \(error.reason)")
     }
@@ -35,8 +35,8 @@ extension CommandTree {
 /// `docker builder prune`: removes the build cache.
 ///
 /// Source: docker/cli `cli/command/builder/prune.go`.
-enum BuilderPrune {
-  static let command = Command(
+enum BuilderPruneCommand {
+  static let command = CLICommand(
     use: "prune", short: "Remove build cache",
     options: [
       Option("all", "a", .bool, "Remove all unused build cache, not just dangling ones"),
@@ -44,17 +44,17 @@ enum BuilderPrune {
       Option("keep-storage", nil, .bytes, "Amount of disk space to keep for cache"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let takesAll = call.flags.isOn("all")
     let what = takesAll ? "all build cache" : "all dangling build cache"
     let question = "WARNING! This will remove \(what). Are you sure you want to continue?"
-    if !call.flags.isOn("force"), !call.session.confirms(question) { return }
+    if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
     var query = call.flags.filters().query
     if takesAll { query["all"] = "1" }
-    if call.flags.isSet("keep-storage") { query["keep-storage"] = String(call.flags.size("keep-storage")) }
+    if call.flags.isSet("keep-storage") { query["keep-storage"] = String(call.flags.byteSizeValue("keep-storage")) }
     let answer = try call.session.engine().post("/build/prune", query)
     let lines = (answer["CachesDeleted"].array ?? []).compactMap(\.string)
     if !lines.isEmpty { call.session.print("Deleted build cache objects:\n" + lines.joined(separator: "\n") + "\n") }
-    call.session.print(PruneReport.total(answer["SpaceReclaimed"].int ?? 0))
+    call.session.print(PruneReportFormatter.formatReclaimedSpace(answer["SpaceReclaimed"].int ?? 0))
   }
 }

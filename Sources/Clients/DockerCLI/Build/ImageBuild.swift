@@ -5,37 +5,37 @@ import SimBase
 ///
 /// **Differs from Docker:** a context is not fetched from a URL by the client.
 /// Source: docker/cli `cli/command/image/build.go`.
-package enum ImageBuild {
-  package static let command = Command(
+package enum ImageBuildCommand {
+  package static let command = CLICommand(
     use: "build [OPTIONS] PATH | URL | -", short: "Build an image from a Dockerfile",
     aliases: ["docker image build", "docker build", "docker builder build"], arity: .exactly(1),
     options: BuildOptions.all, run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let isQuiet = call.flags.isOn("quiet")
     let path = call.arguments[0]
-    var query = BuildOptions.query(call.flags)
-    let named = call.flags.text("file")
+    var query = BuildOptions.makeBuildQuery(call.flags)
+    let named = call.flags.stringValue("file")
     var context: [UInt8] = []
     if path.includes("://") {
       query["remote"] = path
     } else {
       let packed =
         path == "-"
-        ? try PackedContext(inputOf: session, dockerfile: named)
-        : try PackedContext(folder: path, dockerfile: named, in: session)
+        ? try BuildContextArchive(inputOf: session, dockerfile: named)
+        : try BuildContextArchive(folder: path, dockerfile: named, in: session)
       context = packed.bytes
       query["dockerfile"] = packed.dockerfile
     }
-    let sending = "Sending build context to Docker daemon  \(humanSize(Double(context.count)))\r\r\n"
+    let sending = "Sending build context to Docker daemon  \(formatDecimalSize(Double(context.count)))\r\r\n"
     let sends = !path.includes("://")
     if sends && !isQuiet { session.write(sending) }
     var printer = ProgressPrinter(session: session, holdsBack: isQuiet)
     do throws(CLIError) {
       let answer = try session.engine().open(
         "POST", "/build", query, bytes: context, headers: [HTTPHeader("Content-Type", "application/x-tar")])
-      try printer.follow(answer)
+      try printer.printMessageStream(answer)
     } catch {
       // A quiet build prints its buffered output if it fails.
       if isQuiet {
@@ -44,7 +44,7 @@ package enum ImageBuild {
       throw error
     }
     if let held = printer.held { session.write(held) }
-    let file = call.flags.text("iidfile")
+    let file = call.flags.stringValue("iidfile")
     guard !file.isEmpty, let id = printer.builtID else { return }
     do throws(HostFileError) { try session.host.writeFile(session.host.absolute(file), Array(id.utf8)) } catch {
       throw CLIError("open \(file): \(error.reason)")
@@ -88,34 +88,34 @@ enum BuildOptions {
   ]
 
   /// Converts the build flags into the query parameters of `POST /build`.
-  static func query(_ flags: Flags) -> Query {
-    func pairs(_ flag: String) -> String {
-      JSON.object(flags.map(flag).map { .init($0.key, .string($0.value)) }).text
+  static func makeBuildQuery(_ flags: ParsedFlags) -> URLQueryParameters {
+    func encodeFlagAsJSON(_ flag: String) -> String {
+      JSON.object(flags.keyValueMap(flag).map { .init($0.key, .string($0.value)) }).text
     }
-    var query: Query = [
-      "buildargs": pairs("build-arg"), "dockerfile": "Dockerfile", "labels": pairs("label"),
-      "networkmode": flags.text("network"), "rm": flags.isOn("rm") ? "1" : "0", "version": "1",
+    var query: URLQueryParameters = [
+      "buildargs": encodeFlagAsJSON("build-arg"), "dockerfile": "Dockerfile", "labels": encodeFlagAsJSON("label"),
+      "networkmode": flags.stringValue("network"), "rm": flags.isOn("rm") ? "1" : "0", "version": "1",
     ]
     for (key, flag) in [
       ("cgroupparent", "cgroup-parent"), ("cpuperiod", "cpu-period"), ("cpuquota", "cpu-quota"),
       ("cpusetcpus", "cpuset-cpus"), ("cpusetmems", "cpuset-mems"), ("cpushares", "cpu-shares"), ("target", "target"),
-    ] where flags.isSet(flag) { query[key] = flags.text(flag) }
+    ] where flags.isSet(flag) { query[key] = flags.stringValue(flag) }
     for (key, flag) in [("memory", "memory"), ("memswap", "memory-swap"), ("shmsize", "shm-size")]
-    where flags.isSet(flag) { query[key] = flags.text(flag) == "-1" ? "-1" : String(flags.size(flag)) }
+    where flags.isSet(flag) { query[key] = flags.stringValue(flag) == "-1" ? "-1" : String(flags.byteSizeValue(flag)) }
     for (key, flag) in [("nocache", "no-cache"), ("forcerm", "force-rm"), ("q", "quiet"), ("pull", "pull")]
     where flags.isOn(flag) { query[key] = "1" }
-    let sources = flags.list("cache-from")
+    let sources = flags.allValues("cache-from")
     if !sources.isEmpty { query["cachefrom"] = JSON.array(sources.map { .string($0) }).text }
-    if flags.isSet("platform") { query["platform"] = flags.text("platform") }
-    query.append("t", flags.list("tag"))
-    query.append("extrahosts", flags.list("add-host"))
+    if flags.isSet("platform") { query["platform"] = flags.stringValue("platform") }
+    query.append("t", flags.allValues("tag"))
+    query.append("extrahosts", flags.allValues("add-host"))
     return query
   }
 }
 
-extension Option.Kind {
+extension Option.ValueKind {
   /// An image reference.
-  static let tag = Option.Kind.custom("list", .many) { (text, _) throws(FlagError) in
+  static let tag = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     _ = try ImageReference(flag: text)
   }
 }

@@ -6,12 +6,12 @@ import SimBase
 /// A build context as a tar archive, with the path of the Dockerfile in it.
 ///
 /// Source: docker/cli `cli/command/image/build/context.go`.
-struct PackedContext {
+struct BuildContextArchive {
   let bytes: [UInt8]
   let dockerfile: String
 
   /// Reads standard input, which holds either a context archive or just a Dockerfile.
-  init(inputOf session: Session, dockerfile named: String) throws(CLIError) {
+  init(inputOf session: CLISession, dockerfile named: String) throws(CLIError) {
     if named == "-" { throw CLIError("invalid argument: can't use stdin for both build context and dockerfile") }
     let input = session.readAllInput()
     dockerfile = named.isEmpty ? "Dockerfile" : named
@@ -30,13 +30,13 @@ struct PackedContext {
   }
 
   /// Packs a directory, applying `.dockerignore`. The Dockerfile may be inside it, outside it, or standard input (`-`).
-  init(folder: String, dockerfile named: String, in session: Session) throws(CLIError) {
+  init(folder: String, dockerfile named: String, in session: CLISession) throws(CLIError) {
     let host = session.host
     let root = cleanPath(host.absolute(folder))
     guard host.isFolder(root) else { throw CLIError("unable to prepare context: path \(folder.goQuoted) not found") }
-    let file = try Self.path(ofDockerfile: named, root, host)
+    let file = try Self.resolvePath(ofDockerfile: named, root, host)
     let rules = (try? host.readFile(root + "/.dockerignore")).map { SavedText($0).text }
-    var names = host.list(root)
+    var names = host.listDirectory(root)
     var archive = TarArchive()
     if file.hasPrefix(root + "/") {
       dockerfile = String(file.dropFirst(root.count + 1))
@@ -52,11 +52,11 @@ struct PackedContext {
     // The engine needs both files, and leaves them out itself where they are ignored.
     let ignored = rules.map { IgnoreFile($0) }
     let kept = [dockerfile, ".dockerignore"]
-    for name in names { try archive.add(name, under: root, without: ignored, keeping: kept, from: host) }
+    for name in names { try archive.addContextPath(name, under: root, without: ignored, keeping: kept, from: host) }
     bytes = archive.bytes
   }
 
-  private static func path(ofDockerfile named: String, _ root: String, _ host: any CLIHost) throws(CLIError) -> String {
+  private static func resolvePath(ofDockerfile named: String, _ root: String, _ host: any CLIHost) throws(CLIError) -> String {
     if named == "-" { return named }
     let paths = named.isEmpty ? [root + "/Dockerfile", root + "/dockerfile"] : [cleanPath(host.absolute(named))]
     if let path = paths.first(where: host.fileExists) { return path }
@@ -68,7 +68,7 @@ struct PackedContext {
 
 extension TarArchive {
   /// Adds a path of the build context recursively, skipping what `.dockerignore` excludes.
-  fileprivate mutating func add(
+  fileprivate mutating func addContextPath(
     _ path: String, under root: String, without ignored: IgnoreFile?, keeping kept: [String], from host: any CLIHost
   ) throws(CLIError) {
     let full = root + "/" + path
@@ -78,14 +78,14 @@ extension TarArchive {
       return
     }
     guard host.isFolder(full) else {
-      if !isOut { try add(full, as: path, from: host) }
+      if !isOut { try addLocalPath(full, as: path, from: host) }
       return
     }
     // `!` patterns may re-include files below an ignored directory.
     if isOut, !(ignored?.hasExceptions ?? false), !kept.contains(where: { $0.hasPrefix(path + "/") }) { return }
-    if !isOut { add(Item(path: path, kind: .directory, mode: host.mode(full) ?? 0o755)) }
-    for name in host.list(full) {
-      try add(path + "/" + name, under: root, without: ignored, keeping: kept, from: host)
+    if !isOut { add(Item(path: path, kind: .directory, mode: host.fileMode(full) ?? 0o755)) }
+    for name in host.listDirectory(full) {
+      try addContextPath(path + "/" + name, under: root, without: ignored, keeping: kept, from: host)
     }
   }
 }

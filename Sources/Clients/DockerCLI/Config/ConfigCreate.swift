@@ -1,11 +1,11 @@
 import EngineTypes
 import SimBase
 
-extension CommandTree {
-  static let config = Command.group(
+extension DockerCommandTree {
+  static let config = CLICommand.group(
     "config", "Manage Swarm configs", needs: .manager,
     [
-      ConfigCreate.command, SecretOrConfigCommands.configs.inspect, SecretOrConfigCommands.configs.list,
+      ConfigCreateCommand.command, SecretOrConfigCommands.configs.inspect, SecretOrConfigCommands.configs.list,
       SecretOrConfigCommands.configs.remove,
     ])
 }
@@ -13,24 +13,24 @@ extension CommandTree {
 /// `docker config create`: creates a config from a file or standard input.
 ///
 /// Source: docker/cli `cli/command/config/create.go`.
-enum ConfigCreate {
-  static let command = Command(
+enum ConfigCreateCommand {
+  static let command = CLICommand(
     use: "create [OPTIONS] CONFIG file|-", short: "Create a config from a file or STDIN", arity: .exactly(2),
     options: [
       Option("label", "l", .labels, "Config labels"), Option("template-driver", nil, "Template driver"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     var spec = GoValue.zero("swarm.ConfigSpec")
     spec["Name"] = .string(call.arguments[0])
-    spec["Labels"] = .strings(call.flags.map("label"))
+    spec["Labels"] = .strings(call.flags.keyValueMap("label"))
     let path = call.arguments[1]
     do throws(CLIError) {
-      spec["Data"] = .bytes(try SecretOrConfigCommands.contents(of: path, in: call.session))
+      spec["Data"] = .bytes(try SecretOrConfigCommands.readData(of: path, in: call.session))
     } catch {
       throw CLIError("Error reading content from \(path.goQuoted): \(error.message)")
     }
-    if call.flags.isSet("template-driver") { spec["Templating"]["Name"] = .string(call.flags.text("template-driver")) }
+    if call.flags.isSet("template-driver") { spec["Templating"]["Name"] = .string(call.flags.stringValue("template-driver")) }
     call.session.print(try call.session.engine().post("/configs/create", body: spec.json)["ID"].string ?? "")
   }
 }

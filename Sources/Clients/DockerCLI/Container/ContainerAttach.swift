@@ -3,18 +3,18 @@ import EngineTypes
 /// `docker attach`: attaches to a running container's standard streams.
 ///
 /// Source: docker/cli `cli/command/container/attach.go`.
-package enum ContainerAttach {
-  package static let command = Command(
+package enum ContainerAttachCommand {
+  package static let command = CLICommand(
     use: "attach [OPTIONS] CONTAINER",
     short: "Attach local standard input, output, and error streams to a running container",
     aliases: ["docker container attach", "docker attach"], arity: .exactly(1),
     options: [
       Option("no-stdin", nil, .bool, "Do not attach STDIN"),
       Option("sig-proxy", nil, .bool, default: "true", "Proxy all received signals to the process"),
-      ContainerExec.detachKeys,
+      ContainerExecCommand.detachKeys,
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     let name = call.arguments[0]
     let wait = try engine.open("POST", "/containers/\(pathEscaped(name))/wait")
@@ -33,7 +33,7 @@ package enum ContainerAttach {
       id: container["Id"].string ?? "", hasInput: !call.flags.isOn("no-stdin") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
     attachment.forwardsInterrupt = call.flags.isOn("sig-proxy")
-    let status = try attachment.follow(attachment.open(in: call.session), until: wait, in: call.session)
+    let status = try attachment.streamUntilExit(attachment.openAttachStream(in: call.session), until: wait, in: call.session)
     if status != 0 { throw CLIError("", status: status) }
   }
 }

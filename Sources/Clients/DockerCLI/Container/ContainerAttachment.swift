@@ -24,11 +24,11 @@ package struct ContainerAttachment {
   }
 
   /// Attaches, opens a wait request, calls `start`, copies the streams until they end, and returns the exit status.
-  package func run(
-    waitingFor condition: String, in session: Session, start: () throws(CLIError) -> Void
+  package func attachStartAndWait(
+    waitingFor condition: String, in session: CLISession, start: () throws(CLIError) -> Void
   ) throws(CLIError) -> Int32 {
     if session.host.isInterrupted { throw CLIError("", status: 130) }
-    let streams = try open(in: session)
+    let streams = try openAttachStream(in: session)
     let wait = try session.engine().open("POST", "/containers/\(id)/wait", ["condition": condition])
     do throws(CLIError) {
       try start()
@@ -37,24 +37,24 @@ package struct ContainerAttachment {
       wait.close()
       throw error
     }
-    return try follow(streams, until: wait, in: session)
+    return try streamUntilExit(streams, until: wait, in: session)
   }
 
   /// Copies the container's streams until it exits, and returns its exit status.
-  package func follow(
-    _ streams: any EngineStream, until wait: any EngineStream, in session: Session
+  package func streamUntilExit(
+    _ streams: any EngineStream, until wait: any EngineStream, in session: CLISession
   ) throws(CLIError) -> Int32 {
-    try copy(streams, in: session)
+    try relayStreams(streams, in: session)
     guard session.host.isInterrupted else { return try Self.readExitStatus(wait) }
     guard forwardsInterrupt else {
       wait.close()
       return 130
     }
     // Ctrl+C has ended the first attachment. A second one shows what the container prints as it stops.
-    let rest = try? ContainerAttachment(id: id, hasOutput: hasOutput, hasErrors: hasErrors).open(in: session)
+    let rest = try? ContainerAttachment(id: id, hasOutput: hasOutput, hasErrors: hasErrors).openAttachStream(in: session)
     defer { rest?.close() }
     if (try? session.engine().post("/containers/\(id)/kill", ["signal": "INT"])) != nil, let rest {
-      try LogStream(stream: rest, isFramed: !isTerminal).forEach { bytes, target in
+      try ContainerOutputReader(stream: rest, isFramed: !isTerminal).forEach { bytes, target in
         session.host.write(bytes, to: target)
         return true
       }
@@ -63,8 +63,8 @@ package struct ContainerAttachment {
   }
 
   /// Opens the hijacked connection that carries the container's streams.
-  package func open(in session: Session) throws(CLIError) -> any EngineStream {
-    var query: Query = ["stream": "1"]
+  package func openAttachStream(in session: CLISession) throws(CLIError) -> any EngineStream {
+    var query: URLQueryParameters = ["stream": "1"]
     if hasInput { query["stdin"] = "1" }
     if hasOutput { query["stdout"] = "1" }
     if hasErrors { query["stderr"] = "1" }
@@ -73,12 +73,12 @@ package struct ContainerAttachment {
   }
 
   /// Sends standard input to the container, then copies the container's output until the stream ends.
-  package func copy(_ stream: any EngineStream, in session: Session) throws(CLIError) {
+  package func relayStreams(_ stream: any EngineStream, in session: CLISession) throws(CLIError) {
     defer { stream.close() }
     if hasInput, isTerminal { return session.host.relayTerminal(with: stream) }
     if hasInput { session.host.sendInput(to: stream) }
     if session.host.isInterrupted { return }
-    try LogStream(stream: stream, isFramed: !isTerminal).copy(to: session)
+    try ContainerOutputReader(stream: stream, isFramed: !isTerminal).copy(to: session)
   }
 
   /// Reads the exit status from the response to a container wait request.

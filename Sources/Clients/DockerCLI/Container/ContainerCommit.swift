@@ -3,8 +3,8 @@ import EngineTypes
 /// `docker commit`: creates an image from a container.
 ///
 /// Source: docker/cli `cli/command/container/commit.go`; docker/docker `client/container_commit.go`.
-package enum ContainerCommit {
-  package static let command = Command(
+package enum ContainerCommitCommand {
+  package static let command = CLICommand(
     use: "commit [OPTIONS] CONTAINER [REPOSITORY[:TAG]]", short: "Create a new image from a container's changes",
     aliases: ["docker container commit", "docker commit"], arity: .between(1, 2),
     options: [
@@ -14,9 +14,9 @@ package enum ContainerCommit {
       Option("pause", "p", .bool, default: "true", "Pause container during commit"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
-    var query: Query = [
-      "author": call.flags.text("author"), "comment": call.flags.text("message"), "container": call.arguments[0],
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
+    var query: URLQueryParameters = [
+      "author": call.flags.stringValue("author"), "comment": call.flags.stringValue("message"), "container": call.arguments[0],
       "repo": "", "tag": "",
     ]
     if call.arguments.count > 1, !call.arguments[1].isEmpty {
@@ -27,7 +27,7 @@ package enum ContainerCommit {
       query["tag"] = reference.tag
     }
     if !call.flags.isOn("pause") { query["pause"] = "0" }
-    query.append("changes", call.flags.list("change"))
+    query.append("changes", call.flags.allValues("change"))
     let answer = try call.session.engine().post("/commit", query)
     call.session.print(answer["Id"].string ?? "")
   }

@@ -5,12 +5,12 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/container` (`stop.go`, `restart.go`, `kill.go`, `pause.go`, `unpause.go`, `wait.go`,
 /// `rename.go`).
-enum ContainerControl {
+enum ContainerLifecycleCommands {
   private static let signal = Option("signal", "s", "Signal to send to the container")
   private static let timeout = Option("timeout", "t", .int, "Seconds to wait before killing the container")
   /// The deprecated name of `--timeout`.
   private static let time = Option("time", nil, .int, hidden: true, "Seconds to wait before killing the container")
-    .deprecated("use --timeout instead")
+    .markingDeprecated("use --timeout instead")
 
   static let stop = makeCommand(
     "stop", options: "[OPTIONS] ", "Stop one or more running containers", [signal, timeout, time])
@@ -20,20 +20,20 @@ enum ContainerControl {
   static let pause = makeCommand("pause", "Pause all processes within one or more containers")
   static let unpause = makeCommand("unpause", "Unpause all processes within one or more containers")
 
-  static let wait = Command(
+  static let wait = CLICommand(
     use: "wait CONTAINER [CONTAINER...]", short: "Block until one or more containers stop, then print their exit codes",
     aliases: ["docker container wait", "docker wait"], arity: .atLeast(1),
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
         let answer = try call.session.engine().post("/containers/\(pathEscaped(name))/wait")
         call.session.print(String(answer["StatusCode"].int ?? 0))
       }
     })
 
-  static let rename = Command(
+  static let rename = CLICommand(
     use: "rename CONTAINER NEW_NAME", short: "Rename a container",
     aliases: ["docker container rename", "docker rename"], arity: .exactly(2),
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       let old = call.arguments[0].trimmed()
       let new = call.arguments[1].trimmed()
       if old.isEmpty || new.isEmpty { throw CLIError("Error: Neither old nor new names may be empty") }
@@ -47,18 +47,18 @@ enum ContainerControl {
 
   private static func makeCommand(
     _ verb: String, options hint: String = "", _ short: String, _ options: [Option] = []
-  ) -> Command {
-    Command(
+  ) -> CLICommand {
+    CLICommand(
       use: "\(verb) \(hint)CONTAINER [CONTAINER...]", short: short,
       aliases: ["docker container \(verb)", "docker \(verb)"], arity: .atLeast(1), options: options,
-      run: { (call: Invocation) throws(CLIError) in
-        var query = Query()
-        if let signal = options.isEmpty ? nil : call.flags.given("signal") { query["signal"] = signal }
+      run: { (call: CommandInvocation) throws(CLIError) in
+        var query = URLQueryParameters()
+        if let signal = options.isEmpty ? nil : call.flags.valueIfGiven("signal") { query["signal"] = signal }
         if options.count > 1 {
           if call.flags.isSet("timeout"), call.flags.isSet("time") {
             throw CLIError("conflicting options: cannot specify both --timeout and --time")
           }
-          query["t"] = call.flags.given("timeout") ?? call.flags.given("time")
+          query["t"] = call.flags.valueIfGiven("timeout") ?? call.flags.valueIfGiven("time")
         }
         try call.forEachArgument { (name: String) throws(CLIError) in
           try call.session.engine().post("/containers/\(pathEscaped(name))/\(verb)", query)

@@ -9,8 +9,8 @@ import SimBase
 ///
 /// **Differs from Docker:** links are followed.
 /// Source: docker/cli `cli/command/container/cp.go`; moby/go-archive `copy.go`.
-package enum ContainerCopy {
-  package static let command = Command(
+package enum ContainerCopyCommand {
+  package static let command = CLICommand(
     use: "cp [OPTIONS] CONTAINER:SRC_PATH DEST_PATH|-\n\tdocker cp [OPTIONS] SRC_PATH|- CONTAINER:DEST_PATH",
     short: "Copy files/folders between a container and the local filesystem",
     long: """
@@ -30,15 +30,15 @@ package enum ContainerCopy {
         "Suppress progress output during copy. Progress output is automatically suppressed if no terminal is attached"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let source = CopyLocation(call.arguments[0])
     let target = CopyLocation(call.arguments[1])
     if call.arguments.contains("") {
       throw CLIError("\(call.arguments[0].isEmpty ? "source" : "destination") can not be empty")
     }
     switch (source.container, target.container) {
-    case (let container?, nil): try copyOut(container, source.path, to: target.path, call)
-    case (nil, let container?): try copyIn(source.path, to: container, target.path, call)
+    case (let container?, nil): try copyFromContainer(container, source.path, to: target.path, call)
+    case (nil, let container?): try copyIntoContainer(source.path, to: container, target.path, call)
     case (nil, nil): throw CLIError("must specify at least one container source")
     default: throw CLIError("copying between containers is not supported")
     }
@@ -52,14 +52,14 @@ package enum ContainerCopy {
     init(_ text: String) {
       path = text
       if text.hasPrefix("/") { return }
-      guard let (name, rest) = text.cut(":"), !name.hasPrefix(".") else { return }
+      guard let (name, rest) = text.splitOnce(":"), !name.hasPrefix(".") else { return }
       container = name.isEmpty ? nil : name
       path = rest
     }
   }
 
   /// The state of the destination path before the copy.
-  private struct Target {
+  private struct CopyDestination {
     var path: String
     var isThere = false
     var isFolder = false
@@ -69,8 +69,8 @@ package enum ContainerCopy {
 
   // MARK: Out of a container
 
-  private static func copyOut(
-    _ container: String, _ path: String, to target: String, _ call: Invocation
+  private static func copyFromContainer(
+    _ container: String, _ path: String, to target: String, _ call: CommandInvocation
   ) throws(CLIError) {
     let host = call.session.host
     if target != "-" {
@@ -90,19 +90,19 @@ package enum ContainerCopy {
     guard let archive = TarArchive(bytes), let first = archive.items.first else {
       throw CLIError("unexpected EOF")
     }
-    let place = Target(
+    let place = CopyDestination(
       path: host.absolute(target), isThere: host.fileExists(host.absolute(target)),
       isFolder: host.isFolder(host.absolute(target)))
     let root = try destinationPath(of: path, isFolder: first.isDirectory, at: place)
     let prefix = first.path
     for item in archive.items {
-      try extract(item, at: root + item.path.dropFirst(prefix.count), host)
+      try extractArchiveItem(item, at: root + item.path.dropFirst(prefix.count), host)
     }
-    report(bytes.count, "to \(place.path)", call)
+    printCopySummary(bytes.count, "to \(place.path)", call)
   }
 
   /// Returns the path that the source file or directory will have after the copy.
-  private static func destinationPath(of path: String, isFolder: Bool, at target: Target) throws(CLIError) -> String {
+  private static func destinationPath(of path: String, isFolder: Bool, at target: CopyDestination) throws(CLIError) -> String {
     let name = cleanPath("/" + path).split(separator: "/").last.map(String.init) ?? ""
     let bare = cleanPath(target.path)
     if target.isThere, target.isFolder {
@@ -114,7 +114,7 @@ package enum ContainerCopy {
   }
 
   /// Extracts one archive item to the local file system.
-  package static func extract(_ item: TarArchive.Item, at path: String, _ host: any CLIHost) throws(CLIError) {
+  package static func extractArchiveItem(_ item: TarArchive.Item, at path: String, _ host: any CLIHost) throws(CLIError) {
     do throws(HostFileError) {
       switch item.kind {
       case .directory:
@@ -133,14 +133,14 @@ package enum ContainerCopy {
 
   // MARK: Into a container
 
-  private static func copyIn(
-    _ path: String, to container: String, _ target: String, _ call: Invocation
+  private static func copyIntoContainer(
+    _ path: String, to container: String, _ target: String, _ call: CommandInvocation
   ) throws(CLIError) {
     let host = call.session.host
     let engine = call.session.engine()
     let resource = "/containers/\(pathEscaped(container))/archive"
-    var place = Target(path: target)
-    if let mode = try? engine.pathMode(resource, target) {
+    var place = CopyDestination(path: target)
+    if let mode = try? engine.fetchPathMode(resource, target) {
       place.isThere = true
       place.isFolder = mode & 1 << 31 != 0
     }
@@ -157,12 +157,12 @@ package enum ContainerCopy {
       folder = parentFolder(landing)
       var archive = TarArchive()
       let name = landing.split(separator: "/").last.map(String.init) ?? "."
-      try archive.add(cleanPath(source), as: name, from: host)
+      try archive.addLocalPath(cleanPath(source), as: name, from: host)
       bytes = archive.bytes
     }
     try engine.send(
       "PUT", resource, ["noOverwriteDirNonDir": "true", "path": folder], bytes: bytes)
-    if path != "-" { report(bytes.count, "to \(container):\(target)", call) }
+    if path != "-" { printCopySummary(bytes.count, "to \(container):\(target)", call) }
   }
 
   /// Returns the path that Docker names in its `lstat` error: directory and name joined, which doubles a root slash.
@@ -173,15 +173,15 @@ package enum ContainerCopy {
     return parentFolder(path) + "/" + (path.split(separator: "/").last ?? "")
   }
 
-  private static func report(_ count: Int, _ rest: String, _ call: Invocation) {
+  private static func printCopySummary(_ count: Int, _ rest: String, _ call: CommandInvocation) {
     if call.flags.isOn("quiet") || !call.session.host.isTerminal(.output) { return }
-    call.session.warn("Successfully copied \(humanSize(Double(count), digits: 3)) \(rest)")
+    call.session.warn("Successfully copied \(formatDecimalSize(Double(count), digits: 3)) \(rest)")
   }
 }
 
 extension DaemonClient {
   /// Returns the mode of a path in a container, as Go `os.FileMode` bits.
-  fileprivate func pathMode(_ resource: String, _ path: String) throws(CLIError) -> Int64 {
+  fileprivate func fetchPathMode(_ resource: String, _ path: String) throws(CLIError) -> Int64 {
     let answer = try send("HEAD", resource, ["path": path])
     let stat = Base64.bytes(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
     return (try? JSON.parse(stat))?["mode"].int ?? 0
@@ -190,16 +190,16 @@ extension DaemonClient {
 
 extension TarArchive {
   /// Adds a local file, or a directory recursively, to the archive.
-  package mutating func add(_ path: String, as name: String, from host: any CLIHost) throws(CLIError) {
+  package mutating func addLocalPath(_ path: String, as name: String, from host: any CLIHost) throws(CLIError) {
     if host.isFolder(path) {
-      add(Item(path: name, kind: .directory, mode: host.mode(path) ?? 0o755))
-      for child in host.list(path) {
-        try add(path + "/" + child, as: name == "." ? child : name + "/" + child, from: host)
+      add(Item(path: name, kind: .directory, mode: host.fileMode(path) ?? 0o755))
+      for child in host.listDirectory(path) {
+        try addLocalPath(path + "/" + child, as: name == "." ? child : name + "/" + child, from: host)
       }
       return
     }
     do throws(HostFileError) {
-      add(Item(path: name, kind: .file(try host.readFile(path)), mode: host.mode(path) ?? 0o644))
+      add(Item(path: name, kind: .file(try host.readFile(path)), mode: host.fileMode(path) ?? 0o644))
     } catch {
       throw CLIError("open \(path): \(error.reason)")
     }

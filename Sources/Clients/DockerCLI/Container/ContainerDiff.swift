@@ -1,11 +1,11 @@
 import EngineTypes
 
 /// `docker diff`: lists the changes to a container's file system.
-enum ContainerDiff {
-  static let command = Command(
+enum ContainerDiffCommand {
+  static let command = CLICommand(
     use: "diff CONTAINER", short: "Inspect changes to files or directories on a container's filesystem",
     aliases: ["docker container diff", "docker diff"], arity: .exactly(1),
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       let changes = try call.session.engine().get("/containers/\(pathEscaped(call.arguments[0]))/changes").array ?? []
       for change in changes {
         let kind = ["C", "A", "D"][Int(min(2, max(0, change["Kind"].int ?? 0)))]

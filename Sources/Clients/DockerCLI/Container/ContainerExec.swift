@@ -4,11 +4,11 @@ import SimBase
 /// `docker exec`: runs a command in a running container.
 ///
 /// Source: docker/cli `cli/command/container/exec.go`.
-package enum ContainerExec {
+package enum ContainerExecCommand {
   package static let detachKeys = Option(
     "detach-keys", nil, "Override the key sequence for detaching a container")
 
-  package static let command = Command(
+  package static let command = CLICommand(
     use: "exec [OPTIONS] CONTAINER COMMAND [ARG...]", short: "Execute a command in a running container",
     aliases: ["docker container exec", "docker exec"], arity: .atLeast(2),
     options: [
@@ -22,7 +22,7 @@ package enum ContainerExec {
       Option("workdir", "w", "Working directory inside the container"),
     ], endsFlagsAtArgument: true, run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
     let session = call.session
     let engine = session.engine()
@@ -30,27 +30,27 @@ package enum ContainerExec {
     let isDetached = flags.isOn("detach")
     let isTerminal = flags.isOn("tty")
     let hasInput = flags.isOn("interactive") && !isDetached
-    let environment = try Environment.variables(
-      files: flags.list("env-file"), flags: flags.list("env"), in: session.host)
+    let environment = try EnvVariableReader.collectVariables(
+      files: flags.allValues("env-file"), flags: flags.allValues("env"), in: session.host)
     _ = try engine.get("\(path)/json")
     if hasInput, isTerminal, !session.host.isTerminal(.input) { throw CLIError("the input device is not a TTY") }
     let size = isTerminal && !isDetached ? session.host.terminalSize : nil
-    func request(_ fields: [JSON.Field?]) -> JSON { .object(fields.compactMap { $0 }) }
+    func makeJSONObject(_ fields: [JSON.Field?]) -> JSON { .object(fields.compactMap { $0 }) }
     let consoleSize = size.map { JSON.Field("ConsoleSize", [.int(Int64($0.rows)), .int(Int64($0.columns))]) }
     let created = try engine.post(
       "\(path)/exec",
-      body: request([
-        .init("User", .string(flags.text("user"))), .init("Privileged", .bool(flags.isOn("privileged"))),
+      body: makeJSONObject([
+        .init("User", .string(flags.stringValue("user"))), .init("Privileged", .bool(flags.isOn("privileged"))),
         .init("Tty", .bool(isTerminal)), consoleSize, .init("AttachStdin", .bool(hasInput)),
         .init("AttachStderr", .bool(!isDetached)), .init("AttachStdout", .bool(!isDetached)),
-        .init("Detach", .bool(isDetached)), .init("DetachKeys", .string(flags.text("detach-keys"))),
+        .init("Detach", .bool(isDetached)), .init("DetachKeys", .string(flags.stringValue("detach-keys"))),
         .init("Env", GoValue.strings(environment.isEmpty ? nil : environment).json),
-        .init("WorkingDir", .string(flags.text("workdir"))),
+        .init("WorkingDir", .string(flags.stringValue("workdir"))),
         .init("Cmd", .array(call.arguments.dropFirst().map { .string($0) })),
       ]))
     let id = created["Id"].string ?? ""
     if id.isEmpty { throw CLIError("exec ID empty") }
-    let start = request([.init("Detach", .bool(isDetached)), .init("Tty", .bool(isTerminal)), consoleSize])
+    let start = makeJSONObject([.init("Detach", .bool(isDetached)), .init("Tty", .bool(isTerminal)), consoleSize])
     if isDetached {
       try engine.send("POST", "/exec/\(id)/start", body: start)
       return
@@ -58,7 +58,7 @@ package enum ContainerExec {
     let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
     let stream = try engine.open("POST", "/exec/\(id)/start", body: start, headers: headers)
     try ContainerAttachment(id: id, hasInput: hasInput, hasOutput: true, hasErrors: true, isTerminal: isTerminal)
-      .copy(stream, in: session)
+      .relayStreams(stream, in: session)
     let status = try engine.get("/exec/\(id)/json")["ExitCode"].int ?? 0
     if status != 0 { throw CLIError("", status: Int32(truncatingIfNeeded: status)) }
   }

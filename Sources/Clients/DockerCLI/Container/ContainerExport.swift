@@ -3,28 +3,28 @@ import EngineTypes
 /// `docker export`: writes a container's file system as a tar archive.
 ///
 /// Source: docker/cli `cli/command/container/export.go`.
-package enum ContainerExport {
-  package static let command = Command(
+package enum ContainerExportCommand {
+  package static let command = CLICommand(
     use: "export [OPTIONS] CONTAINER", short: "Export a container's filesystem as a tar archive",
     aliases: ["docker container export", "docker export"], arity: .exactly(1),
     options: [Option("output", "o", "Write to a file, instead of STDOUT")],
-    run: { (call: Invocation) throws(CLIError) in
-      let output = try ArchiveOutput(call, refusal: "failed to export container", verb: "export")
+    run: { (call: CommandInvocation) throws(CLIError) in
+      let output = try TarOutputDestination(call, refusal: "failed to export container", verb: "export")
       let stream = try call.session.engine().open("GET", "/containers/\(pathEscaped(call.arguments[0]))/export")
-      try output.copy(stream)
+      try output.writeStream(stream)
     })
 }
 
 /// The destination of a tar archive: a file, or standard output if that is not a terminal.
-struct ArchiveOutput {
-  private let session: Session
+struct TarOutputDestination {
+  private let session: CLISession
   private let path: String
   private let refusal: String
 
   /// Uses the path from `--output`. Throws if the output is a terminal or the file's directory does not exist.
-  init(_ call: Invocation, refusal: String, verb: String) throws(CLIError) {
+  init(_ call: CommandInvocation, refusal: String, verb: String) throws(CLIError) {
     session = call.session
-    path = call.flags.text("output")
+    path = call.flags.stringValue("output")
     self.refusal = refusal
     if path.isEmpty {
       if session.host.isTerminal(.output) {
@@ -39,7 +39,7 @@ struct ArchiveOutput {
   }
 
   /// Writes the whole stream to the destination.
-  func copy(_ stream: any EngineStream) throws(CLIError) {
+  func writeStream(_ stream: any EngineStream) throws(CLIError) {
     defer { stream.close() }
     var bytes: [UInt8] = []
     while let more = stream.read() {
@@ -47,7 +47,7 @@ struct ArchiveOutput {
     }
     if path.isEmpty { return }
     do throws(HostFileError) {
-      try session.host.replaceFile(session.host.resolved(session.host.absolute(path)), bytes)
+      try session.host.replaceFile(session.host.resolvingSymlinks(session.host.absolute(path)), bytes)
     } catch {
       throw CLIError("\(refusal): open \(path): \(error.reason)")
     }

@@ -1,24 +1,24 @@
-extension CommandTree {
-  static let container = Command.group("container", "Manage containers", containerCommands)
+extension DockerCommandTree {
+  static let container = CLICommand.group("container", "Manage containers", containerCommands)
 
   /// The subcommands of `docker container`. Most are also top-level commands, some under another name.
-  private static let containerCommands: [Command] = [
-    ContainerAttach.command, ContainerCommit.command, ContainerCopy.command, ContainerRun.create,
-    ContainerDiff.command, ContainerExec.command, ContainerExport.command, ContainerInspect.command,
-    ContainerControl.kill, ContainerLogs.command, ContainerList.command,
-    ContainerControl.pause, ContainerPort.command, ContainerPrune.command, ContainerControl.rename,
-    ContainerControl.restart, ContainerRemove.command, ContainerRun.run, ContainerStart.command,
-    ContainerStats.command, ContainerControl.stop, ContainerTop.command, ContainerControl.unpause,
-    ContainerUpdate.command,
-    ContainerControl.wait,
+  private static let containerCommands: [CLICommand] = [
+    ContainerAttachCommand.command, ContainerCommitCommand.command, ContainerCopyCommand.command, ContainerRunCommand.create,
+    ContainerDiffCommand.command, ContainerExecCommand.command, ContainerExportCommand.command, ContainerInspectCommand.command,
+    ContainerLifecycleCommands.kill, ContainerLogsCommand.command, ContainerListCommand.command,
+    ContainerLifecycleCommands.pause, ContainerPortCommand.command, ContainerPruneCommand.command, ContainerLifecycleCommands.rename,
+    ContainerLifecycleCommands.restart, ContainerRemoveCommand.command, ContainerRunCommand.run, ContainerStartCommand.command,
+    ContainerStatsCommand.command, ContainerLifecycleCommands.stop, ContainerTopCommand.command, ContainerLifecycleCommands.unpause,
+    ContainerUpdateCommand.command,
+    ContainerLifecycleCommands.wait,
   ]
 }
 
-extension Command {
+extension CLICommand {
   /// The same command under another name: `docker ps` for `docker container ls`.
-  func renamed(_ name: String) -> Command {
+  func renamed(_ name: String) -> CLICommand {
     var command = self
-    command.use = useLine(name)
+    command.use = usageLine(name)
     command.otherNames = []
     return command
   }

@@ -4,8 +4,8 @@ import SimBase
 /// `docker ps`: lists the node's containers.
 ///
 /// Source: docker/cli `cli/command/container/list.go`, `cli/command/formatter/container.go`.
-package enum ContainerList {
-  package static let command = Command(
+package enum ContainerListCommand {
+  package static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List containers",
     aliases: ["docker container ls", "docker container list", "docker container ps", "docker ps"],
     otherNames: ["ps", "list"],
@@ -18,7 +18,7 @@ package enum ContainerList {
       SharedOptions.tableFormat, SharedOptions.filter,
     ], run: run)
 
-  package static let listing = Listing(
+  package static let listing = ListFormatter(
     headers: [
       ("ID", "CONTAINER ID"), ("Names", "NAMES"), ("Image", "IMAGE"), ("Command", "COMMAND"),
       ("CreatedAt", "CREATED AT"), ("RunningFor", "CREATED"), ("Ports", "PORTS"), ("State", "STATE"),
@@ -31,17 +31,17 @@ package enum ContainerList {
       + "state: {{- pad .State 1 0}}\nstatus: {{- pad .Status 1 0}}\nnames: {{.Names}}\n"
       + "labels: {{- pad .Labels 1 0}}\nports: {{- pad .Ports 1 0}}\n", rawQuiet: "container_id: {{.ID}}")
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
     let isQuiet = flags.isOn("quiet")
-    var format = flags.text("format")
+    var format = flags.stringValue("format")
     if format.isEmpty {
       format = call.session.settings["psFormat"].string ?? ""
     } else if isQuiet {
       call.session.warn("WARNING: Ignoring custom format, because both --format and --quiet are set.")
     }
     var query = flags.filters().query
-    let count = flags.isOn("latest") && flags.int("last") == -1 ? 1 : flags.int("last")
+    let count = flags.isOn("latest") && flags.intValue("last") == -1 ? 1 : flags.intValue("last")
     if flags.isOn("all") { query["all"] = "1" }
     if count > 0 { query["limit"] = String(count) }
     let asksForSize = try templateUsesSize(format) && !isQuiet && !flags.isSet("size")
@@ -50,13 +50,13 @@ package enum ContainerList {
     let containers = try call.session.engine().get("/containers/json", query).array ?? []
     let isTruncated = !flags.isOn("no-trunc")
     let now = call.session.now
-    let rows = containers.map { row($0, isTruncated: isTruncated, now: now) }
+    let rows = containers.map { makeTableRow($0, isTruncated: isTruncated, now: now) }
     var listing = listing
     if flags.isOn("size") {
       listing.table += "\t{{.Size}}"
       listing.raw?.append("size: {{.Size}}\n")
     }
-    call.session.write(try listing.text(rows, format: format, quiet: isQuiet))
+    call.session.write(try listing.formatRows(rows, format: format, quiet: isQuiet))
   }
 
   /// Returns whether a template uses the size, which the engine computes only on request. The template is run on an
@@ -70,7 +70,7 @@ package enum ContainerList {
       throw CLIError("failed to parse template: \(error.message)")
     }
     do throws(TemplateError) {
-      _ = try template.run(on: .object(row(.object([]), isTruncated: true, now: Timestamp(unixNanoseconds: 0))))
+      _ = try template.run(on: .object(makeTableRow(.object([]), isTruncated: true, now: Timestamp(unixNanoseconds: 0))))
     } catch {
       throw CLIError("failed to execute template: \(error.message)")
     }
@@ -79,9 +79,9 @@ package enum ContainerList {
   }
 
   /// Returns the table row for a container, as shown by `docker ps` and `docker system df -v`.
-  package static func row(_ container: JSON, isTruncated: Bool, now: Timestamp) -> TableRow {
+  package static func makeTableRow(_ container: JSON, isTruncated: Bool, now: Timestamp) -> TableRow {
     let id = container["Id"].string ?? ""
-    let labels = labelTable(container["Labels"])
+    let labels = parseLabelMap(container["Labels"])
     let created = Timestamp(unixNanoseconds: (container["Created"].int ?? 0) * 1_000_000_000)
     var names = (container["Names"].array ?? []).compactMap(\.string).map { String($0.drop { $0 == "/" }) }
     // A name with a slash in it is another container's link.
@@ -95,30 +95,30 @@ package enum ContainerList {
     let networks = (container["NetworkSettings"]["Networks"].fields ?? []).map(\.key)
     let own = container["SizeRw"].int ?? 0
     let whole = container["SizeRootFs"].int ?? 0
-    let size = humanSize(Double(own), digits: 3)
+    let size = formatDecimalSize(Double(own), digits: 3)
     return TableRow(
       "formatter.ContainerContext",
       [
         ("ID", .string(isTruncated ? truncatedID(id) : id)), ("Names", .string(names.joined(separator: ","))),
-        ("Image", .string(image(container, isTruncated))),
-        ("Command", .string((isTruncated ? ellipsis(command, 20) : command).goQuoted)),
-        ("CreatedAt", .string(goTime(created))), ("RunningFor", .string(humanAge(created, now: now) + " ago")),
-        ("Ports", .string(PortList.text(container["Ports"].array ?? []))),
+        ("Image", .string(formatImageName(container, isTruncated))),
+        ("Command", .string((isTruncated ? truncateWithEllipsis(command, 20) : command).goQuoted)),
+        ("CreatedAt", .string(goTime(created))), ("RunningFor", .string(formatAgeSince(created, now: now) + " ago")),
+        ("Ports", .string(ContainerPortFormatter.formatPorts(container["Ports"].array ?? []))),
         ("State", .string(container["State"].string ?? "")), ("Status", .string(container["Status"].string ?? "")),
-        ("Size", .string(whole > 0 ? "\(size) (virtual \(humanSize(Double(whole), digits: 3)))" : size)),
-        ("Labels", .string(listedLabels(container["Labels"]))),
-        ("Mounts", .string(mounts.map { isTruncated ? ellipsis($0, 15) : $0 }.joined(separator: ","))),
+        ("Size", .string(whole > 0 ? "\(size) (virtual \(formatDecimalSize(Double(whole), digits: 3)))" : size)),
+        ("Labels", .string(formatLabels(container["Labels"]))),
+        ("Mounts", .string(mounts.map { isTruncated ? truncateWithEllipsis($0, 15) : $0 }.joined(separator: ","))),
         ("LocalVolumes", .string(String(volumes))), ("Networks", .string(networks.joined(separator: ","))),
         ("Platform", .pointer(.any, nil)),
       ], labels: labels)
   }
 
   /// Joins the labels, sorted as whole `key=value` strings, so that `a.b=1` precedes `a=2`.
-  private static func listedLabels(_ labels: JSON) -> String {
+  private static func formatLabels(_ labels: JSON) -> String {
     (labels.fields ?? []).map { "\($0.key)=\($0.value.string ?? "")" }.sorted().joined(separator: ",")
   }
 
-  private static func image(_ container: JSON, _ isTruncated: Bool) -> String {
+  private static func formatImageName(_ container: JSON, _ isTruncated: Bool) -> String {
     let image = container["Image"].string ?? ""
     if image.isEmpty { return "<no image>" }
     guard isTruncated else { return image }
@@ -132,19 +132,19 @@ package enum ContainerList {
 /// Formats a container's ports for listings, merging consecutive ports: `0.0.0.0:80-81->80-81/tcp`.
 ///
 /// Source: docker/cli `cli/command/formatter/container.go` (`DisplayablePorts`).
-package enum PortList {
+package enum ContainerPortFormatter {
   private struct PortRange {
     var address: String
     var transport: String
     var ports: ClosedRange<Int64>
   }
 
-  package static func text(_ ports: [JSON]) -> String {
+  package static func formatPorts(_ ports: [JSON]) -> String {
     let sorted = ports.sorted { a, b in
-      func key(_ port: JSON) -> (Int64, String, Int64, String) {
+      func sortKey(_ port: JSON) -> (Int64, String, Int64, String) {
         (port["PrivatePort"].int ?? 0, port["IP"].string ?? "", port["PublicPort"].int ?? 0, port["Type"].string ?? "")
       }
-      return key(a) < key(b)
+      return sortKey(a) < sortKey(b)
     }
     var runs: [PortRange] = []
     var singles: [String] = []
@@ -154,7 +154,7 @@ package enum PortList {
       let address = port["IP"].string ?? ""
       let transport = port["Type"].string ?? ""
       if !address.isEmpty, published != target {
-        singles.append("\(bracketed(address)):\(published)->\(target)/\(transport)")
+        singles.append("\(bracketingIPv6(address)):\(published)->\(target)/\(transport)")
         continue
       }
       if let place = runs.lastIndex(where: { $0.address == address && $0.transport == transport }),
@@ -170,10 +170,10 @@ package enum PortList {
     let merged = runs.map { run in
       let duration =
         run.ports.count == 1 ? String(run.ports.lowerBound) : "\(run.ports.lowerBound)-\(run.ports.upperBound)"
-      return (run.address.isEmpty ? "" : "\(bracketed(run.address)):\(duration)->") + "\(duration)/\(run.transport)"
+      return (run.address.isEmpty ? "" : "\(bracketingIPv6(run.address)):\(duration)->") + "\(duration)/\(run.transport)"
     }
     return (merged + singles).joined(separator: ", ")
   }
 
-  private static func bracketed(_ address: String) -> String { address.contains(":") ? "[\(address)]" : address }
+  private static func bracketingIPv6(_ address: String) -> String { address.contains(":") ? "[\(address)]" : address }
 }

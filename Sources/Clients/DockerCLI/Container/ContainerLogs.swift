@@ -1,8 +1,8 @@
 import EngineTypes
 
 /// `docker logs`: prints a container's output.
-enum ContainerLogs {
-  static let command = Command(
+enum ContainerLogsCommand {
+  static let command = CLICommand(
     use: "logs [OPTIONS] CONTAINER", short: "Fetch the logs of a container",
     aliases: ["docker container logs", "docker logs"], arity: .exactly(1),
     options: LogOptions.options + [
@@ -10,15 +10,15 @@ enum ContainerLogs {
         "until", nil,
         "Show logs before a timestamp (e.g. \"2013-01-02T13:23:37Z\") or relative (e.g. \"42m\" for 42 minutes)")
     ],
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       let engine = call.session.engine()
       let container = try engine.get("/containers/\(pathEscaped(call.arguments[0]))/json")
-      var query = try LogOptions.query(call)
-      if let until = call.flags.given("until") {
-        query["until"] = try engineDate(until, now: call.session.now, of: "until")
+      var query = try LogOptions.makeLogsQuery(call)
+      if let until = call.flags.valueIfGiven("until") {
+        query["until"] = try parseTimeFlag(until, now: call.session.now, of: "until")
       }
       let stream = try engine.open("GET", "/containers/\(container["Id"].string ?? "")/logs", query)
       defer { stream.close() }
-      try LogStream(stream: stream, isFramed: container["Config"]["Tty"].bool != true).copy(to: call.session)
+      try ContainerOutputReader(stream: stream, isFramed: container["Config"]["Tty"].bool != true).copy(to: call.session)
     })
 }

@@ -1,17 +1,17 @@
 import EngineTypes
 
 /// `docker container prune`: removes the containers that have stopped.
-enum ContainerPrune {
-  static let command = Command(
+enum ContainerPruneCommand {
+  static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove all stopped containers",
     options: [
       SharedOptions.force, Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
     ],
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       let question = "WARNING! This will remove all stopped containers.\nAre you sure you want to continue?"
-      if !call.flags.isOn("force"), !call.session.confirms(question) { return }
+      if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
       let answer = try call.session.engine().post("/containers/prune", call.flags.filters().query)
-      call.session.write(PruneReport.list("Deleted Containers:", answer["ContainersDeleted"]))
-      call.session.print(PruneReport.total(answer["SpaceReclaimed"].int ?? 0))
+      call.session.write(PruneReportFormatter.formatDeletedList("Deleted Containers:", answer["ContainersDeleted"]))
+      call.session.print(PruneReportFormatter.formatReclaimedSpace(answer["SpaceReclaimed"].int ?? 0))
     })
 }

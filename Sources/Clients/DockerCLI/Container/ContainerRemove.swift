@@ -4,8 +4,8 @@ import SimBase
 /// `docker rm`: removes containers.
 ///
 /// Source: docker/cli `cli/command/container/rm.go`.
-enum ContainerRemove {
-  static let command = Command(
+enum ContainerRemoveCommand {
+  static let command = CLICommand(
     use: "rm [OPTIONS] CONTAINER [CONTAINER...]", short: "Remove one or more containers",
     aliases: ["docker container rm", "docker container remove", "docker rm"], otherNames: ["remove"],
     arity: .atLeast(1),
@@ -15,8 +15,8 @@ enum ContainerRemove {
       Option("force", "f", .bool, "Force the removal of a running container (uses SIGKILL)"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
-    var query = Query()
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
+    var query = URLQueryParameters()
     for (flag, key) in [("volumes", "v"), ("link", "link"), ("force", "force")] where call.flags.isOn(flag) {
       query[key] = "1"
     }

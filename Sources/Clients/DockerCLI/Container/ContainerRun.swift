@@ -4,27 +4,27 @@ import SimBase
 /// `docker run` and `docker create`: create a container, pulling its image if it is missing.
 ///
 /// Source: docker/cli `cli/command/container/run.go`, `create.go`.
-enum ContainerRun {
+enum ContainerRunCommand {
   private static let help = Option("help", nil, .bool, "Print usage")
 
-  static let run = Command(
+  static let run = CLICommand(
     use: "run [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create and run a new container from an image",
     aliases: ["docker container run", "docker run"], arity: .atLeast(1),
-    options: RunOptions.shared + RunOptions.run + [help], endsFlagsAtArgument: true,
-    run: { (call: Invocation) throws(CLIError) in
-      do throws(CLIError) { try start(call) } catch { throw prefixed(error, call) }
+    options: ContainerRunOptions.shared + ContainerRunOptions.run + [help], endsFlagsAtArgument: true,
+    run: { (call: CommandInvocation) throws(CLIError) in
+      do throws(CLIError) { try createAndStartContainer(call) } catch { throw addingUsageHint(error, call) }
     })
 
-  static let create = Command(
+  static let create = CLICommand(
     use: "create [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create a new container",
     aliases: ["docker container create", "docker create"], arity: .atLeast(1),
-    options: RunOptions.shared + RunOptions.create + [help], endsFlagsAtArgument: true,
-    run: { (call: Invocation) throws(CLIError) in
+    options: ContainerRunOptions.shared + ContainerRunOptions.create + [help], endsFlagsAtArgument: true,
+    run: { (call: CommandInvocation) throws(CLIError) in
       do throws(CLIError) {
         call.session.print(try createContainer(call, isAttached: true))
       } catch {
         // Flag errors get the `docker:` prefix and a usage hint; engine errors are printed unchanged.
-        throw error.status == 125 ? prefixed(error, call) : error
+        throw error.status == 125 ? addingUsageHint(error, call) : error
       }
     })
 
@@ -33,7 +33,7 @@ enum ContainerRun {
 
   /// Adds the `docker:` prefix and a usage hint to an error from before the container's process starts. The exit
   /// status is 125, or as in a shell, 127 for a missing command and 126 for one that cannot be executed.
-  private static func prefixed(_ failure: CLIError, _ call: Invocation) -> CLIError {
+  private static func addingUsageHint(_ failure: CLIError, _ call: CommandInvocation) -> CLIError {
     if failure.message.isEmpty || failure == notTerminal || failure == attachDetachConflict { return failure }
     let text = failure.message
     let isOfFlags = failure.status == 125
@@ -50,11 +50,11 @@ enum ContainerRun {
     return CLIError("docker: \(text)\n\nRun '\(call.path) --help' for more information", status: status)
   }
 
-  private static func start(_ call: Invocation) throws(CLIError) {
+  private static func createAndStartContainer(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
     let session = call.session
     let isDetached = flags.isOn("detach")
-    if isDetached, !flags.list("attach").isEmpty {
+    if isDetached, !flags.allValues("attach").isEmpty {
       throw attachDetachConflict
     }
     if flags.isOn("interactive"), flags.isOn("tty"), !isDetached, !session.host.isTerminal(.input) {
@@ -71,41 +71,41 @@ enum ContainerRun {
       try engine.post("/containers/\(id)/start")
       return
     }
-    let chosen = flags.list("attach").map { $0.lowercased() }
+    let chosen = flags.allValues("attach").map { $0.lowercased() }
     var attachment = ContainerAttachment(
       id: id, hasInput: flags.isOn("interactive"), hasOutput: chosen.isEmpty || chosen.contains("stdout"),
       hasErrors: chosen.isEmpty || chosen.contains("stderr"), isTerminal: flags.isOn("tty"))
     attachment.forwardsInterrupt = flags.isOn("sig-proxy")
-    let status = try attachment.run(waitingFor: condition, in: session) { () throws(CLIError) in
+    let status = try attachment.attachStartAndWait(waitingFor: condition, in: session) { () throws(CLIError) in
       try engine.post("/containers/\(id)/start")
     }
     if status != 0 { throw CLIError("", status: status) }
   }
 
   /// Creates the container and returns its ID.
-  private static func createContainer(_ call: Invocation, isAttached: Bool) throws(CLIError) -> String {
+  private static func createContainer(_ call: CommandInvocation, isAttached: Bool) throws(CLIError) -> String {
     let flags = call.flags
     let session = call.session
     let image = call.arguments[0]
-    let request = RunRequest(
+    let request = ContainerCreateRequestBuilder(
       flags: flags, host: session.host, image: image, command: Array(call.arguments.dropFirst()),
       isAttached: isAttached)
     let body: JSON
-    do throws(CLIError) { body = try request.body() } catch { throw CLIError(error.message, status: 125) }
-    let idFile = flags.text("cidfile")
+    do throws(CLIError) { body = try request.makeRequestBody() } catch { throw CLIError(error.message, status: 125) }
+    let idFile = flags.stringValue("cidfile")
     if !idFile.isEmpty, session.host.fileExists(session.host.absolute(idFile)) {
       throw CLIError(
         "container ID file found, make sure the other container isn't running or delete \(idFile)")
     }
-    var query = Query()
-    if flags.isSet("name") { query["name"] = flags.text("name") }
+    var query = URLQueryParameters()
+    if flags.isSet("name") { query["name"] = flags.stringValue("name") }
     if flags.isSet("platform") {
-      query["platform"] = flags.text("platform")
-      try checkPlatform(flags.text("platform"))
+      query["platform"] = flags.stringValue("platform")
+      try checkPlatform(flags.stringValue("platform"))
     }
-    try checkPull(flags)
-    let policy = flags.text("pull")
-    if policy == "always" { try pull(image, call) }
+    try checkPullPolicy(flags)
+    let policy = flags.stringValue("pull")
+    if policy == "always" { try pullImage(image, call) }
     let answer: JSON
     do throws(CLIError) {
       answer = try session.engine().post("/containers/create", query, body: body)
@@ -117,7 +117,7 @@ enum ContainerRun {
         reference = reference?.withDefaultTag
         session.warn("Unable to find image '\(reference?.familiar ?? image)' locally")
       }
-      try pull(image, call)
+      try pullImage(image, call)
       answer = try session.engine().post("/containers/create", query, body: body)
     }
     for warning in answer["Warnings"].array ?? [] { session.warn("WARNING: \(warning.string ?? "")") }
@@ -147,18 +147,18 @@ enum ContainerRun {
       "error parsing specified platform: \(text.goQuoted): unknown operating system or architecture: invalid argument")
   }
 
-  private static func checkPull(_ flags: Flags) throws(CLIError) {
-    let policy = flags.text("pull")
+  private static func checkPullPolicy(_ flags: ParsedFlags) throws(CLIError) {
+    let policy = flags.stringValue("pull")
     if ["always", "missing", "never", ""].contains(policy) { return }
     throw CLIError(
       "invalid pull option: '\(policy)': must be one of \"always\", \"missing\" or \"never\"", status: 125)
   }
 
-  private static func pull(_ image: String, _ call: Invocation) throws(CLIError) {
+  private static func pullImage(_ image: String, _ call: CommandInvocation) throws(CLIError) {
     var reference = try ImageReference(argument: image)
     reference = reference.withDefaultTag
-    try ImagePull.pull(
-      reference, platform: call.flags.text("platform"), in: call.session, to: .error,
+    try ImagePullCommand.pullImage(
+      reference, platform: call.flags.stringValue("platform"), in: call.session, to: .error,
       isQuiet: call.flags.isOn("quiet"))
   }
 }

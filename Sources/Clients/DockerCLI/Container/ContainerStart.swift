@@ -3,18 +3,18 @@ import EngineTypes
 /// `docker start`: starts containers that have stopped.
 ///
 /// Source: docker/cli `cli/command/container/start.go`.
-enum ContainerStart {
-  static let command = Command(
+enum ContainerStartCommand {
+  static let command = CLICommand(
     use: "start [OPTIONS] CONTAINER [CONTAINER...]", short: "Start one or more stopped containers",
     aliases: ["docker container start", "docker start"], arity: .atLeast(1),
     options: [
       Option("attach", "a", .bool, "Attach STDOUT/STDERR and forward signals"),
-      Option("interactive", "i", .bool, "Attach container's STDIN"), ContainerExec.detachKeys,
+      Option("interactive", "i", .bool, "Attach container's STDIN"), ContainerExecCommand.detachKeys,
       Option("checkpoint", nil, hidden: true, "Restore from this checkpoint"),
       Option("checkpoint-dir", nil, hidden: true, "Use a custom checkpoint storage directory"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     for flag in ["checkpoint", "checkpoint-dir"] where call.flags.isSet(flag) {
       throw CLIError("\"--\(flag)\" is only supported on a Docker daemon with experimental features enabled")
     }
@@ -36,14 +36,14 @@ enum ContainerStart {
     if !failed.isEmpty { throw CLIError("Error: failed to start containers: \(failed.joined(separator: ", "))") }
   }
 
-  private static func startAttached(_ call: Invocation, _ engine: DaemonClient) throws(CLIError) {
+  private static func startAttached(_ call: CommandInvocation, _ engine: DaemonClient) throws(CLIError) {
     let container = try engine.get("/containers/\(pathEscaped(call.arguments[0]))/json")
     let config = container["Config"]
     let attachment = ContainerAttachment(
       id: container["Id"].string ?? "", hasInput: call.flags.isOn("interactive") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
     let removesItself = container["HostConfig"]["AutoRemove"].bool == true
-    let status = try attachment.run(waitingFor: removesItself ? "removed" : "next-exit", in: call.session) {
+    let status = try attachment.attachStartAndWait(waitingFor: removesItself ? "removed" : "next-exit", in: call.session) {
       () throws(CLIError) in try engine.post("/containers/\(attachment.id)/start")
     }
     if status != 0 { throw CLIError("", status: status) }

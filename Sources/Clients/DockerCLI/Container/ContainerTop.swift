@@ -1,16 +1,16 @@
 import EngineTypes
 
 /// `docker top`: lists a container's processes.
-enum ContainerTop {
-  static let command = Command(
+enum ContainerTopCommand {
+  static let command = CLICommand(
     use: "top CONTAINER [ps OPTIONS]", short: "Display the running processes of a container",
     aliases: ["docker container top", "docker top"], arity: .atLeast(1), endsFlagsAtArgument: true,
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       let options = call.arguments.dropFirst().joined(separator: " ")
-      let query: Query = options.isEmpty ? [:] : ["ps_args": options]
+      let query: URLQueryParameters = options.isEmpty ? [:] : ["ps_args": options]
       let answer = try call.session.engine().get("/containers/\(pathEscaped(call.arguments[0]))/top", query)
-      func line(_ cells: JSON) -> String { (cells.array ?? []).compactMap(\.string).joined(separator: "\t") + "\n" }
-      let text = line(answer["Titles"]) + (answer["Processes"].array ?? []).map(line).joined()
-      call.session.write(TabWriter(minimum: 20, padding: 1).aligned(text))
+      func formatRow(_ cells: JSON) -> String { (cells.array ?? []).compactMap(\.string).joined(separator: "\t") + "\n" }
+      let text = formatRow(answer["Titles"]) + (answer["Processes"].array ?? []).map(formatRow).joined()
+      call.session.write(TabWriter(minimum: 20, padding: 1).alignColumns(text))
     })
 }

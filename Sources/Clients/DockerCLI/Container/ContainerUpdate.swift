@@ -4,8 +4,8 @@ import SimBase
 /// `docker update`: changes the resource limits and restart policy of containers.
 ///
 /// Source: docker/cli `cli/command/container/update.go`.
-enum ContainerUpdate {
-  static let command = Command(
+enum ContainerUpdateCommand {
+  static let command = CLICommand(
     use: "update [OPTIONS] CONTAINER [CONTAINER...]", short: "Update configuration of one or more containers",
     aliases: ["docker container update", "docker update"], arity: .atLeast(1),
     options: [
@@ -28,9 +28,9 @@ enum ContainerUpdate {
       Option("restart", nil, "Restart policy to apply when a container exits"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     if call.flags.names.isEmpty { throw CLIError("you must provide one or more flags when using this command") }
-    let body = try body(call.flags)
+    let body = try makeUpdateBody(call.flags)
     var warnings: [String] = []
     var failures = CLIErrorCollector()
     for name in call.arguments {
@@ -46,23 +46,23 @@ enum ContainerUpdate {
     try failures.throwIfAny()
   }
 
-  private static func body(_ flags: Flags) throws(CLIError) -> JSON {
+  private static func makeUpdateBody(_ flags: ParsedFlags) throws(CLIError) -> JSON {
     var config = GoType.structure(containerStructs["container.HostConfig"]).zero
-    config["BlkioWeight"] = .uint(flags.uint("blkio-weight"))
+    config["BlkioWeight"] = .uint(flags.uintValue("blkio-weight"))
     for (field, flag) in [("CpusetCpus", "cpuset-cpus"), ("CpusetMems", "cpuset-mems")] {
-      config[field] = .string(flags.text(flag))
+      config[field] = .string(flags.stringValue(flag))
     }
     for (field, flag) in [
       ("CPUShares", "cpu-shares"), ("CPUPeriod", "cpu-period"), ("CPUQuota", "cpu-quota"),
       ("CPURealtimePeriod", "cpu-rt-period"), ("CPURealtimeRuntime", "cpu-rt-runtime"),
-    ] { config[field] = .int(flags.int(flag)) }
+    ] { config[field] = .int(flags.intValue(flag)) }
     for (field, flag) in [("Memory", "memory"), ("MemoryReservation", "memory-reservation")] {
-      config[field] = .int(flags.size(flag))
+      config[field] = .int(flags.byteSizeValue(flag))
     }
-    config["MemorySwap"] = .int(flags.text("memory-swap") == "-1" ? -1 : flags.size("memory-swap"))
-    config["NanoCPUs"] = .int((try? parsedCPUs(flags.text("cpus"))) ?? 0)
-    if flags.int("pids-limit") != 0 { config["PidsLimit"] = .int(flags.int("pids-limit")) }
-    let policy = try RunRequest.restartPolicy(flags.text("restart"))
+    config["MemorySwap"] = .int(flags.stringValue("memory-swap") == "-1" ? -1 : flags.byteSizeValue("memory-swap"))
+    config["NanoCPUs"] = .int((try? parseCPUCount(flags.stringValue("cpus"))) ?? 0)
+    if flags.intValue("pids-limit") != 0 { config["PidsLimit"] = .int(flags.intValue("pids-limit")) }
+    let policy = try ContainerCreateRequestBuilder.parseRestartPolicy(flags.stringValue("restart"))
     let wanted = Set(Self.fields)
     let fields = (config.json.fields ?? []).filter { wanted.contains($0.key) }
     return .object(fields + [.init("RestartPolicy", policy.json)])

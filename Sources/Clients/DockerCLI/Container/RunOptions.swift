@@ -3,7 +3,7 @@ import SimBase
 /// The flags of `docker run` and `docker create`.
 ///
 /// Source: docker/cli `cli/command/container/opts.go` (`addFlags`), `run.go`, `create.go`.
-enum RunOptions {
+enum ContainerRunOptions {
   /// The flags common to `run` and `create`.
   static let shared: [Option] = [
     Option("add-host", nil, .hosts, "Add a custom host-to-IP mapping (host:ip)"),
@@ -88,10 +88,10 @@ enum RunOptions {
     Option("memory-reservation", nil, .bytes, "Memory soft limit"),
     Option("memory-swap", nil, .swapBytes, "Swap limit equal to memory plus swap: '-1' to enable unlimited swap"),
     Option("memory-swappiness", nil, .int, default: "-1", "Tune container memory swappiness (0 to 100)"),
-    Option("mount", nil, MountValue.kind, "Attach a filesystem mount to the container"),
+    Option("mount", nil, MountFlagParser.kind, "Attach a filesystem mount to the container"),
     Option("name", nil, "Assign a name to the container"),
-    Option("network", nil, NetworkValue.kind, "Connect a container to a network"),
-    Option("net", nil, NetworkValue.kind, hidden: true, "Connect a container to a network").asAlias(for: "network"),
+    Option("network", nil, NetworkFlagValue.kind, "Connect a container to a network"),
+    Option("net", nil, NetworkFlagValue.kind, hidden: true, "Connect a container to a network").asAlias(for: "network"),
     Option("network-alias", nil, .list, "Add network-scoped alias for the container"),
     Option("net-alias", nil, .list, hidden: true, "Add network-scoped alias for the container")
       .asAlias(for: "network-alias"),
@@ -139,38 +139,38 @@ enum RunOptions {
   ]
 }
 
-extension RunOptions {
+extension ContainerRunOptions {
   /// The flags that only `create` has.
   static let create: [Option] = [
     Option("pull", nil, default: "missing", "Pull image before creating (\"always\", \"|missing\", \"never\")")
   ]
 }
 
-extension Option.Kind {
+extension Option.ValueKind {
   /// Names of standard streams.
-  static let streams = Option.Kind.custom("list", .many) { (text, _) throws(FlagError) in
+  static let streams = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     if ["stdin", "stdout", "stderr"].contains(text.lowercased()) { return }
     throw FlagError("valid streams are STDIN, STDOUT and STDERR")
   }
 
   /// A GPU request: a count, `all`, or `key=value` fields that the engine validates.
-  static let gpus = Option.Kind.custom("gpu-request", .many) { (text, _) throws(FlagError) in
+  static let gpus = Option.ValueKind.custom("gpu-request", .many) { (text, _) throws(FlagError) in
     if text == "all" || text.includes("=") || Int(text) != nil { return }
     throw FlagError("invalid count (\(text)): value must be either \"all\" or an integer: invalid syntax")
   }
 
   /// A size in bytes, or -1 for no limit.
-  static let swapBytes = Option.Kind.custom("bytes", .once) { (text, _) throws(FlagError) in
-    if text != "-1" { _ = try parsedSize(text) }
+  static let swapBytes = Option.ValueKind.custom("bytes", .once) { (text, _) throws(FlagError) in
+    if text != "-1" { _ = try parseByteSize(text) }
   }
 
   /// A sysctl; only those that are namespaced per container are accepted.
-  static let sysctls = Option.Kind.custom("map", .many) { (text, _) throws(FlagError) in
+  static let sysctls = Option.ValueKind.custom("map", .many) { (text, _) throws(FlagError) in
     let known = [
       "kernel.msgmax", "kernel.msgmnb", "kernel.msgmni", "kernel.sem", "kernel.shmall", "kernel.shmmax",
       "kernel.shmmni", "kernel.shm_rmid_forced",
     ]
-    let name = text.cut("=")?.before ?? ""
+    let name = text.splitOnce("=")?.before ?? ""
     if known.contains(name) || name.hasPrefix("net.") || name.hasPrefix("fs.mqueue.") { return }
     throw FlagError("sysctl '\(text)' is not allowed")
   }

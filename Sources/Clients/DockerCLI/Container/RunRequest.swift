@@ -5,8 +5,8 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/container/opts.go` (`parse`). **Differs from Docker:** block I/O limits per device,
 /// `--gpus` and `--use-api-socket` are accepted but have no effect.
-struct RunRequest {
-  let flags: Flags
+struct ContainerCreateRequestBuilder {
+  let flags: ParsedFlags
   let host: any CLIHost
   let image: String
   let command: [String]
@@ -14,57 +14,57 @@ struct RunRequest {
   let isAttached: Bool
 
   /// Returns the body of `POST /containers/create`.
-  func body() throws(CLIError) -> JSON {
+  func makeRequestBody() throws(CLIError) -> JSON {
     var config = GoType.structure(containerStructs["container.CreateRequest"]).zero
-    let attached = flags.list("attach").map { $0.lowercased() }
+    let attached = flags.allValues("attach").map { $0.lowercased() }
     try validateFlags()
     let hasInput = flags.isOn("interactive")
-    config["Hostname"] = .string(flags.text("hostname"))
-    config["Domainname"] = .string(flags.text("domainname"))
-    config["User"] = .string(flags.text("user"))
+    config["Hostname"] = .string(flags.stringValue("hostname"))
+    config["Domainname"] = .string(flags.stringValue("domainname"))
+    config["User"] = .string(flags.stringValue("user"))
     config["AttachStdin"] = .bool(isAttached && (attached.contains("stdin") || attached.isEmpty && hasInput))
     config["AttachStdout"] = .bool(isAttached && (attached.isEmpty || attached.contains("stdout")))
     config["AttachStderr"] = .bool(isAttached && (attached.isEmpty || attached.contains("stderr")))
     config["Tty"] = .bool(flags.isOn("tty"))
     config["OpenStdin"] = .bool(hasInput)
     config["StdinOnce"] = .bool(hasInput && config["AttachStdin"].isTrue)
-    let environment = try Environment.variables(files: flags.list("env-file"), flags: flags.list("env"), in: host)
+    let environment = try EnvVariableReader.collectVariables(files: flags.allValues("env-file"), flags: flags.allValues("env"), in: host)
     config["Env"] = stringsOrNil(environment)
     config["Cmd"] = stringsOrNil(command)
-    if let health = try ServiceSpecParts.healthcheck(flags) { config["Healthcheck"] = health }
+    if let health = try ServiceSpecFieldBuilder.makeHealthcheck(flags) { config["Healthcheck"] = health }
     config["Image"] = .string(image)
-    config["WorkingDir"] = .string(flags.text("workdir"))
+    config["WorkingDir"] = .string(flags.stringValue("workdir"))
     if flags.isSet("entrypoint") {
-      let entrypoint = flags.text("entrypoint")
+      let entrypoint = flags.stringValue("entrypoint")
       config["Entrypoint"] = .strings([entrypoint])
     }
-    config["MacAddress"] = .string(flags.text("mac-address"))
-    config["Labels"] = .strings(keyValues(try labelLines() + flags.list("label")))
-    config["StopSignal"] = .string(flags.text("stop-signal"))
-    if flags.isSet("stop-timeout") { config["StopTimeout"] = .int(flags.int("stop-timeout")) }
-    let (binds, anonymous) = try volumes()
-    config["Volumes"] = emptyObjects(anonymous)
-    let (exposed, bindings) = try ports()
-    config["ExposedPorts"] = emptyObjects(exposed)
-    config["HostConfig"] = try hostConfig(binds: binds, bindings: bindings)
+    config["MacAddress"] = .string(flags.stringValue("mac-address"))
+    config["Labels"] = .strings(parseKeyValuePairs(try readLabelFiles() + flags.allValues("label")))
+    config["StopSignal"] = .string(flags.stringValue("stop-signal"))
+    if flags.isSet("stop-timeout") { config["StopTimeout"] = .int(flags.intValue("stop-timeout")) }
+    let (binds, anonymous) = try parseVolumeFlags()
+    config["Volumes"] = makeGoStringSet(anonymous)
+    let (exposed, bindings) = try parsePortFlags()
+    config["ExposedPorts"] = makeGoStringSet(exposed)
+    config["HostConfig"] = try makeHostConfig(binds: binds, bindings: bindings)
     let networks = try parseNetworks()
     config["HostConfig"]["NetworkMode"] = .string(networks.first?.name ?? "default")
-    config["NetworkingConfig"] = GoValue(ordered: endpoints(networks))
+    config["NetworkingConfig"] = GoValue(ordered: makeEndpointsConfig(networks))
     return config.json
   }
 
   private func stringsOrNil(_ texts: [String]) -> GoValue { .strings(texts.isEmpty ? nil : texts) }
 
-  private func emptyObjects(_ keys: [String]) -> GoValue {
+  private func makeGoStringSet(_ keys: [String]) -> GoValue {
     .map(.any, SortedMap(keys.map { ($0, GoValue.map(.any, SortedMap())) }))
   }
 
   /// Splits the `-v` values into binds, which have a source, and anonymous volumes, which have only a target.
-  private func volumes() throws(CLIError) -> (binds: [String], anonymous: [String]) {
+  private func parseVolumeFlags() throws(CLIError) -> (binds: [String], anonymous: [String]) {
     var (binds, anonymous): ([String], [String]) = ([], [])
-    for text in flags.list("volume") {
+    for text in flags.allValues("volume") {
       if text.isEmpty { throw CLIError("invalid empty volume spec") }
-      guard let (source, rest) = text.cut(":") else {
+      guard let (source, rest) = text.splitOnce(":") else {
         anonymous.append(text)
         continue
       }
@@ -75,13 +75,13 @@ struct RunRequest {
     return (binds, anonymous)
   }
 
-  private func ports() throws(CLIError) -> (exposed: [String], bindings: GoValue) {
+  private func parsePortFlags() throws(CLIError) -> (exposed: [String], bindings: GoValue) {
     var exposed = Set<String>()
     let type = GoType.structure(containerStructs["container.PortBinding"])
     var bindings = SortedMap<String, GoValue>()
     do throws(FlagError) {
-      for text in flags.list("publish") {
-        let mapping = try PortMapping(text.includes("target=") ? Self.shortForm(text) : text)
+      for text in flags.allValues("publish") {
+        let mapping = try PortMapping(text.includes("target=") ? Self.shortPortSyntax(text) : text)
         for target in mapping.targets {
           let key = "\(target)/\(mapping.transport)"
           exposed.insert(key)
@@ -94,115 +94,115 @@ struct RunRequest {
     } catch {
       throw error.failure
     }
-    for text in flags.list("expose") {
-      let (duration, transport) = text.cut("/") ?? (text, "tcp")
-      let (low, high) = duration.cut("-") ?? (duration, duration)
-      func failure(_ reason: String) -> CLIError {
+    for text in flags.allValues("expose") {
+      let (duration, transport) = text.splitOnce("/") ?? (text, "tcp")
+      let (low, high) = duration.splitOnce("-") ?? (duration, duration)
+      func invalidRangeError(_ reason: String) -> CLIError {
         CLIError("invalid range format for --expose: \(text), error: \(reason)")
       }
       let bounds: (UInt64, UInt64)
       do throws(FlagError) {
-        bounds = (try goUnsigned(low, bits: 16), try goUnsigned(high, bits: 16))
+        bounds = (try parseGoUint(low, bits: 16), try parseGoUint(high, bits: 16))
       } catch {
-        throw failure(error.reason)
+        throw invalidRangeError(error.reason)
       }
-      if bounds.0 > bounds.1 { throw failure("invalid range specified for port: \(duration)") }
+      if bounds.0 > bounds.1 { throw invalidRangeError("invalid range specified for port: \(duration)") }
       for port in bounds.0...bounds.1 { exposed.insert("\(port)/\(transport)") }
     }
     return (Array(exposed), .map(.slice(type), bindings))
   }
 
   /// Converts `target=80,published=8080,protocol=udp` to `8080:80/udp`.
-  private static func shortForm(_ text: String) throws(FlagError) -> String {
-    guard let port = try PublishedPorts.parse(text).first else { return text }
+  private static func shortPortSyntax(_ text: String) throws(FlagError) -> String {
+    guard let port = try PublishFlagParser.parse(text).first else { return text }
     let published = port["PublishedPort"].integer ?? 0
     return (published == 0 ? "" : "\(published):") + "\(port["TargetPort"].printed)/\(port["Protocol"].printed)"
   }
 
-  private func hostConfig(binds: [String], bindings: GoValue) throws(CLIError) -> GoValue {
+  private func makeHostConfig(binds: [String], bindings: GoValue) throws(CLIError) -> GoValue {
     var config = GoType.structure(containerStructs["container.HostConfig"]).zero
-    func list(_ field: String, _ flag: String) { config[field] = stringsOrNil(flags.list(flag)) }
-    func text(_ field: String, _ flag: String) { config[field] = .string(flags.text(flag)) }
-    func size(_ field: String, _ flag: String) {
-      config[field] = .int(flags.text(flag) == "-1" ? -1 : flags.size(flag))
+    func setListField(_ field: String, _ flag: String) { config[field] = stringsOrNil(flags.allValues(flag)) }
+    func setStringField(_ field: String, _ flag: String) { config[field] = .string(flags.stringValue(flag)) }
+    func setSizeField(_ field: String, _ flag: String) {
+      config[field] = .int(flags.stringValue(flag) == "-1" ? -1 : flags.byteSizeValue(flag))
     }
-    func number(_ field: String, _ flag: String) { config[field] = .int(flags.int(flag)) }
+    func setIntField(_ field: String, _ flag: String) { config[field] = .int(flags.intValue(flag)) }
     config["Binds"] = stringsOrNil(binds)
     config["PortBindings"] = bindings
-    config["LogConfig"]["Type"] = .string(flags.text("log-driver"))
-    config["LogConfig"]["Config"] = .strings(flags.map("log-opt"))
-    if flags.text("log-driver") == "none", !flags.list("log-opt").isEmpty {
+    config["LogConfig"]["Type"] = .string(flags.stringValue("log-driver"))
+    config["LogConfig"]["Config"] = .strings(flags.keyValueMap("log-opt"))
+    if flags.stringValue("log-driver") == "none", !flags.allValues("log-opt").isEmpty {
       throw CLIError("invalid logging opts for driver none")
     }
-    config["RestartPolicy"] = try Self.restartPolicy(flags.text("restart"))
+    config["RestartPolicy"] = try Self.parseRestartPolicy(flags.stringValue("restart"))
     if flags.isOn("rm"), !["no", ""].contains(config["RestartPolicy"]["Name"].string ?? "") {
       throw CLIError("conflicting options: cannot specify both --restart and --rm")
     }
     config["AutoRemove"] = .bool(flags.isOn("rm"))
-    text("VolumeDriver", "volume-driver")
-    list("VolumesFrom", "volumes-from")
+    setStringField("VolumeDriver", "volume-driver")
+    setListField("VolumesFrom", "volumes-from")
     config["ConsoleSize"] = .slice(.int, [.int(0), .int(0)])
-    config["Annotations"] = .strings(flags.map("annotation"))
-    config["CapAdd"] = stringsOrNil(normalizedCapabilities(flags.list("cap-add")))
-    config["CapDrop"] = stringsOrNil(normalizedCapabilities(flags.list("cap-drop")))
-    text("CgroupnsMode", "cgroupns")
+    config["Annotations"] = .strings(flags.keyValueMap("annotation"))
+    config["CapAdd"] = stringsOrNil(normalizedCapabilities(flags.allValues("cap-add")))
+    config["CapDrop"] = stringsOrNil(normalizedCapabilities(flags.allValues("cap-drop")))
+    setStringField("CgroupnsMode", "cgroupns")
     for (field, flag) in [("DNS", "dns"), ("DNSOptions", "dns-option"), ("DNSSearch", "dns-search")] {
-      config[field] = .strings(flags.list(flag))
+      config[field] = .strings(flags.allValues(flag))
     }
     config["ExtraHosts"] = stringsOrNil(
-      flags.list("add-host").compactMap(hostAddress).map { "\($0.name):\($0.address)" })
-    list("GroupAdd", "group-add")
+      flags.allValues("add-host").compactMap(parseHostMapping).map { "\($0.name):\($0.address)" })
+    setListField("GroupAdd", "group-add")
     for (field, flag) in [
       ("IpcMode", "ipc"), ("PidMode", "pid"), ("UTSMode", "uts"), ("UsernsMode", "userns"), ("Isolation", "isolation"),
       ("Runtime", "runtime"), ("CgroupParent", "cgroup-parent"), ("CpusetCpus", "cpuset-cpus"),
       ("CpusetMems", "cpuset-mems"),
-    ] { text(field, flag) }
-    list("Links", "link")
-    number("OomScoreAdj", "oom-score-adj")
+    ] { setStringField(field, flag) }
+    setListField("Links", "link")
+    setIntField("OomScoreAdj", "oom-score-adj")
     config["Privileged"] = .bool(flags.isOn("privileged"))
     config["PublishAllPorts"] = .bool(flags.isOn("publish-all"))
     config["ReadonlyRootfs"] = .bool(flags.isOn("read-only"))
     // The CLI translates this option into empty `MaskedPaths` and `ReadonlyPaths`.
     let unconfined = "systempaths=unconfined"
-    config["SecurityOpt"] = stringsOrNil(flags.list("security-opt").filter { $0 != unconfined })
-    if flags.list("security-opt").contains(unconfined) {
+    config["SecurityOpt"] = stringsOrNil(flags.allValues("security-opt").filter { $0 != unconfined })
+    if flags.allValues("security-opt").contains(unconfined) {
       for field in ["MaskedPaths", "ReadonlyPaths"] { config[field] = .strings([]) }
     }
-    text("ContainerIDFile", "cidfile")
-    config["StorageOpt"] = .strings(flags.map("storage-opt"))
+    setStringField("ContainerIDFile", "cidfile")
+    config["StorageOpt"] = .strings(flags.keyValueMap("storage-opt"))
     config["Tmpfs"] = .strings(
-      SortedMap(flags.list("tmpfs").map { $0.cut(":").map { ($0.before, $0.after) } ?? ($0, "") }))
-    size("ShmSize", "shm-size")
-    config["Sysctls"] = .strings(flags.map("sysctl"))
-    number("CPUShares", "cpu-shares")
-    size("Memory", "memory")
-    config["NanoCPUs"] = .int((try? parsedCPUs(flags.text("cpus"))) ?? 0)
-    config["BlkioWeight"] = .uint(flags.uint("blkio-weight"))
+      SortedMap(flags.allValues("tmpfs").map { $0.splitOnce(":").map { ($0.before, $0.after) } ?? ($0, "") }))
+    setSizeField("ShmSize", "shm-size")
+    config["Sysctls"] = .strings(flags.keyValueMap("sysctl"))
+    setIntField("CPUShares", "cpu-shares")
+    setSizeField("Memory", "memory")
+    config["NanoCPUs"] = .int((try? parseCPUCount(flags.stringValue("cpus"))) ?? 0)
+    config["BlkioWeight"] = .uint(flags.uintValue("blkio-weight"))
     for kind in ["WeightDevice", "DeviceReadBps", "DeviceWriteBps", "DeviceReadIOps", "DeviceWriteIOps"] {
       config["Blkio" + kind] = .strings([])
     }
     for (field, flag) in [
       ("CPUPeriod", "cpu-period"), ("CPUQuota", "cpu-quota"), ("CPURealtimePeriod", "cpu-rt-period"),
       ("CPURealtimeRuntime", "cpu-rt-runtime"),
-    ] { number(field, flag) }
-    config["Devices"] = devices()
-    list("DeviceCgroupRules", "device-cgroup-rule")
-    size("KernelMemory", "kernel-memory")
-    size("MemoryReservation", "memory-reservation")
-    size("MemorySwap", "memory-swap")
-    config["MemorySwappiness"] = .int(flags.int("memory-swappiness"))
+    ] { setIntField(field, flag) }
+    config["Devices"] = parseDeviceFlags()
+    setListField("DeviceCgroupRules", "device-cgroup-rule")
+    setSizeField("KernelMemory", "kernel-memory")
+    setSizeField("MemoryReservation", "memory-reservation")
+    setSizeField("MemorySwap", "memory-swap")
+    config["MemorySwappiness"] = .int(flags.intValue("memory-swappiness"))
     config["OomKillDisable"] = .bool(flags.isOn("oom-kill-disable"))
-    config["PidsLimit"] = .int(flags.int("pids-limit"))
-    config["Ulimits"] = .slice(.any, flags.list("ulimit").compactMap { try? parsedUlimit($0) })
-    config["Mounts"] = .slice(.any, flags.list("mount").compactMap { try? MountValue.parse($0, host) })
+    config["PidsLimit"] = .int(flags.intValue("pids-limit"))
+    config["Ulimits"] = .slice(.any, flags.allValues("ulimit").compactMap { try? parseUlimit($0) })
+    config["Mounts"] = .slice(.any, flags.allValues("mount").compactMap { try? MountFlagParser.parse($0, host) })
     if flags.isSet("init") { config["Init"] = .bool(flags.isOn("init")) }
     return config
   }
 
   /// Parses a `--restart` value such as `on-failure:3`.
-  static func restartPolicy(_ text: String) throws(CLIError) -> GoValue {
+  static func parseRestartPolicy(_ text: String) throws(CLIError) -> GoValue {
     var policy = GoType.structure(containerStructs["container.RestartPolicy"]).zero
-    let (name, count) = text.cut(":") ?? (text, "0")
+    let (name, count) = text.splitOnce(":") ?? (text, "0")
     if text.hasPrefix(":") { throw CLIError("invalid restart policy format: no policy provided before colon") }
     guard let number = count.isEmpty ? 0 : Int64(count) else {
       throw CLIError("invalid restart policy format: maximum retry count must be an integer")
@@ -213,36 +213,36 @@ struct RunRequest {
   }
 
   /// Returns the lines of the `--label-file` files.
-  private func labelLines() throws(CLIError) -> [String] {
+  private func readLabelFiles() throws(CLIError) -> [String] {
     var lines: [String] = []
-    for path in flags.list("label-file") { lines += try Environment.read(path, in: host, inherits: false) }
+    for path in flags.allValues("label-file") { lines += try EnvVariableReader.readEnvFile(path, in: host, inherits: false) }
     return lines
   }
 
   /// Validates the MAC address, devices, namespace modes, security and storage options, and network aliases.
   private func validateFlags() throws(CLIError) {
-    let address = flags.text("mac-address")
+    let address = flags.stringValue("mac-address")
     if !address.isEmpty, !Self.isHardwareAddress(address) { throw CLIError("\(address) is not a valid mac address") }
-    for text in flags.list("device") where !text.hasPrefix("/") {
-      let path = text.cut(":")?.before ?? text
+    for text in flags.allValues("device") where !text.hasPrefix("/") {
+      let path = text.splitOnce(":")?.before ?? text
       // A Container Device Interface (CDI) device has a vendor, a class and a name: `vendor.com/gpu=0`.
       if !(text.contains("/") && text.contains("=")) { throw CLIError("\(path) is not an absolute path") }
     }
-    func mode(_ flag: String, _ name: String, _ known: [String]) throws(CLIError) {
-      let text = flags.text(flag)
+    func validateNamespaceMode(_ flag: String, _ name: String, _ known: [String]) throws(CLIError) {
+      let text = flags.stringValue(flag)
       if text.isEmpty || known.contains(text) || flag == "pid" && text.hasPrefix("container:") { return }
       throw CLIError("--\(flag): invalid \(name) mode")
     }
-    try mode("pid", "PID", ["host"])
-    try mode("uts", "UTS", ["host"])
-    try mode("userns", "USER", ["host"])
-    try mode("cgroupns", "CGROUP", ["host", "private"])
-    for text in flags.list("security-opt") where !text.contains("=") && !text.contains(":") {
+    try validateNamespaceMode("pid", "PID", ["host"])
+    try validateNamespaceMode("uts", "UTS", ["host"])
+    try validateNamespaceMode("userns", "USER", ["host"])
+    try validateNamespaceMode("cgroupns", "CGROUP", ["host", "private"])
+    for text in flags.allValues("security-opt") where !text.contains("=") && !text.contains(":") {
       if text != "no-new-privileges" { throw CLIError("Invalid --security-opt: \(text.goQuoted)") }
     }
-    for text in flags.list("storage-opt") where !text.contains("=") { throw CLIError("invalid storage option") }
-    if !flags.list("network-alias").isEmpty {
-      let chosen = flags.list("network").first ?? "default"
+    for text in flags.allValues("storage-opt") where !text.contains("=") { throw CLIError("invalid storage option") }
+    if !flags.allValues("network-alias").isEmpty {
+      let chosen = flags.allValues("network").first ?? "default"
       if ["default", "bridge", "host", "none"].contains(chosen) || chosen.hasPrefix("container:") {
         throw CLIError("network-scoped aliases are only supported for user-defined networks")
       }
@@ -254,11 +254,11 @@ struct RunRequest {
     return parts.count == 6 && parts.allSatisfy { $0.utf8.count == 2 && UInt8($0, radix: 16) != nil }
   }
 
-  private func devices() -> GoValue {
+  private func parseDeviceFlags() -> GoValue {
     let type = GoType.structure(containerStructs["container.DeviceMapping"])
     return .slice(
       type,
-      flags.list("device").map { text in
+      flags.allValues("device").map { text in
         let parts = text.split(separator: ":").map(String.init)
         var device = type.zero
         device["PathOnHost"] = .string(parts.first ?? "")
@@ -271,10 +271,10 @@ struct RunRequest {
   }
 
   /// Parses the `--network` values. Address flags such as `--ip` apply to the first network.
-  private func parseNetworks() throws(CLIError) -> [NetworkValue] {
-    var networks: [NetworkValue] = []
-    for text in flags.list("network") {
-      do throws(FlagError) { networks.append(try NetworkValue(text)) } catch { throw error.failure }
+  private func parseNetworks() throws(CLIError) -> [NetworkFlagValue] {
+    var networks: [NetworkFlagValue] = []
+    for text in flags.allValues("network") {
+      do throws(FlagError) { networks.append(try NetworkFlagValue(text)) } catch { throw error.failure }
     }
     if networks.count > 1, let bad = networks.first(where: { ["host", "none", "bridge", "default"].contains($0.name) })
     {
@@ -284,26 +284,26 @@ struct RunRequest {
     return networks
   }
 
-  private func endpoints(_ networks: [NetworkValue]) -> JSON {
+  private func makeEndpointsConfig(_ networks: [NetworkFlagValue]) -> JSON {
     let all = networks.isEmpty ? [nil] : networks.map(Optional.init)
     var fields: [JSON.Field] = []
     for (place, network) in all.enumerated() {
       var endpoint = GoValue.zero("network.EndpointSettings")
-      let aliases = (network?.aliases ?? []) + (place == 0 ? flags.list("network-alias") : [])
+      let aliases = (network?.aliases ?? []) + (place == 0 ? flags.allValues("network-alias") : [])
       endpoint["Aliases"] = stringsOrNil(aliases)
       if let options = network?.driverOptions, !options.isEmpty { endpoint["DriverOpts"] = .strings(options) }
       if place == 0 {
-        let links = flags.list("link")
+        let links = flags.allValues("link")
         if networks.first != nil, !links.isEmpty { endpoint["Links"] = .strings(links) }
-        let ip = flags.text("ip")
-        let ip6 = flags.text("ip6")
-        let local = flags.list("link-local-ip")
+        let ip = flags.stringValue("ip")
+        let ip6 = flags.stringValue("ip6")
+        let local = flags.allValues("link-local-ip")
         if !ip.isEmpty || !ip6.isEmpty || !local.isEmpty {
           endpoint["IPAMConfig"]["IPv4Address"] = .string(ip)
           endpoint["IPAMConfig"]["IPv6Address"] = .string(ip6)
           endpoint["IPAMConfig"]["LinkLocalIPs"] = .strings(local)
         }
-        endpoint["MacAddress"] = .string(flags.text("mac-address"))
+        endpoint["MacAddress"] = .string(flags.stringValue("mac-address"))
       }
       fields.append(.init(network?.name ?? "default", endpoint.json))
     }

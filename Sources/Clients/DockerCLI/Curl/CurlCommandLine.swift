@@ -31,7 +31,7 @@ public enum CurlCommandLine {
   }
 
   /// Returns whether the arguments address an engine, through a Unix socket or port 2375.
-  public static func isForEngine(_ arguments: [String]) -> Bool {
+  public static func targetsDockerEngine(_ arguments: [String]) -> Bool {
     arguments.contains { $0.hasPrefix("--unix-socket") || $0.includes(":2375") }
   }
 
@@ -43,7 +43,7 @@ public enum CurlCommandLine {
       return 2
     }
     do throws(TransferError) {
-      try transfer(url, flags, host)
+      try performTransfer(url, flags, host)
       return 0
     } catch {
       if !flags.isOn("silent") || flags.isOn("show-error") {
@@ -53,7 +53,7 @@ public enum CurlCommandLine {
     }
   }
 
-  private static func transfer(_ url: String, _ flags: Flags, _ host: any CLIHost) throws(TransferError) {
+  private static func performTransfer(_ url: String, _ flags: ParsedFlags, _ host: any CLIHost) throws(TransferError) {
     let bare = url.hasPrefix("http://") ? String(url.dropFirst(7)) : url
     if bare.includes("://") {
       throw TransferError(status: 1, text: "Protocol \"\(bare.prefix { $0 != ":" })\" not supported")
@@ -61,24 +61,24 @@ public enum CurlCommandLine {
     let authority = String(bare.prefix { $0 != "/" && $0 != "?" })
     var target = String(bare.dropFirst(authority.count).prefix { $0 != "#" })
     if !target.hasPrefix("/") { target = "/" + target }
-    let body = try body(flags, host)
+    let body = try makeRequestBody(flags, host)
     if flags.isOn("get"), !body.isEmpty {
       target += (target.contains("?") ? "&" : "?") + String(decoding: body, as: UTF8.self)
     }
     let sends = !flags.isOn("get") && flags.isAnySet("data", "data-raw", "data-binary", "data-urlencode", "json")
     let dataMethod = sends ? "POST" : "GET"
-    let method = flags.given("request") ?? (flags.isOn("head") ? "HEAD" : dataMethod)
+    let method = flags.valueIfGiven("request") ?? (flags.isOn("head") ? "HEAD" : dataMethod)
     var headers = [HTTPHeader("Host", authority), HTTPHeader("User-Agent", "curl/8.14.1"), HTTPHeader("Accept", "*/*")]
     if sends {
       let type = flags.isSet("json") ? "application/json" : "application/x-www-form-urlencoded"
       headers.append(HTTPHeader("Content-Type", type))
     }
-    for text in flags.list("header") {
-      guard let (name, value) = text.cut(":") else { continue }
+    for text in flags.allValues("header") {
+      guard let (name, value) = text.splitOnce(":") else { continue }
       headers.removeAll { $0.name.lowercased() == name.lowercased() }
       headers.append(HTTPHeader(name, value.trimmed()))
     }
-    let answer = try send(
+    let answer = try sendRequest(
       EngineRequest(method, target, headers: headers, body: sends ? body : []), to: authority, flags, host)
     if flags.isOn("fail"), answer.status >= 400 {
       throw TransferError(status: 22, text: "The requested URL returned error: \(answer.status)")
@@ -90,29 +90,29 @@ public enum CurlCommandLine {
       output = Array((lines.joined(separator: "\r\n") + "\r\n\r\n").utf8)
     }
     if method != "HEAD" { output += answer.body }
-    let path = flags.text("output")
+    let path = flags.stringValue("output")
     if path.isEmpty {
       host.write(output, to: .output)
     } else if (try? host.writeFile(host.absolute(path), output)) == nil {
       throw TransferError(status: 23, text: "Failure writing output to destination")
     }
-    let note = flags.text("write-out").replacing("\\n", with: "\n").replacing("\\t", with: "\t")
+    let note = flags.stringValue("write-out").replacing("\\n", with: "\n").replacing("\\t", with: "\t")
       .replacing("%{http_code}", with: String(answer.status)).replacing("%{response_code}", with: String(answer.status))
       .replacing("%{size_download}", with: String(answer.body.count))
       .replacing("%{content_type}", with: answer.header("Content-Type") ?? "")
     host.write(Array(note.utf8), to: .output)
   }
 
-  private static func send(
-    _ request: EngineRequest, to authority: String, _ flags: Flags, _ host: any CLIHost
+  private static func sendRequest(
+    _ request: EngineRequest, to authority: String, _ flags: ParsedFlags, _ host: any CLIHost
   ) throws(TransferError) -> EngineResponse {
-    let socket = flags.text("unix-socket")
-    let (name, port) = authority.cut(":") ?? (authority, "80")
+    let socket = flags.stringValue("unix-socket")
+    let (name, port) = authority.splitOnce(":") ?? (authority, "80")
     let refused = TransferError(
       status: 7, text: "Failed to connect to \(name) port \(port) after 0 ms: Couldn't connect to server")
     if socket.isEmpty, port != "2375" { throw refused }
     do throws(EngineUnreachableError) {
-      let client = try host.client(for: socket.isEmpty ? "tcp://\(authority)" : "unix://\(host.absolute(socket))")
+      let client = try host.makeEngineClient(for: socket.isEmpty ? "tcp://\(authority)" : "unix://\(host.absolute(socket))")
       return try client.send(request)
     } catch {
       throw refused
@@ -120,21 +120,21 @@ public enum CurlCommandLine {
   }
 
   /// Returns the request body: the values of all data flags joined by `&`. `@PATH` stands for a file's contents.
-  private static func body(_ flags: Flags, _ host: any CLIHost) throws(TransferError) -> [UInt8] {
+  private static func makeRequestBody(_ flags: ParsedFlags, _ host: any CLIHost) throws(TransferError) -> [UInt8] {
     var parts: [[UInt8]] = []
     for flag in ["json", "data", "data-binary", "data-raw", "data-urlencode"] {
-      for text in flags.list(flag) {
+      for text in flags.allValues(flag) {
         switch flag {
         case "data-raw": parts.append(Array(text.utf8))
         case "data-urlencode":
-          let (name, value) = text.cut("=") ?? ("", text)
+          let (name, value) = text.splitOnce("=") ?? ("", text)
           parts.append(Array(((name.isEmpty ? "" : name + "=") + queryEscaped(value)).utf8))
         default:
           guard text.hasPrefix("@") else {
             parts.append(Array(text.utf8))
             continue
           }
-          let bytes = try contents(String(text.dropFirst()), host)
+          let bytes = try readFileOrStdin(String(text.dropFirst()), host)
           parts.append(flag == "data" ? bytes.filter { $0 != 10 && $0 != 13 } : bytes)
         }
       }
@@ -142,7 +142,7 @@ public enum CurlCommandLine {
     return Array(parts.joined(separator: [UInt8(ascii: flags.isSet("json") ? "\n" : "&")]))
   }
 
-  private static func contents(_ path: String, _ host: any CLIHost) throws(TransferError) -> [UInt8] {
+  private static func readFileOrStdin(_ path: String, _ host: any CLIHost) throws(TransferError) -> [UInt8] {
     if path == "-" {
       var bytes: [UInt8] = []
       while let more = host.readInput() { bytes += more }

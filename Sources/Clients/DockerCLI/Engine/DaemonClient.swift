@@ -30,7 +30,7 @@ package final class DaemonClient {
       self.client = client
       let answer = try client.send(EngineRequest("HEAD", "/_ping"))
       swarmStatus = answer.header("Swarm").map { EngineSwarmStatus(header: $0) }
-      if let fixed = host.environment("DOCKER_API_VERSION"), !fixed.isEmpty {
+      if let fixed = host.environmentVariable("DOCKER_API_VERSION"), !fixed.isEmpty {
         version = fixed.hasPrefix("v") ? String(fixed.dropFirst()) : fixed
       } else if let theirs = answer.header("Api-Version"), naturallyPrecedes(theirs, version) {
         version = theirs
@@ -48,38 +48,38 @@ package final class DaemonClient {
   package func sleep(_ duration: Duration) { client?.sleep(duration) }
 
   /// Sends a GET request and returns the parsed JSON response.
-  package func get(_ path: String, _ query: Query = Query()) throws(CLIError) -> JSON {
-    try decoded(send("GET", path, query).body)
+  package func get(_ path: String, _ query: URLQueryParameters = URLQueryParameters()) throws(CLIError) -> JSON {
+    try parseJSON(send("GET", path, query).body)
   }
 
   /// Sends a GET request and returns the unparsed response body.
-  package func getRaw(_ path: String, _ query: Query = Query()) throws(CLIError) -> [UInt8] {
+  package func getRaw(_ path: String, _ query: URLQueryParameters = URLQueryParameters()) throws(CLIError) -> [UInt8] {
     try send("GET", path, query).body
   }
 
   /// Sends a POST request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
   package func post(
-    _ path: String, _ query: Query = Query(), body: JSON? = nil, headers: [HTTPHeader] = []
+    _ path: String, _ query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil, headers: [HTTPHeader] = []
   ) throws(CLIError) -> JSON {
     let answer = try send("POST", path, query, body: body, headers: headers)
-    return answer.body.isEmpty ? .null : try decoded(answer.body)
+    return answer.body.isEmpty ? .null : try parseJSON(answer.body)
   }
 
   /// Sends a DELETE request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
-  package func delete(_ path: String, _ query: Query = Query()) throws(CLIError) -> JSON {
+  package func delete(_ path: String, _ query: URLQueryParameters = URLQueryParameters()) throws(CLIError) -> JSON {
     let answer = try send("DELETE", path, query)
-    return answer.body.isEmpty ? .null : try decoded(answer.body)
+    return answer.body.isEmpty ? .null : try parseJSON(answer.body)
   }
 
   /// Sends a request and reads the whole response. Throws for an HTTP error status.
   @discardableResult
   package func send(
-    _ method: String, _ path: String, _ query: Query = Query(), body: JSON? = nil, bytes: [UInt8]? = nil,
+    _ method: String, _ path: String, _ query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil, bytes: [UInt8]? = nil,
     headers: [HTTPHeader] = []
   ) throws(CLIError) -> EngineResponse {
-    let request = request(method, path, query, body: body, bytes: bytes, headers: headers)
+    let request = makeRequest(method, path, query, body: body, bytes: bytes, headers: headers)
     let client = try connectedClient(by: request)
     let answer: EngineResponse
     do throws(EngineUnreachableError) { answer = try client.send(request) } catch {
@@ -90,8 +90,8 @@ package final class DaemonClient {
   }
 
   /// Sends requests without bodies concurrently and returns their results in the same order.
-  package func send(together requests: [(method: String, path: String, query: Query)]) -> [Result<JSON, CLIError>] {
-    let all = requests.map { request($0.method, $0.path, $0.query, body: nil, bytes: nil, headers: []) }
+  package func send(together requests: [(method: String, path: String, query: URLQueryParameters)]) -> [Result<JSON, CLIError>] {
+    let all = requests.map { makeRequest($0.method, $0.path, $0.query, body: nil, bytes: nil, headers: []) }
     guard let client, unreachable == nil else {
       return all.map { .failure(connectionError(unreachable ?? EngineUnreachableError(reason: "EOF"), $0)) }
     }
@@ -106,10 +106,10 @@ package final class DaemonClient {
 
   /// Sends a request and returns its response as a stream. Throws for an HTTP error status.
   package func open(
-    _ method: String, _ path: String, _ query: Query = Query(), body: JSON? = nil, bytes: [UInt8]? = nil,
+    _ method: String, _ path: String, _ query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil, bytes: [UInt8]? = nil,
     headers: [HTTPHeader] = []
   ) throws(CLIError) -> any EngineStream {
-    let request = request(method, path, query, body: body, bytes: bytes, headers: headers)
+    let request = makeRequest(method, path, query, body: body, bytes: bytes, headers: headers)
     let client = try connectedClient(by: request)
     let stream: any EngineStream
     do throws(EngineUnreachableError) { stream = try client.open(request) } catch {
@@ -124,8 +124,8 @@ package final class DaemonClient {
     return stream
   }
 
-  private func request(
-    _ method: String, _ path: String, _ query: Query, body: JSON?, bytes: [UInt8]?, headers: [HTTPHeader]
+  private func makeRequest(
+    _ method: String, _ path: String, _ query: URLQueryParameters, body: JSON?, bytes: [UInt8]?, headers: [HTTPHeader]
   ) -> EngineRequest {
     var headers = headers
     var bytes = bytes ?? []
@@ -138,7 +138,7 @@ package final class DaemonClient {
     return EngineRequest(method, "/v\(version)\(path)\(query.text)", headers: headers, body: bytes)
   }
 
-  private func decoded(_ bytes: [UInt8]) throws(CLIError) -> JSON {
+  private func parseJSON(_ bytes: [UInt8]) throws(CLIError) -> JSON {
     do throws(JSONError) { return try JSON.parse(bytes) } catch { throw CLIError(error.message) }
   }
 
@@ -181,7 +181,7 @@ extension JSON {
 }
 
 /// A URL query, encoded with its keys sorted as Go does.
-package struct Query: ExpressibleByDictionaryLiteral {
+package struct URLQueryParameters: ExpressibleByDictionaryLiteral {
   private var fields = SortedMap<String, String>()
   /// Parameters that may occur more than once.
   private var repeated = SortedMap<String, [String]>()
@@ -209,7 +209,7 @@ package struct Query: ExpressibleByDictionaryLiteral {
 }
 
 /// The filters of a list request, encoded as Docker's Go client sends them.
-package struct Filters {
+package struct APIListFilters {
   private var fields = SortedMap<String, SortedMap<String, Bool>>()
 
   package init() {}
@@ -224,8 +224,8 @@ package struct Filters {
   package mutating func remove(_ key: String) { fields.removeValue(key) }
 
   /// A query with the `filters` parameter, or an empty query if there are no filters.
-  package var query: Query {
-    var query = Query()
+  package var query: URLQueryParameters {
+    var query = URLQueryParameters()
     if !isEmpty { query["filters"] = text }
     return query
   }

@@ -10,14 +10,14 @@ package enum EngineAddress {
   static let standardTLS = "tcp://localhost:2376"
 
   /// Parses an engine address and fills in its defaults. Throws Docker's initialization error if `text` is invalid.
-  package static func parsed(_ text: String) throws(FlagError) -> String {
+  package static func parseAddress(_ text: String) throws(FlagError) -> String {
     let address = text.trimmed()
     if address.isEmpty { return standard }
-    guard let separator = address.firstRange(of: "://") else { return try tcp(address) }
+    guard let separator = address.firstRange(of: "://") else { return try parseTCPAddress(address) }
     let scheme = address[..<separator.lowerBound]
     let rest = String(address[separator.upperBound...])
     switch scheme {
-    case "tcp": return try tcp(rest)
+    case "tcp": return try parseTCPAddress(rest)
     case "unix":
       if rest.includes("://") { throw FlagError("\(unresolved)invalid proto, expected unix: \(rest)") }
       return rest.isEmpty ? standard : address
@@ -31,7 +31,7 @@ package enum EngineAddress {
   private static let unresolved = "unable to resolve docker endpoint: "
 
   /// Parses `[host][:port][/path]`, with defaults for the host and port.
-  private static func tcp(_ text: String) throws(FlagError) -> String {
+  private static func parseTCPAddress(_ text: String) throws(FlagError) -> String {
     if text.isEmpty { return "tcp://localhost:2375" }
     let place = text.prefix { $0 != "/" }
     let path = text.dropFirst(place.count)

@@ -6,7 +6,7 @@ import SimBase
 /// Source: docker/docker `client/ping.go`; docker/cli `cmd/docker/docker.go` (`hideUnsupportedFeatures`).
 package struct EngineSwarmStatus: Equatable {
   /// The swarm role that a command or flag requires of the engine.
-  package enum Requirement: Sendable {
+  package enum RoleRequirement: Sendable {
     case manager
     /// The engine must belong to a swarm, in any role or state.
     case member
@@ -17,13 +17,13 @@ package struct EngineSwarmStatus: Equatable {
 
   /// Parses the `Swarm` header, such as `inactive` or `active/manager`.
   package init(header: String) {
-    let parts = header.cut("/")
+    let parts = header.splitOnce("/")
     state = parts?.before ?? header
     isManager = parts?.after == "manager"
   }
 
   /// Returns whether the engine has the required swarm role.
-  package func meets(_ need: Requirement) -> Bool {
+  package func meets(_ need: RoleRequirement) -> Bool {
     switch need {
     case .manager: isManager
     case .member: state != "inactive"

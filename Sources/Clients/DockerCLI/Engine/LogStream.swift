@@ -13,13 +13,13 @@ package enum LogOptions {
     Option("tail", "n", default: "all", "Number of lines to show from the end of the logs"),
   ]
 
-  package static func query(_ call: Invocation) throws(CLIError) -> Query {
-    var query: Query = ["stdout": "1", "stderr": "1", "tail": call.flags.text("tail")]
+  package static func makeLogsQuery(_ call: CommandInvocation) throws(CLIError) -> URLQueryParameters {
+    var query: URLQueryParameters = ["stdout": "1", "stderr": "1", "tail": call.flags.stringValue("tail")]
     if call.flags.isOn("follow") { query["follow"] = "1" }
     if call.flags.isOn("timestamps") { query["timestamps"] = "1" }
     if call.flags.isOn("details") { query["details"] = "1" }
-    if let since = call.flags.given("since") {
-      query["since"] = try engineDate(since, now: call.session.now, of: "since")
+    if let since = call.flags.valueIfGiven("since") {
+      query["since"] = try parseTimeFlag(since, now: call.session.now, of: "since")
     }
     return query
   }
@@ -28,23 +28,23 @@ package enum LogOptions {
 /// Converts a time flag (RFC 3339, Unix seconds, or a duration ago) to the API's `seconds.nanoseconds` format.
 ///
 /// Source: docker/docker `api/types/time/timestamp.go`.
-package func engineDate(_ text: String, now: Timestamp, of name: String) throws(CLIError) -> String {
-  func seconds(_ date: Timestamp) -> String {
+package func parseTimeFlag(_ text: String, now: Timestamp, of name: String) throws(CLIError) -> String {
+  func formatUnixSeconds(_ date: Timestamp) -> String {
     let whole = date.unixNanoseconds / 1_000_000_000
     let rest = date.unixNanoseconds % 1_000_000_000
     let digits = String(rest)
     return "\(whole).\(String(repeating: "0", count: max(0, 9 - digits.count)))\(digits)"
   }
-  if let duration = Duration(go: text) { return seconds(now + .nanoseconds(-duration.nanoseconds)) }
+  if let duration = Duration(go: text) { return formatUnixSeconds(now + .nanoseconds(-duration.nanoseconds)) }
   if text.utf8.allSatisfy({ (48...57).contains($0) || $0 == UInt8(ascii: ".") }) { return text }
   for suffix in ["", "Z", ":00Z", ":00:00Z", "T00:00:00Z"] {
-    if let date = Timestamp(rfc3339: text + suffix) { return seconds(date) }
+    if let date = Timestamp(rfc3339: text + suffix) { return formatUnixSeconds(date) }
   }
   throw CLIError("invalid value for \"\(name)\": failed to parse value as time or duration: \(text.goQuoted)")
 }
 
 /// Reads container output from an engine, either multiplexed into stdout and stderr frames or as raw bytes.
-package struct LogStream {
+package struct ContainerOutputReader {
   package let stream: any EngineStream
   /// Whether the output is multiplexed into frames. The output of a TTY is not.
   package let isFramed: Bool
@@ -66,7 +66,7 @@ package struct LogStream {
   }
 
   /// Copies the container's output to the session's standard output and error.
-  package func copy(to session: Session) throws(CLIError) {
+  package func copy(to session: CLISession) throws(CLIError) {
     try forEach { bytes, target in
       session.host.write(bytes, to: target)
       return !session.host.isInterrupted

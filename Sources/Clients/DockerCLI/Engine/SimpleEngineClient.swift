@@ -11,7 +11,7 @@ package struct SimpleEngineClient {
   /// Pings the engine at `address` (nil for the host's default). If it is unreachable, the first request throws.
   package init(address: String?, host: any CLIHost) {
     engine = DaemonClient(address: address, host: host) { () throws(EngineUnreachableError) in
-      try host.client(for: address)
+      try host.makeEngineClient(for: address)
     }
   }
 
@@ -23,24 +23,24 @@ package struct SimpleEngineClient {
 
   /// Sends a GET request and returns the parsed JSON response.
   package func get(_ path: String, _ parameters: QueryParameters = [:]) throws(CLIError) -> JSON {
-    try engine.get(path, query(parameters))
+    try engine.get(path, makeQuery(parameters))
   }
 
   /// Sends a POST request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
   package func post(_ path: String, _ parameters: QueryParameters = [:], body: JSON? = nil) throws(CLIError) -> JSON {
-    try engine.post(path, query(parameters), body: body)
+    try engine.post(path, makeQuery(parameters), body: body)
   }
 
   /// Sends a DELETE request.
   package func delete(_ path: String, _ parameters: QueryParameters = [:]) throws(CLIError) {
-    try engine.delete(path, query(parameters))
+    try engine.delete(path, makeQuery(parameters))
   }
 
   /// Sends a HEAD request and returns the response, or nil for a 404.
   package func head(_ path: String, _ parameters: QueryParameters) throws(CLIError) -> EngineResponse? {
     do throws(CLIError) {
-      return try engine.send("HEAD", path, query(parameters))
+      return try engine.send("HEAD", path, makeQuery(parameters))
     } catch {
       if error.isNotFound { return nil }
       throw error
@@ -49,12 +49,12 @@ package struct SimpleEngineClient {
 
   /// Sends a PUT request with `bytes` as its body.
   package func put(_ path: String, _ parameters: QueryParameters, bytes: [UInt8]) throws(CLIError) {
-    try engine.send("PUT", path, query(parameters), bytes: bytes)
+    try engine.send("PUT", path, makeQuery(parameters), bytes: bytes)
   }
 
   /// Sends a GET request and returns the response as a stream.
   package func open(_ path: String, _ parameters: QueryParameters) throws(CLIError) -> any EngineStream {
-    try engine.open("GET", path, query(parameters))
+    try engine.open("GET", path, makeQuery(parameters))
   }
 
   /// Sends a GET request and reads the streamed response to its end.
@@ -63,7 +63,7 @@ package struct SimpleEngineClient {
   }
 
   /// Pulls an image without printing progress. Throws if the progress stream reports an error.
-  package func pull(_ image: String, tag: String) throws(CLIError) {
+  package func pullImage(_ image: String, tag: String) throws(CLIError) {
     let progress = readAll(try engine.open("POST", "/images/create", ["fromImage": image, "tag": tag]))
     for line in progress.split(separator: UInt8(ascii: "\n")) {
       if let failure = (try? JSON.parse(Array(line)))?["error"].string { throw CLIError(failure) }
@@ -71,7 +71,7 @@ package struct SimpleEngineClient {
   }
 
   /// Sends a POST request and upgrades the connection to a bidirectional stream.
-  package func hijack(_ path: String, body: JSON) throws(CLIError) -> any EngineStream {
+  package func openHijackedStream(_ path: String, body: JSON) throws(CLIError) -> any EngineStream {
     let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
     return try engine.open("POST", path, body: body, headers: headers)
   }
@@ -83,8 +83,8 @@ package struct SimpleEngineClient {
     return bytes
   }
 
-  private func query(_ parameters: QueryParameters) -> Query {
-    var query = Query()
+  private func makeQuery(_ parameters: QueryParameters) -> URLQueryParameters {
+    var query = URLQueryParameters()
     for (key, value) in parameters { query[key] = value }
     return query
   }

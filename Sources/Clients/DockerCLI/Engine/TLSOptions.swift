@@ -10,11 +10,11 @@ package struct TLSOptions: Sendable {
   private let paths: [String]
 
   /// Reads the global flags, or returns nil if TLS is off. Any use of `--tlsverify`, even `=false`, enables TLS.
-  init?(_ flags: Flags, in host: any CLIHost) {
+  init?(_ flags: ParsedFlags, in host: any CLIHost) {
     isVerifying = flags.isOn("tlsverify")
     guard flags.isOn("tls") || isVerifying || flags.isSet("tlsverify") else { return nil }
     paths = ["tlscacert", "tlscert", "tlskey"].map { name in
-      let path = TLSOptions.unquoted(flags.text(name))
+      let path = TLSOptions.unquoted(flags.stringValue(name))
       // The client certificate and key are optional unless a flag names them.
       let isOptional = name != "tlscacert" && !flags.isSet(name)
       return isOptional && !host.fileExists(host.absolute(path)) ? "" : path
@@ -22,7 +22,7 @@ package struct TLSOptions: Sendable {
   }
 
   /// Reads the CA certificate, client certificate and key from their files.
-  func credentials(in host: any CLIHost) throws(CLIError) -> DockerCredentials {
+  func loadCredentials(in host: any CLIHost) throws(CLIError) -> DockerCredentials {
     var texts: [String] = []
     for path in paths {
       do throws(HostFileError) {

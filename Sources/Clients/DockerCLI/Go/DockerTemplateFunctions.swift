@@ -28,7 +28,7 @@ struct DockerTemplateFunctions: TemplateFunctions {
       _ = try call.exactly(2)
       let text = try call.text()
       let separator = try call.text(1)
-      return .strings(separator.isEmpty ? text.map { String($0) } : text.pieces(separatedBy: separator))
+      return .strings(separator.isEmpty ? text.map { String($0) } : text.splitKeepingEmpty(separatedBy: separator))
     case "join":
       if isForHeaders { return call.arguments.first ?? .none }
       guard case .slice(.string, let list) = try call.exactly(2)[0] else { throw call.wrongType("[]string", at: 0) }
@@ -67,7 +67,7 @@ extension Template {
   /// Renders the template as a table header, for which string functions leave their argument unchanged.
   ///
   /// An error truncates the line at that point, because the real CLI ignores it.
-  func header(on value: GoValue) -> String { prefix(on: value, functions: DockerTemplateFunctions.headers) }
+  func renderHeader(on value: GoValue) -> String { prefix(on: value, functions: DockerTemplateFunctions.headers) }
 }
 
 /// Returns `text` with the first letter of each word in upper case.

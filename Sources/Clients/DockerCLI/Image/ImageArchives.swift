@@ -3,28 +3,28 @@ import EngineTypes
 /// `docker save`, `load` and `import`: write images to tar archives and read them back.
 ///
 /// Source: docker/cli `cli/command/image` (`save.go`, `load.go`, `import.go`).
-enum ImageArchives {
-  static let save = Command(
+enum ImageArchiveCommands {
+  static let save = CLICommand(
     use: "save [OPTIONS] IMAGE [IMAGE...]",
     short: "Save one or more images to a tar archive (streamed to STDOUT by default)",
     aliases: ["docker image save", "docker save"], arity: .atLeast(1),
-    options: [Option("output", "o", "Write to a file, instead of STDOUT"), platform("Save")],
-    run: { (call: Invocation) throws(CLIError) in
-      let output = try ArchiveOutput(call, refusal: "failed to save image", verb: "save")
-      var query = Query()
+    options: [Option("output", "o", "Write to a file, instead of STDOUT"), makePlatformOption("Save")],
+    run: { (call: CommandInvocation) throws(CLIError) in
+      let output = try TarOutputDestination(call, refusal: "failed to save image", verb: "save")
+      var query = URLQueryParameters()
       query.append("names", call.arguments)
-      try output.copy(try call.session.engine().open("GET", "/images/get", query))
+      try output.writeStream(try call.session.engine().open("GET", "/images/get", query))
     })
 
-  static let load = Command(
+  static let load = CLICommand(
     use: "load [OPTIONS]", short: "Load an image from a tar archive or STDIN",
     aliases: ["docker image load", "docker load"],
     options: [
-      Option("input", "i", "Read from tar archive file, instead of STDIN"), platform("Load"),
+      Option("input", "i", "Read from tar archive file, instead of STDIN"), makePlatformOption("Load"),
       Option("quiet", "q", .bool, "Suppress the load output"),
     ], run: runLoad)
 
-  static let `import` = Command(
+  static let `import` = CLICommand(
     use: "import [OPTIONS] file|URL|- [REPOSITORY[:TAG]]",
     short: "Import the contents from a tarball to create a filesystem image",
     aliases: ["docker image import", "docker import"], arity: .atLeast(1),
@@ -34,36 +34,36 @@ enum ImageArchives {
       Option("platform", nil, "Set platform if server is multi-platform capable"),
     ], run: runImport)
 
-  private static func platform(_ verb: String) -> Option {
+  private static func makePlatformOption(_ verb: String) -> Option {
     Option(
       "platform", nil,
       "\(verb) only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")")
   }
 
-  private static func runLoad(_ call: Invocation) throws(CLIError) {
+  private static func runLoad(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
-    let path = call.flags.text("input")
+    let path = call.flags.stringValue("input")
     if path.isEmpty, session.host.isTerminal(.input) {
       throw CLIError("requested load from stdin, but stdin is empty")
     }
     let isQuiet = call.flags.isOn("quiet") || !session.host.isTerminal(.output)
-    let bytes = path.isEmpty ? session.readAllInput() : try contents(of: path, in: session)
+    let bytes = path.isEmpty ? session.readAllInput() : try readArchive(of: path, in: session)
     let answer = try session.engine().open(
       "POST", "/images/load", ["quiet": isQuiet ? "1" : "0"], bytes: bytes,
       headers: [HTTPHeader("Content-Type", "application/x-tar")])
     var printer = ProgressPrinter(session: session)
-    try printer.follow(answer)
+    try printer.printMessageStream(answer)
   }
 
-  private static func runImport(_ call: Invocation) throws(CLIError) {
+  private static func runImport(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let source = call.arguments[0]
-    var query: Query = ["fromSrc": source]
+    var query: URLQueryParameters = ["fromSrc": source]
     var bytes: [UInt8] = []
     if source == "-" {
       bytes = session.readAllInput()
     } else if !source.hasPrefix("http://"), !source.hasPrefix("https://") {
-      bytes = try contents(of: source, in: session)
+      bytes = try readArchive(of: source, in: session)
       query["fromSrc"] = "-"
     }
     if call.arguments.count > 1 {
@@ -71,14 +71,14 @@ enum ImageArchives {
       query["repo"] = reference.familiar
       reference = reference.withDefaultTag
     }
-    for flag in ["message", "platform"] where call.flags.isSet(flag) { query[flag] = call.flags.text(flag) }
-    query.append("changes", call.flags.list("change"))
+    for flag in ["message", "platform"] where call.flags.isSet(flag) { query[flag] = call.flags.stringValue(flag) }
+    query.append("changes", call.flags.allValues("change"))
     let answer = try session.engine().open("POST", "/images/create", query, bytes: bytes)
     var printer = ProgressPrinter(session: session)
-    try printer.follow(answer)
+    try printer.printMessageStream(answer)
   }
 
-  private static func contents(of path: String, in session: Session) throws(CLIError) -> [UInt8] {
+  private static func readArchive(of path: String, in session: CLISession) throws(CLIError) -> [UInt8] {
     do throws(HostFileError) {
       return try session.host.readFile(session.host.absolute(path))
     } catch {

@@ -1,9 +1,9 @@
-extension CommandTree {
-  static let image = Command.group(
+extension DockerCommandTree {
+  static let image = CLICommand.group(
     "image", "Manage images",
     [
-      ImageBuild.command, ImageArchives.import, ImageArchives.load, ImageArchives.save, ImageHistory.command,
-      ImageInspect.command, ImageList.command, ImagePrune.command, ImagePull.command,
-      ImagePush.command, ImageRemove.command, ImageTag.command,
+      ImageBuildCommand.command, ImageArchiveCommands.import, ImageArchiveCommands.load, ImageArchiveCommands.save, ImageHistoryCommand.command,
+      ImageInspectCommand.command, ImageListCommand.command, ImagePruneCommand.command, ImagePullCommand.command,
+      ImagePushCommand.command, ImageRemoveCommand.command, ImageTagCommand.command,
     ])
 }

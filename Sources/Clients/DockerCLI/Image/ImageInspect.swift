@@ -1,12 +1,12 @@
 import EngineTypes
 
 /// `docker image inspect`: prints the details of images.
-enum ImageInspect {
-  static let command = Command(
+enum ImageInspectCommand {
+  static let command = CLICommand(
     use: "inspect [OPTIONS] IMAGE [IMAGE...]", short: "Display detailed information on one or more images",
     arity: .atLeast(1),
     options: [
-      Inspector.formatOption,
+      InspectOutputPrinter.formatOption,
       Option(
         "platform", nil,
         """
@@ -16,11 +16,11 @@ enum ImageInspect {
         'os[/arch[/variant]]': Explicit platform (eg. linux/amd64)
         """),
     ],
-    run: { (call: Invocation) throws(CLIError) in
-      try Inspector.run(
-        call.arguments, format: call.flags.text("format"), badFormatStatus: 64, in: call.session
+    run: { (call: CommandInvocation) throws(CLIError) in
+      try InspectOutputPrinter.printObjects(
+        call.arguments, format: call.flags.stringValue("format"), badFormatStatus: 64, in: call.session
       ) { (name: String) throws(CLIError) in
-        Inspector.Element(
+        InspectOutputPrinter.InspectedObject(
           ordered: try call.session.engine().getRaw("/images/\(pathEscaped(name))/json"), named: "image.InspectResponse"
         )
       }

@@ -5,8 +5,8 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/image/list.go`, `cli/command/formatter/image.go`. **Differs from Docker:** `--tree`
 /// is accepted but has no effect.
-enum ImageList {
-  static let command = Command(
+enum ImageListCommand {
+  static let command = CLICommand(
     use: "ls [OPTIONS] [REPOSITORY[:TAG]]", short: "List images",
     aliases: ["docker image ls", "docker image list", "docker images"], otherNames: ["list"], arity: .atMost(1),
     options: [
@@ -23,56 +23,56 @@ enum ImageList {
     ("VirtualSize", "VIRTUAL SIZE"), ("SharedSize", "SHARED SIZE"), ("UniqueSize", "UNIQUE SIZE"),
   ]
 
-  static let listing = Listing(
+  static let listing = ListFormatter(
     headers: headers, table: "{{.Repository}}\t{{.Tag}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}",
     raw: "repository: {{.Repository}}\ntag: {{.Tag}}\nimage_id: {{.ID}}\ncreated_at: {{.CreatedAt}}\n"
       + "virtual_size: {{.Size}}\n", rawQuiet: "image_id: {{.ID}}")
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     var filters = call.flags.filters()
     if let name = call.arguments.first { filters.add("reference", name) }
     var query = filters.query
     if call.flags.isOn("all") { query["all"] = "1" }
     let images = try call.session.engine().get("/images/json", query).array ?? []
-    let format = call.listFormat(setting: "imagesFormat")
+    let format = call.listOutputFormat(setting: "imagesFormat")
     let showsDigest = call.flags.isOn("digests") || format.includes("{{.Digest}}")
     let now = call.session.now
     let isTruncated = !call.flags.isOn("no-trunc")
-    let rows = images.flatMap { self.rows($0, isTruncated: isTruncated, showsDigest: showsDigest, now: now) }
+    let rows = images.flatMap { self.makeTableRows($0, isTruncated: isTruncated, showsDigest: showsDigest, now: now) }
     var listing = listing
     if call.flags.isOn("digests") {
       listing.table = "{{.Repository}}\t{{.Tag}}\t{{.Digest}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}"
       listing.raw = listing.raw?.replacing("image_id", with: "digest: {{.Digest}}\nimage_id")
     }
-    call.session.write(try listing.text(rows, format: format, quiet: call.flags.isOn("quiet")))
+    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.isOn("quiet")))
     if images.isEmpty, let name = call.arguments.first, isSubcommand(name) {
       call.session.warn(
         "\nNo images found matching \(name.goQuoted): did you mean \"docker image \(name)\"?")
     }
   }
 
-  private static func isSubcommand(_ name: String) -> Bool { CommandTree.image.child(name) != nil }
+  private static func isSubcommand(_ name: String) -> Bool { DockerCommandTree.image.subcommand(name) != nil }
 
   /// Returns a row for each tag of an image. An untagged image has a row per digest, or a single row.
-  static func rows(_ image: JSON, isTruncated: Bool, showsDigest: Bool, now: Timestamp) -> [TableRow] {
-    func texts(_ key: String) -> [String] { (image[key].array ?? []).compactMap(\.string) }
-    let tags = texts("RepoTags").compactMap { $0 == "<none>:<none>" ? nil : try? ImageReference($0) }
-    let digests = texts("RepoDigests").compactMap { try? ImageReference($0) }
+  static func makeTableRows(_ image: JSON, isTruncated: Bool, showsDigest: Bool, now: Timestamp) -> [TableRow] {
+    func stringList(_ key: String) -> [String] { (image[key].array ?? []).compactMap(\.string) }
+    let tags = stringList("RepoTags").compactMap { $0 == "<none>:<none>" ? nil : try? ImageReference($0) }
+    let digests = stringList("RepoDigests").compactMap { try? ImageReference($0) }
     if tags.isEmpty {
       let names = digests.isEmpty ? [nil] : digests.map(Optional.init)
-      return names.map { row(image, $0?.familiarName, nil, $0?.digest, isTruncated, now) }
+      return names.map { makeTableRow(image, $0?.familiarName, nil, $0?.digest, isTruncated, now) }
     }
     var rows: [TableRow] = []
     for reference in tags {
       let own = digests.filter { $0.name == reference.name }.map(\.digest)
       for digest in showsDigest && !own.isEmpty ? own : [nil] {
-        rows.append(row(image, reference.familiarName, reference.tag, digest, isTruncated, now))
+        rows.append(makeTableRow(image, reference.familiarName, reference.tag, digest, isTruncated, now))
       }
     }
     return rows
   }
 
-  private static func row(
+  private static func makeTableRow(
     _ image: JSON, _ repository: String?, _ tag: String?, _ digest: String?, _ isTruncated: Bool, _ now: Timestamp
   ) -> TableRow {
     let id = image["Id"].string ?? ""
@@ -80,7 +80,7 @@ enum ImageList {
     let size = image["Size"].int ?? 0
     let shared = image["SharedSize"].int ?? -1
     let containers = image["Containers"].int ?? -1
-    func known(_ value: Int64, _ text: String) -> GoValue { .string(value == -1 ? "N/A" : text) }
+    func textOrNotAvailable(_ value: Int64, _ text: String) -> GoValue { .string(value == -1 ? "N/A" : text) }
     return TableRow(
       "formatter.imageContext",
       [
@@ -88,14 +88,14 @@ enum ImageList {
         ("Tag", .string(tag ?? "<none>")), ("Digest", .string(digest ?? "<none>")),
         (
           "CreatedSince",
-          .string(created.unixNanoseconds <= 0 ? "N/A" : humanAge(created, now: now) + " ago")
+          .string(created.unixNanoseconds <= 0 ? "N/A" : formatAgeSince(created, now: now) + " ago")
         ),
-        ("CreatedAt", .string(goTime(created))), ("Size", .string(humanSize(Double(size), digits: 3))),
-        ("Containers", known(containers, String(containers))), ("VirtualSize", .string(humanSize(Double(size)))),
-        ("SharedSize", known(shared, humanSize(Double(shared)))),
+        ("CreatedAt", .string(goTime(created))), ("Size", .string(formatDecimalSize(Double(size), digits: 3))),
+        ("Containers", textOrNotAvailable(containers, String(containers))), ("VirtualSize", .string(formatDecimalSize(Double(size)))),
+        ("SharedSize", textOrNotAvailable(shared, formatDecimalSize(Double(shared)))),
         (
           "UniqueSize",
-          .string(shared == -1 ? "N/A" : humanSize(Double(size - shared)))
+          .string(shared == -1 ? "N/A" : formatDecimalSize(Double(size - shared)))
         ),
       ])
   }

@@ -3,27 +3,27 @@ import EngineTypes
 /// `docker image prune`: removes the images that nothing uses.
 ///
 /// Source: docker/cli `cli/command/image/prune.go`.
-enum ImagePrune {
-  static let command = Command(
+enum ImagePruneCommand {
+  static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove unused images",
     options: [
       SharedOptions.force, Option("all", "a", .bool, "Remove all unused images, not just dangling ones"),
       Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let takesAll = call.flags.isOn("all")
     let what =
       takesAll ? "all images without at least one container associated to them." : "all dangling images."
     let question = "WARNING! This will remove \(what)\nAre you sure you want to continue?"
-    if !call.flags.isOn("force"), !call.session.confirms(question) { return }
-    let (text, space) = try prune(call.flags.filters(), all: takesAll, call.session.engine())
+    if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
+    let (text, space) = try pruneImages(call.flags.filters(), all: takesAll, call.session.engine())
     call.session.write(text)
-    call.session.print(PruneReport.total(space))
+    call.session.print(PruneReportFormatter.formatReclaimedSpace(space))
   }
 
   /// Prunes images and returns the report to print and the number of bytes reclaimed.
-  static func prune(_ filters: Filters, all: Bool, _ engine: DaemonClient) throws(CLIError) -> (
+  static func pruneImages(_ filters: APIListFilters, all: Bool, _ engine: DaemonClient) throws(CLIError) -> (
     text: String, space: Int64
   ) {
     var filters = filters

@@ -4,8 +4,8 @@ import SimBase
 /// `docker pull`: downloads an image from its registry.
 ///
 /// Source: docker/cli `cli/command/image/pull.go`.
-package enum ImagePull {
-  package static let command = Command(
+package enum ImagePullCommand {
+  package static let command = CLICommand(
     use: "pull [OPTIONS] NAME[:TAG|@DIGEST]", short: "Download an image from a registry",
     aliases: ["docker image pull", "docker pull"], arity: .exactly(1),
     options: [
@@ -15,7 +15,7 @@ package enum ImagePull {
       Option("disable-content-trust", nil, .bool, default: "true", "Skip image verification"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     var reference = try ImageReference(argument: call.arguments[0])
     let takesAll = call.flags.isOn("all-tags")
     let isQuiet = call.flags.isOn("quiet")
@@ -26,20 +26,20 @@ package enum ImagePull {
       reference = reference.withDefaultTag
       if !isQuiet { call.session.print("Using default tag: latest") }
     }
-    try pull(reference, platform: call.flags.text("platform"), in: call.session, to: .output, isQuiet: isQuiet)
+    try pullImage(reference, platform: call.flags.stringValue("platform"), in: call.session, to: .output, isQuiet: isQuiet)
     call.session.print(reference.canonical)
   }
 
   /// Pulls an image and prints its progress unless `isQuiet`.
-  package static func pull(
-    _ reference: ImageReference, platform: String, in session: Session, to stream: CLIStream, isQuiet: Bool
+  package static func pullImage(
+    _ reference: ImageReference, platform: String, in session: CLISession, to stream: CLIStream, isQuiet: Bool
   ) throws(CLIError) {
-    var query: Query = ["fromImage": reference.name]
+    var query: URLQueryParameters = ["fromImage": reference.name]
     if let tag = reference.digest ?? reference.tag { query["tag"] = tag }
     if !platform.isEmpty { query["platform"] = platform }
-    let login = HTTPHeader("X-Registry-Auth", RegistryLogin(session: session).header(for: reference.name))
+    let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: session).authHeader(for: reference.name))
     let answer = try session.engine().open("POST", "/images/create", query, headers: [login])
     var printer = ProgressPrinter(session: session, isQuiet: isQuiet, stream: stream)
-    try printer.follow(answer)
+    try printer.printMessageStream(answer)
   }
 }

@@ -4,8 +4,8 @@ import SimBase
 /// `docker push`: uploads an image to its registry.
 ///
 /// Source: docker/cli `cli/command/image/push.go`.
-enum ImagePush {
-  static let command = Command(
+enum ImagePushCommand {
+  static let command = CLICommand(
     use: "push [OPTIONS] NAME[:TAG]", short: "Upload an image to a registry",
     aliases: ["docker image push", "docker push"], arity: .exactly(1),
     options: [
@@ -21,7 +21,7 @@ enum ImagePush {
       Option("disable-content-trust", nil, .bool, default: "true", "Skip image signing"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     var reference = try ImageReference(argument: call.arguments[0])
     let takesAll = call.flags.isOn("all-tags")
     let isQuiet = call.flags.isOn("quiet")
@@ -32,13 +32,13 @@ enum ImagePush {
       reference = reference.withDefaultTag
       if !isQuiet { call.session.print("Using default tag: latest") }
     }
-    var query = Query()
+    var query = URLQueryParameters()
     if let tag = reference.tag { query["tag"] = tag }
-    let login = HTTPHeader("X-Registry-Auth", RegistryLogin(session: call.session).header(for: reference.name))
+    let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
     let answer = try call.session.engine().open(
       "POST", "/images/\(pathEscaped(reference.familiarName))/push", query, headers: [login])
     var printer = ProgressPrinter(session: call.session, isQuiet: isQuiet)
-    try printer.follow(answer)
+    try printer.printMessageStream(answer)
     if isQuiet { call.session.print(reference.canonical) }
   }
 }

@@ -3,8 +3,8 @@ import EngineTypes
 /// `docker rmi`: removes images.
 ///
 /// Source: docker/cli `cli/command/image/remove.go`.
-enum ImageRemove {
-  static let command = Command(
+enum ImageRemoveCommand {
+  static let command = CLICommand(
     use: "rm [OPTIONS] IMAGE [IMAGE...]", short: "Remove one or more images",
     aliases: ["docker image rm", "docker image remove", "docker rmi"], otherNames: ["remove"], arity: .atLeast(1),
     options: [
@@ -15,9 +15,9 @@ enum ImageRemove {
         "Remove only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let isForced = call.flags.isOn("force")
-    var query = Query()
+    var query = URLQueryParameters()
     if isForced { query["force"] = "1" }
     if call.flags.isOn("no-prune") { query["noprune"] = "1" }
     var failures = CLIErrorCollector()

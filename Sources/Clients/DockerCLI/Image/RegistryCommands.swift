@@ -6,7 +6,7 @@ import SimBase
 /// Source: docker/cli `cli/command/registry/login.go`, `logout.go`. **Differs from Docker:** no credential helpers, no
 /// login by a web browser.
 enum RegistryCommands {
-  static let login = Command(
+  static let login = CLICommand(
     use: "login [OPTIONS] [SERVER]", short: "Authenticate to a registry",
     long: "Authenticate to a registry.\nDefaults to Docker Hub if no server is specified.", arity: .atMost(1),
     options: [
@@ -14,30 +14,30 @@ enum RegistryCommands {
       Option("password-stdin", nil, .bool, "Take the Password or Personal Access Token (PAT) from stdin"),
     ], run: runLogin)
 
-  static let logout = Command(
+  static let logout = CLICommand(
     use: "logout [SERVER]", short: "Log out from a registry",
     long: "Log out from a registry.\nIf no server is specified, the default is defined by the daemon.",
     arity: .atMost(1), run: runLogout)
 
   private static let hub = "https://index.docker.io/v1/"
 
-  private static func server(_ call: Invocation) -> String {
+  private static func registryServerAddress(_ call: CommandInvocation) -> String {
     let given = call.arguments.first ?? ""
     if given.isEmpty || given == "docker.io" { return hub }
     let bare = given.replacing("https://", with: "").replacing("http://", with: "")
-    return bare.cut("/")?.before ?? bare
+    return bare.splitOnce("/")?.before ?? bare
   }
 
-  private static func runLogin(_ call: Invocation) throws(CLIError) {
+  private static func runLogin(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
     let session = call.session
-    var password = flags.text("password")
+    var password = flags.stringValue("password")
     if flags.isOn("password-stdin") {
       if flags.isSet("password") {
         throw CLIError(
           "conflicting options: cannot specify both --password and --password-stdin")
       }
-      if flags.text("username").isEmpty {
+      if flags.stringValue("username").isEmpty {
         throw CLIError(
           "the --password-stdin option requires --username to be set")
       }
@@ -46,7 +46,7 @@ enum RegistryCommands {
     } else if flags.isSet("password") {
       session.warn("WARNING! Using --password via the CLI is insecure. Use --password-stdin.")
     }
-    var user = flags.text("username")
+    var user = flags.stringValue("username")
     if user.isEmpty {
       guard session.host.isTerminal(.input) else {
         throw CLIError("Error: Cannot perform an interactive login from a non TTY device")
@@ -62,26 +62,26 @@ enum RegistryCommands {
       password = session.readLine()
       session.write("\n")
     }
-    let server = server(call)
+    let server = registryServerAddress(call)
     let answer = try session.engine().post(
       "/auth",
       body: ["username": .string(user), "password": .string(password), "serveraddress": .string(server)])
     let token = base64Text(Array("\(user):\(password)".utf8))
-    try save(server, ["auth": .string(token)], in: session)
+    try saveCredentials(server, ["auth": .string(token)], in: session)
     session.warn(
       "\nWARNING! Your credentials are stored unencrypted in '\(session.configFolder)/config.json'.\n"
         + "Configure a credential helper to remove this warning. See\nhttps://docs.docker.com/go/credential-store/\n")
     if let status = answer["Status"].string, !status.isEmpty { session.print(status) }
   }
 
-  private static func runLogout(_ call: Invocation) throws(CLIError) {
-    let server = server(call)
+  private static func runLogout(_ call: CommandInvocation) throws(CLIError) {
+    let server = registryServerAddress(call)
     call.session.print("Removing login credentials for \(server)")
-    try save(server, nil, in: call.session)
+    try saveCredentials(server, nil, in: call.session)
   }
 
   /// Stores a registry's credentials in `config.json`, or removes them if `entry` is nil.
-  private static func save(_ server: String, _ entry: JSON?, in session: Session) throws(CLIError) {
+  private static func saveCredentials(_ server: String, _ entry: JSON?, in session: CLISession) throws(CLIError) {
     var entries = (session.settings["auths"].fields ?? []).filter { $0.key != server }
     if let entry { entries.append(.init(server, entry)) }
     let others = (session.settings.fields ?? []).filter { $0.key != "auths" }

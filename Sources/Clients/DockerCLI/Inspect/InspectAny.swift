@@ -5,17 +5,17 @@ import SimBase
 ///
 /// Object types are tried in order. A "not found", "not supported" or invalid-reference error skips to the next.
 /// Source: docker/cli `cli/command/system/inspect.go`.
-enum InspectAny {
-  static let command = Command(
+enum DockerInspectCommand {
+  static let command = CLICommand(
     use: "inspect [OPTIONS] NAME|ID [NAME|ID...]", short: "Return low-level information on Docker objects",
     arity: .atLeast(1),
     options: [
-      Inspector.formatOption, Option("type", nil, "Only inspect objects of the given type"),
+      InspectOutputPrinter.formatOption, Option("type", nil, "Only inspect objects of the given type"),
       Option("size", "s", .bool, "Display total file sizes if the type is container"),
     ], run: run)
 
   /// An object type: its API path, its Go struct for templates, and whether it requires a swarm manager.
-  private struct Kind {
+  private struct InspectableObjectType {
     var name: String
     var path: String
     var suffix = ""
@@ -24,32 +24,32 @@ enum InspectAny {
   }
 
   private static let kinds = [
-    Kind(name: "container", path: "/containers/", suffix: "/json"),
-    Kind(name: "image", path: "/images/", suffix: "/json"),
-    Kind(name: "network", path: "/networks/", type: "network.Inspect"),
-    Kind(name: "volume", path: "/volumes/", type: "volume.Volume"),
-    Kind(name: "service", path: "/services/", type: "swarm.Service", isOfSwarm: true),
-    Kind(name: "task", path: "/tasks/", type: "swarm.Task", isOfSwarm: true),
-    Kind(name: "node", path: "/nodes/", type: "swarm.Node", isOfSwarm: true),
-    Kind(name: "plugin", path: "/plugins/", suffix: "/json"),
-    Kind(name: "secret", path: "/secrets/", type: "swarm.Secret", isOfSwarm: true),
-    Kind(name: "config", path: "/configs/", type: "swarm.Config", isOfSwarm: true),
+    InspectableObjectType(name: "container", path: "/containers/", suffix: "/json"),
+    InspectableObjectType(name: "image", path: "/images/", suffix: "/json"),
+    InspectableObjectType(name: "network", path: "/networks/", type: "network.Inspect"),
+    InspectableObjectType(name: "volume", path: "/volumes/", type: "volume.Volume"),
+    InspectableObjectType(name: "service", path: "/services/", type: "swarm.Service", isOfSwarm: true),
+    InspectableObjectType(name: "task", path: "/tasks/", type: "swarm.Task", isOfSwarm: true),
+    InspectableObjectType(name: "node", path: "/nodes/", type: "swarm.Node", isOfSwarm: true),
+    InspectableObjectType(name: "plugin", path: "/plugins/", suffix: "/json"),
+    InspectableObjectType(name: "secret", path: "/secrets/", type: "swarm.Secret", isOfSwarm: true),
+    InspectableObjectType(name: "config", path: "/configs/", type: "swarm.Config", isOfSwarm: true),
   ]
 
-  private static func run(_ call: Invocation) throws(CLIError) {
-    let wanted = call.flags.text("type")
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
+    let wanted = call.flags.stringValue("type")
     if !wanted.isEmpty, !kinds.contains(where: { $0.name == wanted }) {
       let list = kinds.map(\.name).sorted().map(\.goQuoted).joined(separator: ", ")
       throw CLIError("unknown type: \(wanted.goQuoted): must be one of \(list)")
     }
-    let format = call.flags.text("format")
-    try Inspector.run(call.arguments, format: format, badFormatStatus: 64, in: call.session) {
+    let format = call.flags.stringValue("format")
+    try InspectOutputPrinter.printObjects(call.arguments, format: format, badFormatStatus: 64, in: call.session) {
       (name: String) throws(CLIError) in
-      try find(name, wanted, call)
+      try findObject(name, wanted, call)
     }
   }
 
-  private static func find(_ name: String, _ wanted: String, _ call: Invocation) throws(CLIError) -> Inspector.Element {
+  private static func findObject(_ name: String, _ wanted: String, _ call: CommandInvocation) throws(CLIError) -> InspectOutputPrinter.InspectedObject {
     let engine = call.session.engine()
     var isManager: Bool?
     for kind in kinds where wanted.isEmpty || kind.name == wanted {
@@ -57,7 +57,7 @@ enum InspectAny {
         if isManager == nil { isManager = try engine.get("/info")["Swarm"]["ControlAvailable"].bool ?? false }
         if isManager != true { continue }
       }
-      var query = Query()
+      var query = URLQueryParameters()
       if kind.name == "service" { query["insertDefaults"] = "true" }
       if kind.name == "container", call.flags.isOn("size") { query["size"] = "1" }
       do throws(CLIError) {
@@ -65,8 +65,8 @@ enum InspectAny {
         if call.flags.isOn("size"), kind.name != "container" {
           call.session.warn("WARNING: --size ignored for \(kind.name)")
         }
-        guard let type = kind.type else { return Inspector.Element(ordered: document, named: kind.name) }
-        return Inspector.Element(document: document, as: type)
+        guard let type = kind.type else { return InspectOutputPrinter.InspectedObject(ordered: document, named: kind.name) }
+        return InspectOutputPrinter.InspectedObject(document: document, as: type)
       } catch {
         let isSkippable =
           error.isNotFound || error.message.includes("not supported")

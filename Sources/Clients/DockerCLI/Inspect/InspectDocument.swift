@@ -5,7 +5,7 @@ import SimBase
 ///
 /// The engine writes struct fields in declaration order and maps sorted by key, so the JSON in its original order
 /// prints as the decoded struct would. Maps are distinguished from structs by field name.
-enum InspectDocument {
+enum InspectResponseConverter {
   /// Fields that hold maps.
   private static let maps: Set<String> = [
     "Labels", "Networks", "Ports", "PortBindings", "ExposedPorts", "Volumes", "Sysctls", "Annotations", "StorageOpt",
@@ -54,7 +54,7 @@ enum InspectDocument {
   ]
 
   /// Returns the JSON as a Go struct called `name`.
-  static func value(_ json: JSON, named name: String) -> GoValue {
+  static func makeGoValue(_ json: JSON, named name: String) -> GoValue {
     switch json {
     case .null where textLists.contains(name): return .slice(.string, nil)
     case .null where maps.contains(name): return .map(name == "Labels" ? .string : .any, nil)
@@ -62,11 +62,11 @@ enum InspectDocument {
     case .array(let elements):
       // In `docker info`, `Labels` is a list rather than a map.
       let holdsTexts = elements.first?.string != nil || textLists.contains(name) || name == "Labels"
-      return .slice(holdsTexts ? .string : .any, elements.map { value($0, named: "") })
+      return .slice(holdsTexts ? .string : .any, elements.map { makeGoValue($0, named: "") })
     case .object(let members):
       var fields: [GoStruct.Field] = []
       var values: [GoValue] = []
-      func add(_ key: String, _ value: GoValue) {
+      func appendField(_ key: String, _ value: GoValue) {
         fields.append(.init(names[key] ?? key, key: key, .any))
         values.append(value)
       }
@@ -74,11 +74,11 @@ enum InspectDocument {
         let isMap = maps.contains(member.key) || member.key == "Config" && name == "LogConfig"
         if isMap, !member.value.isNull, let entries = member.value.fields {
           let holdsTexts = member.key == "Labels" || entries.first?.value.string != nil
-          add(
+          appendField(
             member.key,
-            .map(holdsTexts ? .string : .any, SortedMap(entries.map { ($0.key, value($0.value, named: "")) })))
+            .map(holdsTexts ? .string : .any, SortedMap(entries.map { ($0.key, makeGoValue($0.value, named: "")) })))
         } else {
-          add(member.key, value(member.value, named: member.key))
+          appendField(member.key, makeGoValue(member.value, named: member.key))
         }
       }
       for (key, zero) in optional[name] ?? [] where !fields.contains(where: { $0.key == key }) {

@@ -4,9 +4,9 @@ import SimBase
 /// Prints objects for the `inspect` commands, as a JSON array or through a template.
 ///
 /// Source: docker/cli `cli/command/inspect/inspector.go`.
-struct Inspector {
+struct InspectOutputPrinter {
   /// An inspected object, in typed form, raw form or both.
-  struct Element {
+  struct InspectedObject {
     /// The object decoded into its Go struct; nil if templates see only the raw JSON.
     var typed: GoValue?
     /// The engine's raw JSON; nil if the struct is printed instead.
@@ -23,9 +23,9 @@ struct Inspector {
     """)
 
   /// Prints the objects that can be found, then throws the errors for the others.
-  static func run(
-    _ names: [String], format: String, badFormatStatus: Int32 = 1, in session: Session,
-    find: (String) throws(CLIError) -> Element
+  static func printObjects(
+    _ names: [String], format: String, badFormatStatus: Int32 = 1, in session: CLISession,
+    find: (String) throws(CLIError) -> InspectedObject
   ) throws(CLIError) {
     var template: Template?
     if !format.isEmpty, format != "json" {
@@ -35,24 +35,24 @@ struct Inspector {
         throw CLIError("template parsing error: \(error.message)", status: badFormatStatus)
       }
     }
-    var elements: [Element] = []
+    var elements: [InspectedObject] = []
     var output = ""
     var failures = CLIErrorCollector()
     for name in names {
       do throws(CLIError) {
         let element = try find(name)
-        if let template { output += try apply(template, to: element) + "\n" } else { elements.append(element) }
+        if let template { output += try renderTemplate(template, to: element) + "\n" } else { elements.append(element) }
       } catch {
         failures.record(CLIError(error.message))
       }
     }
-    if template == nil { output = array(elements, isCompact: format == "json") }
+    if template == nil { output = formatJSONArray(elements, isCompact: format == "json") }
     session.write(output.isEmpty ? "\n" : output)
     try failures.throwIfAny()
   }
 
   /// Runs a template on an object's Go struct, and falls back to the raw JSON if that fails.
-  private static func apply(_ template: Template, to element: Element) throws(CLIError) -> String {
+  private static func renderTemplate(_ template: Template, to element: InspectedObject) throws(CLIError) -> String {
     do throws(TemplateError) {
       if let typed = element.typed {
         do throws(TemplateError) {
@@ -70,7 +70,7 @@ struct Inspector {
     }
   }
 
-  private static func array(_ elements: [Element], isCompact: Bool) -> String {
+  private static func formatJSONArray(_ elements: [InspectedObject], isCompact: Bool) -> String {
     if elements.isEmpty { return "[]\n" }
     let texts = elements.map { element in
       element.raw ?? Array((element.typed?.json.goText ?? "null").utf8)
@@ -80,7 +80,7 @@ struct Inspector {
   }
 }
 
-extension Inspector.Element {
+extension InspectOutputPrinter.InspectedObject {
   /// Wraps an engine response. Templates run first against it decoded as the Go struct `type`.
   init(document: [UInt8], as type: String) {
     self.init(typed: (try? JSON.parse(document)).map { GoValue($0, as: type) }, raw: document)
@@ -101,7 +101,7 @@ private func reformattedJSON(_ bytes: [UInt8], indent: [UInt8]?) -> String {
   var isInText = false
   var isEscaped = false
   var opensEmpty = false
-  func newline(_ depth: Int) -> [UInt8] {
+  func indentedNewline(_ depth: Int) -> [UInt8] {
     indent.map { [10] + Array(repeatElement($0, count: depth).joined()) } ?? []
   }
   for byte in bytes {
@@ -118,7 +118,7 @@ private func reformattedJSON(_ bytes: [UInt8], indent: [UInt8]?) -> String {
     }
     if [32, 9, 10, 13].contains(byte) { continue }
     let closes = byte == UInt8(ascii: "]") || byte == UInt8(ascii: "}")
-    if opensEmpty, !closes { result += newline(depth) }
+    if opensEmpty, !closes { result += indentedNewline(depth) }
     switch byte {
     case UInt8(ascii: "{"), UInt8(ascii: "["):
       result.append(byte)
@@ -127,11 +127,11 @@ private func reformattedJSON(_ bytes: [UInt8], indent: [UInt8]?) -> String {
       continue
     case UInt8(ascii: "]"), UInt8(ascii: "}"):
       depth -= 1
-      if !opensEmpty { result += newline(depth) }
+      if !opensEmpty { result += indentedNewline(depth) }
       result.append(byte)
     case UInt8(ascii: ","):
       result.append(byte)
-      result += newline(depth)
+      result += indentedNewline(depth)
     case UInt8(ascii: ":"):
       result.append(byte)
       if indent != nil { result.append(32) }

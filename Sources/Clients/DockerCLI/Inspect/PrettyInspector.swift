@@ -1,15 +1,15 @@
 /// Runs `inspect` for the object types that support `--pretty`: nodes, services, secrets and configs.
 ///
 /// Source: docker/cli `cli/command/node/inspect.go`, `cli/command/service/inspect.go`.
-enum PrettyInspector {
+enum PrettyInspectPrinter {
   /// Prints the named objects. If `format` is `pretty`, prints their human-readable form, or nothing if any is missing.
   /// Other formats are passed to `InspectOutputPrinter`.
-  static func run(
-    _ call: Invocation, format: String, find: (String) throws(CLIError) -> Inspector.Element,
+  static func printObjects(
+    _ call: CommandInvocation, format: String, find: (String) throws(CLIError) -> InspectOutputPrinter.InspectedObject,
     pretty: (GoValue) throws(CLIError) -> String
   ) throws(CLIError) {
     guard format == "pretty" else {
-      return try Inspector.run(call.arguments, format: format, in: call.session, find: find)
+      return try InspectOutputPrinter.printObjects(call.arguments, format: format, in: call.session, find: find)
     }
     var output = ""
     for name in call.arguments { output += try pretty(try find(name).typed ?? .none) + "\n" }
@@ -17,11 +17,11 @@ enum PrettyInspector {
   }
 }
 
-extension Invocation {
+extension CommandInvocation {
   /// Returns `pretty` if `--pretty` is set, and otherwise the value of `--format`.
-  func prettyOrFormat() throws(CLIError) -> String {
+  func inspectFormat() throws(CLIError) -> String {
     if flags.isOn("pretty") { return "pretty" }
-    let format = flags.text("format")
+    let format = flags.stringValue("format")
     if format.hasPrefix("pretty"), format != "pretty" {
       throw CLIError("cannot supply extra formatting options to the pretty template")
     }

@@ -4,8 +4,8 @@ import SimBase
 /// `docker network create`: creates a network, which is swarm-scoped if its driver is.
 ///
 /// Source: docker/cli `cli/command/network/create.go` (`createIPAMConfig`).
-enum NetworkCreate {
-  static let command = Command(
+enum NetworkCreateCommand {
+  static let command = CLICommand(
     use: "create [OPTIONS] NETWORK", short: "Create a network", arity: .exactly(1),
     options: [
       Option("driver", "d", default: "bridge", "Driver to manage the Network"),
@@ -27,39 +27,39 @@ enum NetworkCreate {
       Option("ipam-opt", nil, .map, shows: "map[]", "Set IPAM driver specific options"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
     var request = GoValue.zero("network.CreateRequest")
     request["Name"] = .string(call.arguments[0])
-    request["Driver"] = .string(flags.text("driver"))
-    request["Scope"] = .string(flags.text("scope"))
+    request["Driver"] = .string(flags.stringValue("driver"))
+    request["Scope"] = .string(flags.stringValue("scope"))
     for (flag, field) in [("ipv4", "EnableIPv4"), ("ipv6", "EnableIPv6")] where flags.isSet(flag) {
       request[field] = .pointer(.bool, .bool(flags.isOn(flag)))
     }
     for (flag, field) in [
       ("internal", "Internal"), ("attachable", "Attachable"), ("ingress", "Ingress"), ("config-only", "ConfigOnly"),
     ] { request[field] = .bool(flags.isOn(flag)) }
-    request["Options"] = .strings(flags.map("opt"))
-    request["Labels"] = .strings(flags.map("label"))
-    if flags.isSet("config-from") { request["ConfigFrom"]["Network"] = .string(flags.text("config-from")) }
-    request["IPAM"]["Driver"] = .string(flags.text("ipam-driver"))
-    request["IPAM"]["Options"] = .strings(flags.map("ipam-opt"))
-    request["IPAM"]["Config"] = try ipamConfigs(flags)
+    request["Options"] = .strings(flags.keyValueMap("opt"))
+    request["Labels"] = .strings(flags.keyValueMap("label"))
+    if flags.isSet("config-from") { request["ConfigFrom"]["Network"] = .string(flags.stringValue("config-from")) }
+    request["IPAM"]["Driver"] = .string(flags.stringValue("ipam-driver"))
+    request["IPAM"]["Options"] = .strings(flags.keyValueMap("ipam-opt"))
+    request["IPAM"]["Config"] = try makeIPAMConfigs(flags)
     let answer = try call.session.engine().post("/networks/create", body: request.json)
     if let warning = answer["Warning"].string, !warning.isEmpty { call.session.warn(warning) }
     call.session.print(answer["Id"].string ?? "")
   }
 
   /// Builds the IPAM configs by assigning each range, gateway and auxiliary address to the subnet that contains it.
-  private static func ipamConfigs(_ flags: Flags) throws(CLIError) -> GoValue {
-    let subnets = flags.list("subnet")
-    let ranges = flags.list("ip-range")
-    let gateways = flags.list("gateway")
+  private static func makeIPAMConfigs(_ flags: ParsedFlags) throws(CLIError) -> GoValue {
+    let subnets = flags.allValues("subnet")
+    let ranges = flags.allValues("ip-range")
+    let gateways = flags.allValues("gateway")
     if subnets.count < ranges.count || subnets.count < gateways.count {
       throw CLIError("every ip-range or gateway must have a corresponding subnet")
     }
     for (place, subnet) in subnets.enumerated() {
-      for earlier in subnets[..<place] where try overlaps(subnet, earlier) {
+      for earlier in subnets[..<place] where try subnetsOverlap(subnet, earlier) {
         throw CLIError("multiple overlapping subnet configuration is not supported")
       }
     }
@@ -71,7 +71,7 @@ enum NetworkCreate {
       configs[subnet] = config
     }
     for range in ranges {
-      let subnet = try containingSubnet(of: range.cut("/")?.before ?? range, subnets, "range \(range)")
+      let subnet = try containingSubnet(of: range.splitOnce("/")?.before ?? range, subnets, "range \(range)")
       configs[existing: subnet]["IPRange"] = .string(range)
     }
     for gateway in gateways {
@@ -81,7 +81,7 @@ enum NetworkCreate {
       }
       configs[existing: subnet]["Gateway"] = .string(gateway)
     }
-    for (name, address) in flags.map("aux-address") {
+    for (name, address) in flags.keyValueMap("aux-address") {
       let subnet = try containingSubnet(of: address, subnets, "aux-address \(address)")
       var addresses = configs[subnet]?["AuxAddress"].textMap ?? SortedMap()
       addresses[name] = address
@@ -93,15 +93,15 @@ enum NetworkCreate {
   private static func containingSubnet(of address: String, _ subnets: [String], _ what: String) throws(CLIError)
     -> String
   {
-    for subnet in subnets where try contains(subnet, address) { return subnet }
+    for subnet in subnets where try subnetContainsAddress(subnet, address) { return subnet }
     throw CLIError("no matching subnet for \(what)")
   }
 
-  private static func overlaps(_ a: String, _ b: String) throws(CLIError) -> Bool {
+  private static func subnetsOverlap(_ a: String, _ b: String) throws(CLIError) -> Bool {
     try parseSubnet(a).overlaps(try parseSubnet(b))
   }
 
-  private static func contains(_ subnet: String, _ address: String) throws(CLIError) -> Bool {
+  private static func subnetContainsAddress(_ subnet: String, _ address: String) throws(CLIError) -> Bool {
     let network = try parseSubnet(subnet)
     return NetworkAddress(address).map(network.contains) ?? false
   }

@@ -1,8 +1,8 @@
-extension CommandTree {
-  static let network = Command.group(
+extension DockerCommandTree {
+  static let network = CLICommand.group(
     "network", "Manage networks",
     [
-      NetworkAttach.connect, NetworkCreate.command, NetworkAttach.disconnect, NetworkInspect.command,
-      NetworkList.command, NetworkPrune.command, NetworkRemove.command,
+      NetworkConnectCommands.connect, NetworkCreateCommand.command, NetworkConnectCommands.disconnect, NetworkInspectCommand.command,
+      NetworkListCommand.command, NetworkPruneCommand.command, NetworkRemoveCommand.command,
     ])
 }

@@ -4,8 +4,8 @@ import SimBase
 /// `docker network ls`: lists the networks visible to the node.
 ///
 /// Source: docker/cli `cli/command/network/list.go`, `formatter.go`.
-enum NetworkList {
-  static let command = Command(
+enum NetworkListCommand {
+  static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List networks", aliases: ["docker network ls", "docker network list"],
     otherNames: ["list"],
     options: [
@@ -14,7 +14,7 @@ enum NetworkList {
       Option("filter", "f", .filter, "Provide filter values (e.g. \"driver=bridge\")"),
     ], run: run)
 
-  private static let listing = Listing(
+  private static let listing = ListFormatter(
     headers: [
       ("ID", "NETWORK ID"), ("Name", "NAME"), ("Driver", "DRIVER"), ("Scope", "SCOPE"), ("IPv4", "IPV4"),
       ("IPv6", "IPV6"), ("Internal", "INTERNAL"), ("Labels", "LABELS"), ("CreatedAt", "CREATED AT"),
@@ -22,18 +22,18 @@ enum NetworkList {
     table: "{{.ID}}\t{{.Name}}\t{{.Driver}}\t{{.Scope}}",
     raw: "network_id: {{.ID}}\nname: {{.Name}}\ndriver: {{.Driver}}\nscope: {{.Scope}}\n")
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let networks = try call.session.engine().get("/networks", call.flags.filters().query).array ?? []
     let isTruncated = !call.flags.isOn("no-trunc")
-    let rows = networks.sorted(naturallyBy: { $0["Name"].string ?? "" }).map { row($0, isTruncated) }
+    let rows = networks.sorted(naturallyBy: { $0["Name"].string ?? "" }).map { makeTableRow($0, isTruncated) }
     call.session.write(
-      try listing.text(
-        rows, format: call.listFormat(setting: "networksFormat"), quiet: call.flags.isOn("quiet")))
+      try listing.formatRows(
+        rows, format: call.listOutputFormat(setting: "networksFormat"), quiet: call.flags.isOn("quiet")))
   }
 
-  private static func row(_ network: JSON, _ isTruncated: Bool) -> TableRow {
+  private static func makeTableRow(_ network: JSON, _ isTruncated: Bool) -> TableRow {
     let id = network["Id"].string ?? ""
-    let labels = labelTable(network["Labels"])
+    let labels = parseLabelMap(network["Labels"])
     return TableRow(
       "network.networkContext",
       [
@@ -48,7 +48,7 @@ enum NetworkList {
 }
 
 /// Converts a JSON object of labels into a sorted map.
-func labelTable(_ json: JSON) -> SortedMap<String, String> {
+func parseLabelMap(_ json: JSON) -> SortedMap<String, String> {
   SortedMap((json.fields ?? []).map { ($0.key, $0.value.string ?? "") })
 }
 

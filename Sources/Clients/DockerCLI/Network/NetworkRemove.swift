@@ -3,8 +3,8 @@ import EngineTypes
 /// `docker network rm`: removes networks. Removing the ingress network requires confirmation.
 ///
 /// Source: docker/cli `cli/command/network/remove.go`.
-enum NetworkRemove {
-  static let command = Command(
+enum NetworkRemoveCommand {
+  static let command = CLICommand(
     use: "rm NETWORK [NETWORK...]", short: "Remove one or more networks",
     aliases: ["docker network rm", "docker network remove"], otherNames: ["remove"], arity: .atLeast(1),
     options: [Option("force", "f", .bool, "Do not error if the network does not exist")], run: run)
@@ -14,13 +14,13 @@ enum NetworkRemove {
     + " engine version. Otherwise, removal may not be effective and functionality of newly create ingress networks"
     + " will be impaired.\nAre you sure you want to continue?"
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     var hasFailed = false
     for name in call.arguments {
       let path = "/networks/\(pathEscaped(name))"
       let isIngress = (try? engine.get(path))?["Ingress"].bool ?? false
-      if isIngress, !call.session.confirms(warning) { continue }
+      if isIngress, !call.session.askForConfirmation(warning) { continue }
       do throws(CLIError) {
         try engine.delete(path)
         call.session.print(name)

@@ -1,16 +1,16 @@
 import EngineTypes
 
-extension CommandTree {
-  static let node = Command.group(
+extension DockerCommandTree {
+  static let node = CLICommand.group(
     "node", "Manage Swarm nodes", needs: .manager,
     [
-      NodeRole.demote, NodeInspect.command, NodeList.command, NodeRole.promote, NodeTasks.command, NodeRemove.command,
-      NodeUpdate.command,
+      NodeRoleCommands.demote, NodeInspectCommand.command, NodeListCommand.command, NodeRoleCommands.promote, NodePsCommand.command, NodeRemoveCommand.command,
+      NodeUpdateCommand.command,
     ])
 }
 
 /// Resolves `self` to the ID of the connected node. Other names are returned unchanged.
-func nodeReference(_ name: String, _ engine: DaemonClient) throws(CLIError) -> String {
+func resolveNodeReference(_ name: String, _ engine: DaemonClient) throws(CLIError) -> String {
   guard name == "self" else { return name }
   let swarm = try engine.get("/info")["Swarm"]
   if let id = swarm["NodeID"].string, !id.isEmpty { return id }

@@ -4,26 +4,26 @@ import SimBase
 /// `docker node inspect`: prints the details of nodes.
 ///
 /// Source: docker/cli `cli/command/node/inspect.go`, `formatter.go` (`nodeInspectPrettyTemplate`).
-enum NodeInspect {
-  static let command = Command(
+enum NodeInspectCommand {
+  static let command = CLICommand(
     use: "inspect [OPTIONS] self|NODE [NODE...]", short: "Display detailed information on one or more nodes",
-    arity: .atLeast(1), options: [Inspector.formatOption, SharedOptions.pretty], run: run)
+    arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, SharedOptions.pretty], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
-    let format = try call.prettyOrFormat()
-    func find(_ name: String) throws(CLIError) -> Inspector.Element {
-      let node = try engine.get("/nodes/\(pathEscaped(try nodeReference(name, engine)))")
-      return Inspector.Element(typed: GoValue(node, as: "swarm.Node"), raw: nil)
+    let format = try call.inspectFormat()
+    func fetchNode(_ name: String) throws(CLIError) -> InspectOutputPrinter.InspectedObject {
+      let node = try engine.get("/nodes/\(pathEscaped(try resolveNodeReference(name, engine)))")
+      return InspectOutputPrinter.InspectedObject(typed: GoValue(node, as: "swarm.Node"), raw: nil)
     }
-    let write = { (node: GoValue) in String(pretty(node).dropLast()) }
-    try PrettyInspector.run(call, format: format, find: find, pretty: write)
+    let write = { (node: GoValue) in String(formatPrettyNode(node).dropLast()) }
+    try PrettyInspectPrinter.printObjects(call, format: format, find: fetchNode, pretty: write)
   }
 
-  private static func pretty(_ node: GoValue) -> String {
+  private static func formatPrettyNode(_ node: GoValue) -> String {
     var text = "ID:\t\t\t\(node["ID"].string ?? "")\n"
-    func line(_ label: String, _ value: GoValue) { text += "\(label)\(value.string ?? "")\n" }
-    func labels(_ title: String, _ labels: GoValue) {
+    func appendLine(_ label: String, _ value: GoValue) { text += "\(label)\(value.string ?? "")\n" }
+    func appendLabels(_ title: String, _ labels: GoValue) {
       guard labels.isTrue else { return }
       text += title + ":\n"
       for (key, value) in labels.textMap { text += " - \(key)\(value.isEmpty ? "" : "=" + value)\n" }
@@ -31,28 +31,28 @@ enum NodeInspect {
     let spec = node["Spec"]
     let description = node["Description"]
     let status = node["Status"]
-    if spec["Name"].isTrue { line("Name:\t\t\t", spec["Name"]) }
-    labels("Labels", spec["Labels"])
-    line("Hostname:              \t", description["Hostname"])
-    if case .time(let joined) = node["CreatedAt"] { text += "Joined at:             \t\(prettyDate(joined))\n" }
+    if spec["Name"].isTrue { appendLine("Name:\t\t\t", spec["Name"]) }
+    appendLabels("Labels", spec["Labels"])
+    appendLine("Hostname:              \t", description["Hostname"])
+    if case .time(let joined) = node["CreatedAt"] { text += "Joined at:             \t\(formatPrettyDate(joined))\n" }
     text += "Status:\n State:\t\t\t\(capitalizedWord(status["State"].string ?? ""))\n"
     if status["Message"].isTrue {
       text += " Message:              \t\(capitalizedWord(status["Message"].string ?? ""))\n"
     }
     text += " Availability:         \t\(capitalizedWord(spec["Availability"].string ?? ""))\n"
-    if status["Addr"].isTrue { line(" Address:\t\t", status["Addr"]) }
+    if status["Addr"].isTrue { appendLine(" Address:\t\t", status["Addr"]) }
     if let manager = node["ManagerStatus"].target {
       text += "Manager Status:\n"
-      line(" Address:\t\t", manager["Addr"])
+      appendLine(" Address:\t\t", manager["Addr"])
       text += " Raft Status:\t\t\(capitalizedWord(manager["Reachability"].string ?? ""))\n"
       text += " Leader:\t\t\(manager["Leader"].isTrue ? "Yes" : "No")\n"
     }
     text += "Platform:\n"
-    line(" Operating System:\t", description["Platform"]["OS"])
-    line(" Architecture:\t\t", description["Platform"]["Architecture"])
+    appendLine(" Operating System:\t", description["Platform"]["OS"])
+    appendLine(" Architecture:\t\t", description["Platform"]["Architecture"])
     text += "Resources:\n CPUs:\t\t\t\((description["Resources"]["NanoCPUs"].integer ?? 0) / 1_000_000_000)\n"
     let memory = description["Resources"]["MemoryBytes"].integer ?? 0
-    text += " Memory:\t\t\(memory == 0 ? "" : bytesSize(Double(memory)))\n"
+    text += " Memory:\t\t\(memory == 0 ? "" : formatBinarySize(Double(memory)))\n"
     let plugins = description["Engine"]["Plugins"].elements
     if !plugins.isEmpty {
       text += "Plugins:\n"
@@ -61,8 +61,8 @@ enum NodeInspect {
         if !names.isEmpty { text += " \(kind):\t\t\(names.joined(separator: ", "))\n" }
       }
     }
-    line("Engine Version:\t\t", description["Engine"]["EngineVersion"])
-    labels("Engine Labels", description["Engine"]["Labels"])
+    appendLine("Engine Version:\t\t", description["Engine"]["EngineVersion"])
+    appendLabels("Engine Labels", description["Engine"]["Labels"])
     let tls = description["TLSInfo"]
     if tls["TrustRoot"].isTrue {
       text += "TLS Info:\n TrustRoot:\n\(tls["TrustRoot"].string ?? "")\n"

@@ -4,13 +4,13 @@ import SimBase
 /// `docker node ls`: lists the swarm's nodes.
 ///
 /// Source: docker/cli `cli/command/node/list.go`, `formatter.go`.
-enum NodeList {
-  static let command = Command(
+enum NodeListCommand {
+  static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List nodes in the swarm",
     aliases: ["docker node ls", "docker node list"], otherNames: ["list"],
     options: [SharedOptions.quietIDs, SharedOptions.tableFormat, SharedOptions.filter], run: run)
 
-  private static let listing = Listing(
+  private static let listing = ListFormatter(
     headers: [
       ("ID", "ID"), ("Self", ""), ("Hostname", "HOSTNAME"), ("Status", "STATUS"), ("Availability", "AVAILABILITY"),
       ("ManagerStatus", "MANAGER STATUS"), ("EngineVersion", "ENGINE VERSION"), ("TLSStatus", "TLS STATUS"),
@@ -20,16 +20,16 @@ enum NodeList {
     raw: "node_id: {{.ID}}\nhostname: {{.Hostname}}\nstatus: {{.Status}}\navailability: {{.Availability}}\n"
       + "manager_status: {{.ManagerStatus}}\n")
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     let nodes = try engine.get("/nodes", call.flags.filters().query).array ?? []
     let isQuiet = call.flags.isOn("quiet")
     let swarm = nodes.isEmpty || isQuiet ? JSON.null : try engine.get("/info")["Swarm"]
-    let rows = nodes.sorted(naturallyBy: { $0["Description"]["Hostname"].string ?? "" }).map { row($0, swarm) }
-    call.session.write(try listing.text(rows, format: call.listFormat(setting: "nodesFormat"), quiet: isQuiet))
+    let rows = nodes.sorted(naturallyBy: { $0["Description"]["Hostname"].string ?? "" }).map { makeTableRow($0, swarm) }
+    call.session.write(try listing.formatRows(rows, format: call.listOutputFormat(setting: "nodesFormat"), quiet: isQuiet))
   }
 
-  private static func row(_ node: JSON, _ swarm: JSON) -> TableRow {
+  private static func makeTableRow(_ node: JSON, _ swarm: JSON) -> TableRow {
     let id = node["ID"].string ?? ""
     let manager = node["ManagerStatus"]
     let reachability = manager["Leader"].bool == true ? "Leader" : capitalizedWord(manager["Reachability"].string ?? "")

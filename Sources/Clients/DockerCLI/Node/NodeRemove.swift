@@ -1,12 +1,12 @@
 import EngineTypes
 
 /// `docker node rm`: removes nodes from the swarm.
-enum NodeRemove {
-  static let command = Command(
+enum NodeRemoveCommand {
+  static let command = CLICommand(
     use: "rm [OPTIONS] NODE [NODE...]", short: "Remove one or more nodes from the swarm",
     aliases: ["docker node rm", "docker node remove"], otherNames: ["remove"], arity: .atLeast(1),
     options: [Option("force", "f", .bool, "Force remove a node from the swarm")],
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
         try call.session.engine().delete("/nodes/\(pathEscaped(name))", call.flags.isOn("force") ? ["force": "1"] : [:])
         call.session.print(name)
@@ -14,7 +14,7 @@ enum NodeRemove {
     })
 }
 
-extension Invocation {
+extension CommandInvocation {
   /// Calls `body` for each argument, then throws the collected errors, if any.
   func forEachArgument(_ body: (String) throws(CLIError) -> Void) throws(CLIError) {
     var failures = CLIErrorCollector()

@@ -3,20 +3,20 @@ import EngineTypes
 /// `docker node promote` and `demote`: change the role of nodes.
 ///
 /// Source: docker/cli `cli/command/node/promote.go`, `demote.go`.
-enum NodeRole {
-  static let promote = Command(
+enum NodeRoleCommands {
+  static let promote = CLICommand(
     use: "promote NODE [NODE...]", short: "Promote one or more nodes to manager in the swarm", arity: .atLeast(1),
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       try setRole("manager", call) { "Node \($0) promoted to a manager in the swarm." }
     })
 
-  static let demote = Command(
+  static let demote = CLICommand(
     use: "demote NODE [NODE...]", short: "Demote one or more nodes from manager in the swarm", arity: .atLeast(1),
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       try setRole("worker", call) { "Manager \($0) demoted in the swarm." }
     })
 
-  private static func setRole(_ role: String, _ call: Invocation, _ successMessage: (String) -> String) throws(CLIError)
+  private static func setRole(_ role: String, _ call: CommandInvocation, _ successMessage: (String) -> String) throws(CLIError)
   {
     let engine = call.session.engine()
     for name in call.arguments {
@@ -26,7 +26,7 @@ enum NodeRole {
         continue
       }
       node["Spec"]["Role"] = .string(role)
-      try NodeUpdate.send(node, to: engine)
+      try NodeUpdateCommand.sendNodeUpdate(node, to: engine)
       call.session.print(successMessage(name))
     }
   }

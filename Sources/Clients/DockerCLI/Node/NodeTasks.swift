@@ -3,15 +3,15 @@ import EngineTypes
 /// `docker node ps`: lists the tasks on the named nodes, or on the current node by default.
 ///
 /// Source: docker/cli `cli/command/node/ps.go`.
-enum NodeTasks {
-  static let command = Command(
+enum NodePsCommand {
+  static let command = CLICommand(
     use: "ps [OPTIONS] [NODE...]", short: "List tasks running on one or more nodes, defaults to current node",
     arity: .any,
-    options: TaskListing.options + [
+    options: TaskTablePrinter.options + [
       SharedOptions.taskFormat, Option("quiet", "q", .bool, "Only display task IDs"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     var tasks: [JSON] = []
     var failures = CLIErrorCollector()
@@ -19,7 +19,7 @@ enum NodeTasks {
     var filters = call.flags.filters()
     for name in call.arguments.isEmpty ? ["self"] : call.arguments {
       do throws(CLIError) {
-        let node = try engine.get("/nodes/\(pathEscaped(try nodeReference(name, engine)))")
+        let node = try engine.get("/nodes/\(pathEscaped(try resolveNodeReference(name, engine)))")
         filters.add("node", node["ID"].string ?? "")
         tasks += try engine.get("/tasks", filters.query).array ?? []
       } catch {
@@ -27,7 +27,7 @@ enum NodeTasks {
       }
     }
     if !(tasks.isEmpty && !failures.all.isEmpty) {
-      try TaskListing(call, isTruncated: !call.flags.isOn("no-trunc")).print(tasks)
+      try TaskTablePrinter(call, isTruncated: !call.flags.isOn("no-trunc")).print(tasks)
     }
     try failures.throwIfAny()
   }

@@ -4,8 +4,8 @@ import SimBase
 /// `docker node update`: changes a node's role, availability and labels.
 ///
 /// Source: docker/cli `cli/command/node/update.go`.
-enum NodeUpdate {
-  static let command = Command(
+enum NodeUpdateCommand {
+  static let command = CLICommand(
     use: "update [OPTIONS] NODE", short: "Update a node", arity: .exactly(1),
     options: [
       Option("role", nil, "Role of the node (\"worker\", \"manager\")"),
@@ -14,25 +14,25 @@ enum NodeUpdate {
       Option("label-rm", nil, .list, "Remove a node label if exists"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
     let engine = call.session.engine()
     let name = call.arguments[0]
     var node = GoValue(try engine.get("/nodes/\(pathEscaped(name))"), as: "swarm.Node")
-    if flags.isSet("role") { node["Spec"]["Role"] = .string(flags.text("role")) }
-    if flags.isSet("availability") { node["Spec"]["Availability"] = .string(flags.text("availability")) }
+    if flags.isSet("role") { node["Spec"]["Role"] = .string(flags.stringValue("role")) }
+    if flags.isSet("availability") { node["Spec"]["Availability"] = .string(flags.stringValue("availability")) }
     var labels = node["Spec"]["Labels"].textMap
-    for (key, value) in flags.map("label-add") { labels[key] = value }
-    for key in flags.list("label-rm") {
+    for (key, value) in flags.keyValueMap("label-add") { labels[key] = value }
+    for key in flags.allValues("label-rm") {
       if labels.removeValue(key) == nil { throw CLIError("key \(key) doesn't exist in node's labels") }
     }
     if flags.isAnySet("label-add", "label-rm") { node["Spec"]["Labels"] = .strings(labels) }
-    try send(node, to: engine)
+    try sendNodeUpdate(node, to: engine)
     call.session.print(name)
   }
 
   /// Updates a node's spec, passing the version at which the node was read.
-  static func send(_ node: GoValue, to engine: DaemonClient) throws(CLIError) {
+  static func sendNodeUpdate(_ node: GoValue, to engine: DaemonClient) throws(CLIError) {
     let version = String(node["Version"]["Index"].integer ?? 0)
     try engine.post("/nodes/\(node["ID"].string ?? "")/update", ["version": version], body: node["Spec"].json)
   }

@@ -2,8 +2,8 @@ import Archives
 import EngineTypes
 import SimBase
 
-extension CommandTree {
-  static let plugin = Command.group(
+extension DockerCommandTree {
+  static let plugin = CLICommand.group(
     "plugin", "Manage plugins",
     [
       PluginCommands.create, PluginCommands.disable, PluginCommands.enable, PluginCommands.inspect,
@@ -22,7 +22,7 @@ enum PluginCommands {
   private static let grant = Option(
     "grant-all-permissions", nil, .bool, "Grant all permissions necessary to run the plugin")
 
-  static let list = Command(
+  static let list = CLICommand(
     use: "ls [OPTIONS]", short: "List plugins", aliases: ["docker plugin ls", "docker plugin list"],
     otherNames: ["list"],
     options: [
@@ -31,36 +31,36 @@ enum PluginCommands {
       Option("filter", "f", .filter, "Provide filter values (e.g. \"enabled=true\")"),
     ], run: runList)
 
-  static let inspect = Command(
+  static let inspect = CLICommand(
     use: "inspect [OPTIONS] PLUGIN [PLUGIN...]", short: "Display detailed information on one or more plugins",
-    arity: .atLeast(1), options: [Inspector.formatOption],
-    run: { (call: Invocation) throws(CLIError) in
-      try Inspector.run(call.arguments, format: call.flags.text("format"), in: call.session) {
+    arity: .atLeast(1), options: [InspectOutputPrinter.formatOption],
+    run: { (call: CommandInvocation) throws(CLIError) in
+      try InspectOutputPrinter.printObjects(call.arguments, format: call.flags.stringValue("format"), in: call.session) {
         (name: String) throws(CLIError) in
-        try Inspector.Element(
+        try InspectOutputPrinter.InspectedObject(
           ordered: call.session.engine().getRaw("/plugins/\(pathEscaped(name))/json"), named: "types.Plugin")
       }
     })
 
-  static let enable = Command(
+  static let enable = CLICommand(
     use: "enable [OPTIONS] PLUGIN", short: "Enable a plugin", arity: .exactly(1),
     options: [Option("timeout", nil, .int, default: "30", "HTTP client timeout (in seconds)")],
-    run: { (call: Invocation) throws(CLIError) in
-      try postAction(call, "enable", ["timeout": String(call.flags.int("timeout"))])
+    run: { (call: CommandInvocation) throws(CLIError) in
+      try postAction(call, "enable", ["timeout": String(call.flags.intValue("timeout"))])
     })
 
-  static let disable = Command(
+  static let disable = CLICommand(
     use: "disable [OPTIONS] PLUGIN", short: "Disable a plugin", arity: .exactly(1),
     options: [Option("force", "f", .bool, "Force the disable of an active plugin")],
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       try postAction(call, "disable", call.flags.isOn("force") ? ["force": "1"] : [:])
     })
 
-  static let remove = Command(
+  static let remove = CLICommand(
     use: "rm [OPTIONS] PLUGIN [PLUGIN...]", short: "Remove one or more plugins",
     aliases: ["docker plugin rm", "docker plugin remove"], otherNames: ["remove"], arity: .atLeast(1),
     options: [Option("force", "f", .bool, "Force the removal of an active plugin")],
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
         try call.session.engine().delete(
           "/plugins/\(pathEscaped(name))", call.flags.isOn("force") ? ["force": "1"] : [:])
@@ -68,36 +68,36 @@ enum PluginCommands {
       }
     })
 
-  static let set = Command(
+  static let set = CLICommand(
     use: "set PLUGIN KEY=VALUE [KEY=VALUE...]", short: "Change settings for a plugin", arity: .atLeast(2),
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       let settings = JSON.array(call.arguments.dropFirst().map { .string($0) })
       try call.session.engine().post("/plugins/\(pathEscaped(call.arguments[0]))/set", body: settings)
     })
 
-  static let create = Command(
+  static let create = CLICommand(
     use: "create [OPTIONS] PLUGIN PLUGIN-DATA-DIR",
     short: "Create a plugin from a rootfs and configuration. Plugin data directory must contain config.json and rootfs"
       + " directory.",
     arity: .exactly(2), options: [Option("compress", nil, .bool, "Compress the context using gzip")], run: runCreate)
 
-  static let push = Command(
+  static let push = CLICommand(
     use: "push [OPTIONS] PLUGIN[:TAG]", short: "Push a plugin to a registry", arity: .exactly(1),
     options: [Option("disable-content-trust", nil, .bool, default: "true", "Skip image signing")],
-    run: { (call: Invocation) throws(CLIError) in
-      let name = try reference(call.arguments[0])
+    run: { (call: CommandInvocation) throws(CLIError) in
+      let name = try parsePluginReference(call.arguments[0])
       try postWithProgress("/plugins/\(pathEscaped(name.familiar))/push", [:], of: name, call)
     })
 
-  static let install = Command(
+  static let install = CLICommand(
     use: "install [OPTIONS] PLUGIN [KEY=VALUE...]", short: "Install a plugin", arity: .atLeast(1),
     options: [
       Option("alias", nil, "Local name for plugin"),
       Option("disable", nil, .bool, "Do not enable the plugin on install"), unverified, grant,
     ],
-    run: { (call: Invocation) throws(CLIError) in
-      let remote = try reference(call.arguments[0])
-      let name = call.flags.isSet("alias") ? call.flags.text("alias") : remote.familiar
+    run: { (call: CommandInvocation) throws(CLIError) in
+      let remote = try parsePluginReference(call.arguments[0])
+      let name = call.flags.isSet("alias") ? call.flags.stringValue("alias") : remote.familiar
       try postWithProgress("/plugins/pull", ["remote": remote.familiar, "name": name], of: remote, call)
       if !call.flags.isOn("disable") {
         try call.session.engine().post("/plugins/\(pathEscaped(name))/enable", ["timeout": "0"])
@@ -105,22 +105,22 @@ enum PluginCommands {
       call.session.print("Installed plugin \(call.arguments[0])")
     })
 
-  static let upgrade = Command(
+  static let upgrade = CLICommand(
     use: "upgrade [OPTIONS] PLUGIN [REMOTE]", short: "Upgrade an existing plugin", arity: .between(1, 2),
     options: [
       unverified, grant,
       Option(
         "skip-remote-check", nil, .bool, "Do not check if specified remote plugin matches existing plugin image"),
     ],
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       let name = call.arguments[0]
       let plugin = try call.session.engine().get("/plugins/\(pathEscaped(name))/json")
       if plugin["Enabled"].bool == true { throw CLIError("the plugin must be disabled before upgrading") }
-      let remote = try reference(call.arguments.count > 1 ? call.arguments[1] : plugin["PluginReference"].string ?? "")
+      let remote = try parsePluginReference(call.arguments.count > 1 ? call.arguments[1] : plugin["PluginReference"].string ?? "")
       try postWithProgress("/plugins/\(pathEscaped(name))/upgrade", ["remote": remote.familiar], of: remote, call)
     })
 
-  private static let listing = Listing(
+  private static let listing = ListFormatter(
     headers: [
       ("ID", "ID"), ("Name", "NAME"), ("Description", "DESCRIPTION"), ("Enabled", "ENABLED"),
       ("PluginReference", "PLUGIN REFERENCE"),
@@ -129,7 +129,7 @@ enum PluginCommands {
     raw: "plugin_id: {{.ID}}\nname: {{.Name}}\ndescription: {{.Description}}\nenabled: {{.Enabled}}\n",
     rawQuiet: "plugin_id: {{.ID}}")
 
-  private static func runList(_ call: Invocation) throws(CLIError) {
+  private static func runList(_ call: CommandInvocation) throws(CLIError) {
     let plugins = try call.session.engine().get("/plugins", call.flags.filters().query).array ?? []
     let isTruncated = !call.flags.isOn("no-trunc")
     let rows = plugins.sorted(naturallyBy: { $0["Name"].string ?? "" }).map { plugin in
@@ -139,45 +139,45 @@ enum PluginCommands {
         "plugin.pluginContext",
         [
           ("ID", .string(isTruncated ? truncatedID(id) : id)), ("Name", .string(plugin["Name"].string ?? "")),
-          ("Description", .string(isTruncated ? ellipsis(text, 45) : text)),
+          ("Description", .string(isTruncated ? truncateWithEllipsis(text, 45) : text)),
           ("Enabled", .bool(plugin["Enabled"].bool == true)),
           ("PluginReference", .string(plugin["PluginReference"].string ?? "")),
         ])
     }
-    let format = call.listFormat(setting: "pluginsFormat")
-    call.session.write(try listing.text(rows, format: format, quiet: call.flags.isOn("quiet")))
+    let format = call.listOutputFormat(setting: "pluginsFormat")
+    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.isOn("quiet")))
   }
 
-  private static func runCreate(_ call: Invocation) throws(CLIError) {
+  private static func runCreate(_ call: CommandInvocation) throws(CLIError) {
     let host = call.session.host
     let folder = cleanPath(host.absolute(call.arguments[1]))
-    _ = try reference(call.arguments[0])
+    _ = try parsePluginReference(call.arguments[0])
     for name in ["", "/config.json", "/rootfs"] where !host.fileExists(folder + name) {
       throw CLIError("stat \(folder)\(name): no such file or directory")
     }
     var archive = TarArchive()
-    for name in host.list(folder) { try archive.add(folder + "/" + name, as: name, from: host) }
+    for name in host.listDirectory(folder) { try archive.addLocalPath(folder + "/" + name, as: name, from: host) }
     try call.session.engine().send(
       "POST", "/plugins/create", ["name": call.arguments[0]], bytes: archive.bytes,
       headers: [HTTPHeader("Content-Type", "application/x-tar")])
     call.session.print(call.arguments[0])
   }
 
-  private static func postAction(_ call: Invocation, _ verb: String, _ query: Query) throws(CLIError) {
+  private static func postAction(_ call: CommandInvocation, _ verb: String, _ query: URLQueryParameters) throws(CLIError) {
     try call.session.engine().post("/plugins/\(pathEscaped(call.arguments[0]))/\(verb)", query)
     call.session.print(call.arguments[0])
   }
 
-  private static func reference(_ text: String) throws(CLIError) -> ImageReference {
+  private static func parsePluginReference(_ text: String) throws(CLIError) -> ImageReference {
     try ImageReference(argument: text).withDefaultTag
   }
 
   private static func postWithProgress(
-    _ path: String, _ query: Query, of reference: ImageReference, _ call: Invocation
+    _ path: String, _ query: URLQueryParameters, of reference: ImageReference, _ call: CommandInvocation
   ) throws(CLIError) {
-    let login = HTTPHeader("X-Registry-Auth", RegistryLogin(session: call.session).header(for: reference.name))
+    let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
     let answer = try call.session.engine().open("POST", path, query, headers: [login])
     var printer = ProgressPrinter(session: call.session)
-    try printer.follow(answer)
+    try printer.printMessageStream(answer)
   }
 }

@@ -6,7 +6,7 @@ import SimBase
 /// Source: docker/docker `pkg/jsonmessage/jsonmessage.go` (`Display`, `DisplayJSONMessagesStream`).
 package struct ProgressPrinter {
   /// The progress of one operation: its current and total amounts.
-  package struct Detail {
+  package struct ProgressAmounts {
     package var current: Int64 = 0
     package var total: Int64 = 0
     package var units = ""
@@ -20,7 +20,7 @@ package struct ProgressPrinter {
     }
   }
 
-  private let session: Session
+  private let session: CLISession
   private let isQuiet: Bool
   private let stream: CLIStream
   private let isTerminal: Bool
@@ -33,7 +33,7 @@ package struct ProgressPrinter {
   private var lines: [String: Int] = [:]
   private var isBelowNotice: Bool = false
 
-  package init(session: Session, isQuiet: Bool = false, holdsBack: Bool = false, stream: CLIStream = .output) {
+  package init(session: CLISession, isQuiet: Bool = false, holdsBack: Bool = false, stream: CLIStream = .output) {
     self.session = session
     held = holdsBack ? "" : nil
     self.isQuiet = isQuiet
@@ -42,29 +42,29 @@ package struct ProgressPrinter {
     width = isTerminal ? session.host.terminalSize?.columns ?? 200 : 200
   }
 
-  private mutating func emit(_ text: String) {
+  private mutating func writeOrBuffer(_ text: String) {
     if held == nil { session.host.write(Array(text.utf8), to: stream) } else { held?.append(text) }
   }
 
   /// Prints a status for `id`, with a progress bar if amounts are given.
-  package mutating func show(
+  package mutating func showStatus(
     _ id: String, _ status: String, current: Int = 0, total: Int = 0, units: String = "", hidesCounts: Bool = false
   ) {
-    let detail = Detail(current: Int64(current), total: Int64(total), units: units, hidesCounts: hidesCounts)
-    show(id: id, status: status, detail: detail)
+    let detail = ProgressAmounts(current: Int64(current), total: Int64(total), units: units, hidesCounts: hidesCounts)
+    showMessage(id: id, status: status, detail: detail)
   }
 
   /// Prints a message on a new line, without progress.
-  package mutating func printLine(_ id: String, _ status: String) { show(id: id, status: status, detail: nil) }
+  package mutating func printLine(_ id: String, _ status: String) { showMessage(id: id, status: status, detail: nil) }
 
   /// Prints one message. A nil `detail` means no progress, and ends the current block of redrawn lines.
-  package mutating func show(id: String, status: String, detail: Detail?) {
+  package mutating func showMessage(id: String, status: String, detail: ProgressAmounts?) {
     if isQuiet { return }
     if session.host.hasPrintedNotice, !isBelowNotice {
       isBelowNotice = true
       lines = [:]
     }
-    let bar = detail.map(bar) ?? ""
+    let bar = detail.map(formatProgressBar) ?? ""
     var text = ""
     var up = 0
     if detail != nil, !id.isEmpty {
@@ -85,23 +85,23 @@ package struct ProgressPrinter {
       return
     }
     if isTerminal, !id.isEmpty, up > 0 { text += "\u{1B}[\(up)B" }
-    emit(text)
+    writeOrBuffer(text)
   }
 
   /// Prints text unchanged, and ends the current block of redrawn lines.
   package mutating func printRaw(_ text: String) {
     lines = [:]
-    if !isQuiet { emit(text) }
+    if !isQuiet { writeOrBuffer(text) }
   }
 
   /// Formats progress as a bar and counts.
-  package func bar(_ detail: Detail) -> String {
+  package func formatProgressBar(_ detail: ProgressAmounts) -> String {
     if detail.current <= 0 && detail.total <= 0 { return "" }
-    func amount(_ value: Int64) -> String {
-      detail.units.isEmpty ? humanSize(Double(value)) : String(value)
+    func formatAmount(_ value: Int64) -> String {
+      detail.units.isEmpty ? formatDecimalSize(Double(value)) : String(value)
     }
-    func right(_ text: String) -> String { String(repeating: " ", count: max(0, 8 - text.count)) + text }
-    if detail.total <= 0 { return right(amount(detail.current)) + (detail.units.isEmpty ? "" : " " + detail.units) }
+    func rightAligned(_ text: String) -> String { String(repeating: " ", count: max(0, 8 - text.count)) + text }
+    if detail.total <= 0 { return rightAligned(formatAmount(detail.current)) + (detail.units.isEmpty ? "" : " " + detail.units) }
     var text = ""
     if width > 110 {
       let half = min(50, Int(Double(detail.current) / Double(detail.total) * 100) / 2)
@@ -109,8 +109,8 @@ package struct ProgressPrinter {
     }
     if !detail.hidesCounts {
       if detail.units.isEmpty {
-        text += right(amount(detail.current))
-        if detail.current <= detail.total { text += "/" + amount(detail.total) }
+        text += rightAligned(formatAmount(detail.current))
+        if detail.current <= detail.total { text += "/" + formatAmount(detail.total) }
       } else {
         text += "\(detail.current)/\(detail.total) \(detail.units)"
       }
@@ -121,21 +121,21 @@ package struct ProgressPrinter {
 
 extension ProgressPrinter {
   /// Prints an engine's stream of JSON progress messages until it ends. Throws if the stream reports an error.
-  package mutating func follow(_ stream: any EngineStream) throws(CLIError) {
+  package mutating func printMessageStream(_ stream: any EngineStream) throws(CLIError) {
     var pending: [UInt8] = []
     while let more = stream.read() {
       pending += more
       while let end = pending.firstIndex(of: UInt8(ascii: "\n")) {
         let line = Array(pending[..<end])
         pending.removeSubrange(...end)
-        try show(line)
+        try showJSONLine(line)
       }
     }
-    try show(pending)
+    try showJSONLine(pending)
     stream.close()
   }
 
-  private mutating func show(_ line: [UInt8]) throws(CLIError) {
+  private mutating func showJSONLine(_ line: [UInt8]) throws(CLIError) {
     guard let message = try? JSON.parse(line) else { return }
     if let error = message["error"].string {
       throw CLIError(error, status: message["errorDetail"]["code"].int.map { Int32(clamping: $0) } ?? 1)
@@ -144,11 +144,11 @@ extension ProgressPrinter {
     if let text = message["stream"].string { return printRaw(text) }
     guard let status = message["status"].string else { return }
     let detail = message["progressDetail"]
-    show(
+    showMessage(
       id: message["id"].string ?? "", status: status,
       detail: detail.isNull
         ? nil
-        : Detail(
+        : ProgressAmounts(
           current: detail["current"].int ?? 0, total: detail["total"].int ?? 0, units: detail["units"].string ?? "",
           hidesCounts: detail["hidecounts"].bool ?? false))
   }

@@ -7,13 +7,13 @@ import SimBase
 /// the update monitor period, when the update is completed or paused, or when the user interrupts.
 ///
 /// Source: docker/cli `cli/command/service/progress/progress.go`.
-struct ServiceProgress {
-  private let session: Session
+struct ServiceConvergenceWaiter {
+  private let session: CLISession
   private let engine: DaemonClient
   /// The service's name or ID as the user gave it, which the final message repeats.
   private let service: String
   private var printer: ProgressPrinter
-  private var updater: (any TaskProgress)?
+  private var updater: (any TaskProgressDisplay)?
   private var isConverged = false
   private var convergedAt: Timestamp?
   private var monitor = Duration.seconds(5)
@@ -21,7 +21,7 @@ struct ServiceProgress {
   /// The message to print once a rollback has converged.
   private var rollbackMessage: String?
 
-  init(of service: String, in session: Session, isQuiet: Bool) {
+  init(of service: String, in session: CLISession, isQuiet: Bool) {
     self.service = service
     self.session = session
     engine = session.engine()
@@ -36,19 +36,19 @@ struct ServiceProgress {
       if let duration = object["Spec"]["UpdateConfig"]["Monitor"].int, duration != 0 {
         monitor = .nanoseconds(duration)
       }
-      if updater == nil { updater = try taskProgress(of: object) }
-      if try handleUpdateStatus(object["UpdateStatus"]) { return }
+      if updater == nil { updater = try makeTaskProgressDisplay(of: object) }
+      if try checkUpdateStatus(object["UpdateStatus"]) { return }
       if isConverged, let since = convergedAt, engine.now - since >= monitor {
-        printer.show("verify", "Service \(service) converged")
+        printer.showStatus("verify", "Service \(service) converged")
         if let rollbackMessage { printer.printLine("rollback", rollbackMessage) }
         return
       }
-      isConverged = try poll(object)
+      isConverged = try pollTaskProgress(object)
       if isConverged, !object["JobStatus"].isNull {
         printer.printLine("", "job complete")
         return
       }
-      showVerification()
+      showVerificationCountdown()
       if session.host.isInterrupted {
         if !isConverged {
           printer.printLine("", "Operation continuing in background.")
@@ -62,14 +62,14 @@ struct ServiceProgress {
 
   /// Reads the service's `UpdateStatus` and tracks rollbacks. Returns true if the update has completed and the wait
   /// should end; throws if the update or rollback is paused.
-  private mutating func handleUpdateStatus(_ status: JSON) throws(CLIError) -> Bool {
+  private mutating func checkUpdateStatus(_ status: JSON) throws(CLIError) -> Bool {
     let message = status["Message"].string ?? ""
     switch status["State"].string ?? "" {
     case "updating": isRollingBack = false
     case "completed": return !isConverged
     case "paused": throw CLIError("service update paused: \(message)")
     case "rollback_started":
-      if !isRollingBack, !message.isEmpty { printer.show("rollback", message) }
+      if !isRollingBack, !message.isEmpty { printer.showStatus("rollback", message) }
       isRollingBack = true
     case "rollback_paused": throw CLIError("service rollback paused: \(message)")
     case "rollback_completed":
@@ -81,21 +81,21 @@ struct ServiceProgress {
   }
 
   /// Fetches tasks and nodes and shows their progress. Returns whether the service has converged.
-  private mutating func poll(_ object: JSON) throws(CLIError) -> Bool {
-    let filters = Filters(("service", object["ID"].string ?? service), ("_up-to-date", "true"))
+  private mutating func pollTaskProgress(_ object: JSON) throws(CLIError) -> Bool {
+    let filters = APIListFilters(("service", object["ID"].string ?? service), ("_up-to-date", "true"))
     let tasks = try engine.get("/tasks", filters.query).array ?? []
     var activeNodes = Set<String>()
     for node in try engine.get("/nodes").array ?? [] where node["Status"]["State"].string != "down" {
       activeNodes.insert(node["ID"].string ?? "")
     }
-    let states = tasks.map(ObservedTask.init)
+    let states = tasks.map(TaskProgressSnapshot.init)
     return try updater?.update(object, states, activeNodes, isRollingBack, &printer) ?? true
   }
 
   /// Shows the remaining verification time, or reports that a task failed during verification.
-  private mutating func showVerification() {
+  private mutating func showVerificationCountdown() {
     guard isConverged else {
-      if convergedAt != nil { printer.show("verify", "Detected task failure") }
+      if convergedAt != nil { printer.showStatus("verify", "Detected task failure") }
       convergedAt = nil
       return
     }
@@ -104,7 +104,7 @@ struct ServiceProgress {
     // Subtracts 1 ns, as a real clock always advances between reads, so that the first line says 5 seconds and not 6.
     let left = monitor - (engine.now - since) - .nanoseconds(1)
     if left >= .zero {
-      printer.show("verify", "Waiting \(left.seconds + 1) seconds to verify that tasks are stable...")
+      printer.showStatus("verify", "Waiting \(left.seconds + 1) seconds to verify that tasks are stable...")
     }
   }
 }

@@ -4,25 +4,25 @@ import SimBase
 /// Shows the progress of a service's tasks for one service mode, and reports whether the service has converged.
 ///
 /// Source: docker/cli `cli/command/service/progress/progress.go` (`replicatedProgressUpdater` and its siblings).
-protocol TaskProgress {
+protocol TaskProgressDisplay {
   mutating func update(
-    _ service: JSON, _ tasks: [ObservedTask], _ activeNodes: Set<String>, _ isRollingBack: Bool,
+    _ service: JSON, _ tasks: [TaskProgressSnapshot], _ activeNodes: Set<String>, _ isRollingBack: Bool,
     _ printer: inout ProgressPrinter
   ) throws(CLIError) -> Bool
 }
 
 /// Returns the progress display for the service's mode.
-func taskProgress(of service: JSON) throws(CLIError) -> any TaskProgress {
+func makeTaskProgressDisplay(of service: JSON) throws(CLIError) -> any TaskProgressDisplay {
   let mode = service["Spec"]["Mode"]
-  if !mode["Replicated"]["Replicas"].isNull { return ReplicatedProgress() }
-  if !mode["Global"].isNull { return GlobalProgress() }
-  if !mode["ReplicatedJob"].isNull { return ReplicatedJobProgress(service) }
-  if !mode["GlobalJob"].isNull { return GlobalJobProgress() }
+  if !mode["Replicated"]["Replicas"].isNull { return ReplicatedServiceProgressDisplay() }
+  if !mode["Global"].isNull { return GlobalServiceProgressDisplay() }
+  if !mode["ReplicatedJob"].isNull { return ReplicatedJobProgressDisplay(service) }
+  if !mode["GlobalJob"].isNull { return GlobalJobProgressDisplay() }
   throw CLIError("unrecognized service mode")
 }
 
 /// The fields of a task that the progress display uses.
-struct ObservedTask {
+struct TaskProgressSnapshot {
   var slot: Int64
   var node: String
   var state: String
@@ -62,7 +62,7 @@ struct ObservedTask {
   var isRunning: Bool { !isMeantToEnd && state == "running" }
 
   /// Returns whether this task rather than `other` represents their slot: lowest desired state, then lowest state.
-  func supersedes(_ other: ObservedTask) -> Bool {
+  func supersedes(_ other: TaskProgressSnapshot) -> Bool {
     let mine = Self.stateRank(desired)
     let theirs = Self.stateRank(other.desired)
     return mine == theirs ? Self.stateRank(state) < Self.stateRank(other.state) : mine < theirs
@@ -75,40 +75,40 @@ struct ObservedTask {
   }
 
   /// Shows the task's error, or else a progress bar that is full at the state rank `end`.
-  func show(as id: String, upTo end: Int, _ printer: inout ProgressPrinter) {
-    if !error.isEmpty { return printer.show(id, shortError) }
-    printer.show(id, state.padded(to: 9), current: Self.stateRank(state), total: end, hidesCounts: true)
+  func showProgress(as id: String, upTo end: Int, _ printer: inout ProgressPrinter) {
+    if !error.isEmpty { return printer.showStatus(id, shortError) }
+    printer.showStatus(id, state.padded(to: 9), current: Self.stateRank(state), total: end, hidesCounts: true)
   }
 }
 
 /// The maximum number of tasks for which individual progress bars are shown.
 private let barLimit = 20
 
-private func showOverall(_ running: Int, of total: Int, _ isRollingBack: Bool, _ printer: inout ProgressPrinter) {
+private func showOverallProgress(_ running: Int, of total: Int, _ isRollingBack: Bool, _ printer: inout ProgressPrinter) {
   let prefix = isRollingBack ? "rolling back update: " : ""
-  printer.show("overall progress", "\(prefix)\(running) out of \(total) tasks")
+  printer.showStatus("overall progress", "\(prefix)\(running) out of \(total) tasks")
 }
 
 /// Shows the progress of a replicated service, with one bar per slot.
-private struct ReplicatedProgress: TaskProgress {
+private struct ReplicatedServiceProgressDisplay: TaskProgressDisplay {
   /// The position of each slot's bar, in the order in which the slots were first seen.
   private var places: [Int64: Int] = [:]
   private var isInitialized = false
   private var isDone = false
 
   mutating func update(
-    _ service: JSON, _ tasks: [ObservedTask], _ activeNodes: Set<String>, _ isRollingBack: Bool,
+    _ service: JSON, _ tasks: [TaskProgressSnapshot], _ activeNodes: Set<String>, _ isRollingBack: Bool,
     _ printer: inout ProgressPrinter
   ) throws(CLIError) -> Bool {
     guard let replicas = service["Spec"]["Mode"]["Replicated"]["Replicas"].int.map(Int.init) else {
       throw CLIError("no replica count")
     }
     if !isInitialized {
-      showOverall(0, of: replicas, isRollingBack, &printer)
-      if replicas <= barLimit { for i in 0..<replicas { printer.show("\(i + 1)/\(replicas)", " ") } }
+      showOverallProgress(0, of: replicas, isRollingBack, &printer)
+      if replicas <= barLimit { for i in 0..<replicas { printer.showStatus("\(i + 1)/\(replicas)", " ") } }
       isInitialized = true
     }
-    var bySlot = SortedMap<Int64, ObservedTask>()
+    var bySlot = SortedMap<Int64, TaskProgressSnapshot>()
     for task in tasks where task.isKnown {
       if let other = bySlot[task.slot], !task.supersedes(other) { continue }
       if !task.node.isEmpty, !activeNodes.contains(task.node) { continue }
@@ -122,11 +122,11 @@ private struct ReplicatedProgress: TaskProgress {
       if task.isRunning { running += 1 }
       if isDone || replicas > barLimit || place > replicas { continue }
       if !task.error.isEmpty || !(task.isMeantToEnd || task.isEnded) {
-        task.show(as: "\(place)/\(replicas)", upTo: 9, &printer)
+        task.showProgress(as: "\(place)/\(replicas)", upTo: 9, &printer)
       }
     }
     if !isDone {
-      showOverall(running, of: replicas, isRollingBack, &printer)
+      showOverallProgress(running, of: replicas, isRollingBack, &printer)
       isDone = running == replicas
     }
     return running == replicas
@@ -134,15 +134,15 @@ private struct ReplicatedProgress: TaskProgress {
 }
 
 /// Shows the progress of a global service, with one bar per eligible node.
-private struct GlobalProgress: TaskProgress {
+private struct GlobalServiceProgressDisplay: TaskProgressDisplay {
   private var isInitialized = false
   private var isDone = false
 
   mutating func update(
-    _ service: JSON, _ tasks: [ObservedTask], _ activeNodes: Set<String>, _ isRollingBack: Bool,
+    _ service: JSON, _ tasks: [TaskProgressSnapshot], _ activeNodes: Set<String>, _ isRollingBack: Bool,
     _ printer: inout ProgressPrinter
   ) throws(CLIError) -> Bool {
-    var byNode = SortedMap<String, ObservedTask>()
+    var byNode = SortedMap<String, TaskProgressSnapshot>()
     for task in tasks where task.isKnown {
       if let other = byNode[task.node], !task.supersedes(other) { continue }
       byNode[task.node] = task
@@ -150,10 +150,10 @@ private struct GlobalProgress: TaskProgress {
     if !isInitialized {
       // The orchestrator creates a global service's tasks at once; until then the number of eligible nodes is unknown.
       if byNode.isEmpty {
-        printer.show("overall progress", "waiting for new tasks")
+        printer.showStatus("overall progress", "waiting for new tasks")
         return false
       }
-      showOverall(0, of: byNode.count, isRollingBack, &printer)
+      showOverallProgress(0, of: byNode.count, isRollingBack, &printer)
       isInitialized = true
     }
     if isDone, byNode.values.contains(where: { $0.state != "running" }) { isDone = false }
@@ -162,11 +162,11 @@ private struct GlobalProgress: TaskProgress {
       if task.isRunning { running += 1 }
       if isDone || byNode.count > barLimit { continue }
       if !task.error.isEmpty || !(task.isMeantToEnd || task.isEnded) {
-        task.show(as: truncatedID(task.node), upTo: 9, &printer)
+        task.showProgress(as: truncatedID(task.node), upTo: 9, &printer)
       }
     }
     if !isDone {
-      showOverall(running, of: byNode.count, isRollingBack, &printer)
+      showOverallProgress(running, of: byNode.count, isRollingBack, &printer)
       isDone = running == byNode.count
     }
     return running == byNode.count
@@ -174,7 +174,7 @@ private struct GlobalProgress: TaskProgress {
 }
 
 /// Shows the progress of a replicated job: its completed and active tasks.
-private struct ReplicatedJobProgress: TaskProgress {
+private struct ReplicatedJobProgressDisplay: TaskProgressDisplay {
   private let concurrent: Int
   private let total: Int
   private let iteration: Int64
@@ -188,17 +188,17 @@ private struct ReplicatedJobProgress: TaskProgress {
   }
 
   mutating func update(
-    _ service: JSON, _ tasks: [ObservedTask], _ activeNodes: Set<String>, _ isRollingBack: Bool,
+    _ service: JSON, _ tasks: [TaskProgressSnapshot], _ activeNodes: Set<String>, _ isRollingBack: Bool,
     _ printer: inout ProgressPrinter
   ) -> Bool {
     if !isInitialized {
-      showOverall(active: 0, complete: 0, &printer)
-      if total <= barLimit { for i in 0..<total { printer.show("\(i + 1)/\(total)", " ") } }
+      showOverallProgress(active: 0, complete: 0, &printer)
+      if total <= barLimit { for i in 0..<total { printer.showStatus("\(i + 1)/\(total)", " ") } }
       isInitialized = true
     }
-    var bySlot: [Int64: ObservedTask] = [:]
+    var bySlot: [Int64: TaskProgressSnapshot] = [:]
     for task in tasks where task.iteration == iteration && task.isKnown {
-      if let other = bySlot[task.slot], ObservedTask.stateRank(other.state) <= ObservedTask.stateRank(task.state) {
+      if let other = bySlot[task.slot], TaskProgressSnapshot.stateRank(other.state) <= TaskProgressSnapshot.stateRank(task.state) {
         continue
       }
       bySlot[task.slot] = task
@@ -206,67 +206,67 @@ private struct ReplicatedJobProgress: TaskProgress {
     var active = 0
     var complete = 0
     for slot in 0..<Int64(bySlot.count) {
-      let task = bySlot[slot] ?? ObservedTask(missingSlot: slot)
-      if total <= barLimit { task.show(as: "\(task.slot + 1)/\(total)", upTo: 10, &printer) }
-      if ObservedTask.stateRank(task.state) < 10 { active += 1 }
+      let task = bySlot[slot] ?? TaskProgressSnapshot(missingSlot: slot)
+      if total <= barLimit { task.showProgress(as: "\(task.slot + 1)/\(total)", upTo: 10, &printer) }
+      if TaskProgressSnapshot.stateRank(task.state) < 10 { active += 1 }
       if task.state == "complete" { complete += 1 }
     }
-    showOverall(active: active, complete: complete, &printer)
+    showOverallProgress(active: active, complete: complete, &printer)
     return complete == total
   }
 
-  private func showOverall(active: Int, complete: Int, _ printer: inout ProgressPrinter) {
-    func right(_ number: Int, _ width: Int) -> String {
+  private func showOverallProgress(active: Int, complete: Int, _ printer: inout ProgressPrinter) {
+    func rightAligned(_ number: Int, _ width: Int) -> String {
       String(repeating: " ", count: max(0, width - String(number).count)) + String(number)
     }
-    printer.show(
-      "job progress", "\(right(complete, String(total).count)) out of \(total) complete", current: complete,
+    printer.showStatus(
+      "job progress", "\(rightAligned(complete, String(total).count)) out of \(total) complete", current: complete,
       total: total, hidesCounts: true)
     let digits = String(concurrent).count
     let expected = min(total - complete, concurrent)
-    printer.show("active tasks", "\(right(active, digits)) out of \(right(expected, digits)) tasks")
+    printer.showStatus("active tasks", "\(rightAligned(active, digits)) out of \(rightAligned(expected, digits)) tasks")
   }
 }
 
 /// Shows the progress of a global job, which completes once on each eligible node.
-private struct GlobalJobProgress: TaskProgress {
+private struct GlobalJobProgressDisplay: TaskProgressDisplay {
   private var nodes = Set<String>()
   private var iteration: Int64 = 0
   private var isInitialized = false
 
   mutating func update(
-    _ service: JSON, _ tasks: [ObservedTask], _ activeNodes: Set<String>, _ isRollingBack: Bool,
+    _ service: JSON, _ tasks: [TaskProgressSnapshot], _ activeNodes: Set<String>, _ isRollingBack: Bool,
     _ printer: inout ProgressPrinter
   ) -> Bool {
     if !isInitialized {
       if tasks.isEmpty, !activeNodes.isEmpty {
-        printer.show("job progress", "waiting for tasks")
+        printer.showStatus("job progress", "waiting for tasks")
         return false
       }
       iteration = service["JobStatus"]["JobIteration"]["Index"].int ?? 0
       for task in tasks where task.iteration == iteration { nodes.insert(task.node) }
-      showOverall(0, &printer)
+      showOverallProgress(0, &printer)
       isInitialized = true
     }
-    var byNode = SortedMap<String, ObservedTask>()
+    var byNode = SortedMap<String, TaskProgressSnapshot>()
     for task in tasks where task.iteration == iteration && task.isKnown && nodes.contains(task.node) {
-      if let other = byNode[task.node], ObservedTask.stateRank(other.state) <= ObservedTask.stateRank(task.state) {
+      if let other = byNode[task.node], TaskProgressSnapshot.stateRank(other.state) <= TaskProgressSnapshot.stateRank(task.state) {
         continue
       }
       byNode[task.node] = task
     }
     var complete = 0
     for task in byNode.values {
-      if nodes.count <= barLimit { task.show(as: task.node, upTo: 10, &printer) }
+      if nodes.count <= barLimit { task.showProgress(as: task.node, upTo: 10, &printer) }
       if task.state == "complete" { complete += 1 }
     }
-    showOverall(complete, &printer)
+    showOverallProgress(complete, &printer)
     return complete == nodes.count
   }
 
-  private func showOverall(_ complete: Int, _ printer: inout ProgressPrinter) {
+  private func showOverallProgress(_ complete: Int, _ printer: inout ProgressPrinter) {
     let digits = String(nodes.count).count - String(complete).count
-    printer.show(
+    printer.showStatus(
       "job progress", "\(String(repeating: " ", count: max(0, digits)))\(complete) out of \(nodes.count) complete",
       current: complete, total: nodes.count, hidesCounts: true)
   }

@@ -4,8 +4,8 @@ import SimBase
 /// `docker secret create`: creates a secret from a file or standard input.
 ///
 /// Source: docker/cli `cli/command/secret/create.go`.
-enum SecretCreate {
-  static let command = Command(
+enum SecretCreateCommand {
+  static let command = CLICommand(
     use: "create [OPTIONS] SECRET [file|-]", short: "Create a secret from a file or STDIN as content",
     arity: .between(1, 2),
     options: [
@@ -13,19 +13,19 @@ enum SecretCreate {
       Option("template-driver", nil, "Template driver"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     var spec = GoValue.zero("swarm.SecretSpec")
     spec["Name"] = .string(call.arguments[0])
-    spec["Labels"] = .strings(call.flags.map("label"))
-    let driver = call.flags.text("driver")
+    spec["Labels"] = .strings(call.flags.keyValueMap("label"))
+    let driver = call.flags.stringValue("driver")
     if !driver.isEmpty {
       if call.arguments.count > 1 { throw CLIError("When using secret driver secret data must be empty") }
       spec["Driver"]["Name"] = .string(driver)
     } else {
       guard call.arguments.count > 1 else { throw CLIError("secret file is required") }
-      spec["Data"] = .bytes(try SecretOrConfigCommands.contents(of: call.arguments[1], in: call.session))
+      spec["Data"] = .bytes(try SecretOrConfigCommands.readData(of: call.arguments[1], in: call.session))
     }
-    if call.flags.isSet("template-driver") { spec["Templating"]["Name"] = .string(call.flags.text("template-driver")) }
+    if call.flags.isSet("template-driver") { spec["Templating"]["Name"] = .string(call.flags.stringValue("template-driver")) }
     call.session.print(try call.session.engine().post("/secrets/create", body: spec.json)["ID"].string ?? "")
   }
 }

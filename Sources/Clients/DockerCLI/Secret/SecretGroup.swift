@@ -1,8 +1,8 @@
-extension CommandTree {
-  static let secret = Command.group(
+extension DockerCommandTree {
+  static let secret = CLICommand.group(
     "secret", "Manage Swarm secrets", needs: .manager,
     [
-      SecretCreate.command, SecretOrConfigCommands.secrets.inspect, SecretOrConfigCommands.secrets.list,
+      SecretCreateCommand.command, SecretOrConfigCommands.secrets.inspect, SecretOrConfigCommands.secrets.list,
       SecretOrConfigCommands.secrets.remove,
     ])
 }

@@ -16,25 +16,25 @@ struct SecretOrConfigCommands: Sendable {
   private var isSecret: Bool { kind == "secret" }
   private var title: String { kind.uppercased() }
 
-  var list: Command {
-    Command(
+  var list: CLICommand {
+    CLICommand(
       use: "ls [OPTIONS]", short: "List \(kind)s", aliases: ["docker \(kind) ls", "docker \(kind) list"],
       otherNames: ["list"], options: [SharedOptions.quietIDs, SharedOptions.tableFormat, SharedOptions.filter],
-      run: { (call: Invocation) throws(CLIError) in try runList(call) })
+      run: { (call: CommandInvocation) throws(CLIError) in try runList(call) })
   }
 
-  var inspect: Command {
-    Command(
+  var inspect: CLICommand {
+    CLICommand(
       use: "inspect [OPTIONS] \(title) [\(title)...]", short: "Display detailed information on one or more \(kind)s",
-      arity: .atLeast(1), options: [Inspector.formatOption, SharedOptions.pretty],
-      run: { (call: Invocation) throws(CLIError) in try runInspect(call) })
+      arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, SharedOptions.pretty],
+      run: { (call: CommandInvocation) throws(CLIError) in try runInspect(call) })
   }
 
-  var remove: Command {
-    Command(
+  var remove: CLICommand {
+    CLICommand(
       use: "rm \(title) [\(title)...]", short: "Remove one or more \(kind)s",
       aliases: ["docker \(kind) rm", "docker \(kind) remove"], otherNames: ["remove"], arity: .atLeast(1),
-      run: { (call: Invocation) throws(CLIError) in
+      run: { (call: CommandInvocation) throws(CLIError) in
         try call.forEachArgument { (name: String) throws(CLIError) in
           try call.session.engine().delete("/\(kind)s/\(pathEscaped(name))")
           call.session.print(name)
@@ -43,7 +43,7 @@ struct SecretOrConfigCommands: Sendable {
   }
 
   /// Reads a file, or standard input for `-`. Throws if the data is empty.
-  static func contents(of path: String, in session: Session) throws(CLIError) -> [UInt8] {
+  static func readData(of path: String, in session: CLISession) throws(CLIError) -> [UInt8] {
     let place = path == "-" ? "STDIN" : path
     let bytes: [UInt8]
     if path == "-" {
@@ -59,63 +59,63 @@ struct SecretOrConfigCommands: Sendable {
     return bytes
   }
 
-  private func runList(_ call: Invocation) throws(CLIError) {
+  private func runList(_ call: CommandInvocation) throws(CLIError) {
     let objects = try call.session.engine().get("/\(kind)s", call.flags.filters().query).array ?? []
     let now = call.session.now
     let rows = objects.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map { object in
-      let labels = labelTable(object["Spec"]["Labels"])
-      func age(_ field: String) -> GoValue {
-        .string(humanAge(parseGoTime(object[field].string ?? ""), now: now) + " ago")
+      let labels = parseLabelMap(object["Spec"]["Labels"])
+      func formatAge(_ field: String) -> GoValue {
+        .string(formatAgeSince(parseGoTime(object[field].string ?? ""), now: now) + " ago")
       }
       var fields: [(String, GoValue)] = [
         ("ID", .string(object["ID"].string ?? "")), ("Name", .string(object["Spec"]["Name"].string ?? "")),
-        ("CreatedAt", age("CreatedAt")), ("UpdatedAt", age("UpdatedAt")), ("Labels", .string(joinedLabels(labels))),
+        ("CreatedAt", formatAge("CreatedAt")), ("UpdatedAt", formatAge("UpdatedAt")), ("Labels", .string(joinedLabels(labels))),
       ]
       if isSecret { fields.append(("Driver", .string(object["Spec"]["Driver"]["Name"].string ?? ""))) }
       return TableRow("\(kind).\(kind)Context", fields, labels: labels)
     }
-    let listing = Listing(
+    let listing = ListFormatter(
       headers: [
         ("ID", "ID"), ("Name", "NAME"), ("Driver", "DRIVER"), ("CreatedAt", "CREATED"), ("UpdatedAt", "UPDATED"),
         ("Labels", "LABELS"),
       ],
       table: "{{.ID}}\t{{.Name}}\t\(isSecret ? "{{.Driver}}\t" : ""){{.CreatedAt}}\t{{.UpdatedAt}}")
-    let format = call.listFormat(setting: "\(kind)Format")
-    call.session.write(try listing.text(rows, format: format, quiet: call.flags.isOn("quiet")))
+    let format = call.listOutputFormat(setting: "\(kind)Format")
+    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.isOn("quiet")))
   }
 
-  private func runInspect(_ call: Invocation) throws(CLIError) {
-    let format = try call.prettyOrFormat()
-    func find(_ name: String) throws(CLIError) -> Inspector.Element {
-      try Inspector.Element(document: call.session.engine().getRaw("/\(kind)s/\(pathEscaped(name))"), as: type)
+  private func runInspect(_ call: CommandInvocation) throws(CLIError) {
+    let format = try call.inspectFormat()
+    func fetchObject(_ name: String) throws(CLIError) -> InspectOutputPrinter.InspectedObject {
+      try InspectOutputPrinter.InspectedObject(document: call.session.engine().getRaw("/\(kind)s/\(pathEscaped(name))"), as: type)
     }
-    let pretty = { (object: GoValue) in isSecret ? prettySecret(object) : prettyConfig(object) }
-    try PrettyInspector.run(call, format: format, find: find, pretty: pretty)
+    let pretty = { (object: GoValue) in isSecret ? formatPrettySecret(object) : formatPrettyConfig(object) }
+    try PrettyInspectPrinter.printObjects(call, format: format, find: fetchObject, pretty: pretty)
   }
 
-  private func dates(_ object: GoValue, _ gap: String) -> String {
-    func line(_ title: String, _ field: String) -> String {
+  private func formatDates(_ object: GoValue, _ gap: String) -> String {
+    func formatDateLine(_ title: String, _ field: String) -> String {
       guard case .time(let date) = object[field] else { return "" }
-      return title + gap + prettyDate(date)
+      return title + gap + formatPrettyDate(date)
     }
-    return line("Created at:", "CreatedAt") + "\n" + line("Updated at:", "UpdatedAt")
+    return formatDateLine("Created at:", "CreatedAt") + "\n" + formatDateLine("Updated at:", "UpdatedAt")
   }
 
-  private func labelLines(_ object: GoValue) -> String {
+  private func formatLabelLines(_ object: GoValue) -> String {
     object["Spec"]["Labels"].textMap.map { " - \($0.key)\($0.value.isEmpty ? "" : "=" + $0.value)\n" }.joined()
   }
 
-  private func prettySecret(_ secret: GoValue) -> String {
+  private func formatPrettySecret(_ secret: GoValue) -> String {
     "ID:              \(secret["ID"].printed)\nName:              \(secret["Spec"]["Name"].printed)\n"
-      + (secret["Spec"]["Labels"].isTrue ? "Labels:\n" + labelLines(secret) : "")
-      + "Driver:            \(secret["Spec"]["Driver"]["Name"].printed)\n" + dates(secret, "        ")
+      + (secret["Spec"]["Labels"].isTrue ? "Labels:\n" + formatLabelLines(secret) : "")
+      + "Driver:            \(secret["Spec"]["Driver"]["Name"].printed)\n" + formatDates(secret, "        ")
   }
 
-  private func prettyConfig(_ config: GoValue) -> String {
+  private func formatPrettyConfig(_ config: GoValue) -> String {
     var data = ""
     if case .bytes(let bytes) = config["Spec"]["Data"] { data = String(decoding: bytes, as: UTF8.self) }
     return "ID:\t\t\t\(config["ID"].printed)\nName:\t\t\t\(config["Spec"]["Name"].printed)\n"
-      + (config["Spec"]["Labels"].isTrue ? "Labels:\n" + labelLines(config) : "") + dates(config, "            \t")
+      + (config["Spec"]["Labels"].isTrue ? "Labels:\n" + formatLabelLines(config) : "") + formatDates(config, "            \t")
       + "\nData:\n" + data
   }
 }

@@ -4,10 +4,10 @@ import SimBase
 /// Pins a service's image to a digest, so that every node runs the same image.
 ///
 /// Source: docker/docker `client/service_create.go` (`resolveContainerSpecImage`, `digestWarning`).
-enum ImageResolver {
+enum ImageDigestResolver {
   /// Adds the default tag and, if `asksRegistry`, sets the digest and platforms from the registry. Returns a warning if
   /// the registry cannot be queried.
-  static func resolve(_ task: inout GoValue, asksRegistry: Bool, authorization: String?, _ engine: DaemonClient)
+  static func pinImageDigest(_ task: inout GoValue, asksRegistry: Bool, authorization: String?, _ engine: DaemonClient)
     -> String?
   {
     guard var image = task["ContainerSpec"]["Image"].string else { return nil }
@@ -20,7 +20,7 @@ enum ImageResolver {
     let headers = authorization.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? []
     guard let answer = try? engine.send("GET", "/distribution/\(pathEscaped(image))/json", headers: headers),
       let document = try? JSON.parse(answer.body)
-    else { return warning(image) }
+    else { return unpinnedImageWarning(image) }
     if var reference = try? ImageReference(image), reference.digest == nil {
       reference.digest = document["Descriptor"]["digest"].string
       task["ContainerSpec"]["Image"] = .string(reference.familiar)
@@ -42,7 +42,7 @@ enum ImageResolver {
     return nil
   }
 
-  private static func warning(_ image: String) -> String {
+  private static func unpinnedImageWarning(_ image: String) -> String {
     """
     image \(image) could not be accessed on a registry to record
     its digest. Each node will access \(image) independently,

@@ -4,35 +4,35 @@ import SimBase
 /// `docker service create`: creates a service and waits for it to converge.
 ///
 /// Source: docker/cli `cli/command/service/create.go`.
-enum ServiceCreate {
-  static let command = Command(
+enum ServiceCreateCommand {
+  static let command = CLICommand(
     use: "create [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create a new service", arity: .atLeast(1),
-    options: ServiceOptions.create + ServiceOptions.shared(statesDefaults: true), endsFlagsAtArgument: true, run: run)
+    options: ServiceOptions.create + ServiceOptions.sharedOptions(statesDefaults: true), endsFlagsAtArgument: true, run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
     let session = call.session
     let builder = ServiceSpecBuilder(
       flags: flags, session: session, image: call.arguments[0], arguments: Array(call.arguments.dropFirst()))
-    var spec = try builder.spec()
+    var spec = try builder.makeServiceSpec()
     for (flag, field) in [("secret", "Secrets"), ("config", "Configs")] {
-      let references = try ServiceSpecParts.fileReferences(flags.list(flag), kind: flag, in: session)
-      spec["TaskTemplate"]["ContainerSpec"][field] = ServiceSpecParts.referenceList(references, kind: flag)
+      let references = try ServiceSpecFieldBuilder.parseFileReferences(flags.allValues(flag), kind: flag, in: session)
+      spec["TaskTemplate"]["ContainerSpec"][field] = ServiceSpecFieldBuilder.makeReferenceSlice(references, kind: flag)
     }
-    try ServiceSpecParts.resolveCredentialSpec(flags, &spec["TaskTemplate"]["ContainerSpec"], in: session)
-    let id = try send(spec, flags, in: session)
+    try ServiceSpecFieldBuilder.resolveCredentialSpec(flags, &spec["TaskTemplate"]["ContainerSpec"], in: session)
+    let id = try sendCreateRequest(spec, flags, in: session)
     session.print(id)
     if flags.isOn("detach") { return }
-    var progress = ServiceProgress(of: id, in: session, isQuiet: flags.isOn("quiet"))
+    var progress = ServiceConvergenceWaiter(of: id, in: session, isQuiet: flags.isOn("quiet"))
     try progress.wait()
   }
 
-  private static func send(_ spec: GoValue, _ flags: Flags, in session: Session) throws(CLIError) -> String {
+  private static func sendCreateRequest(_ spec: GoValue, _ flags: ParsedFlags, in session: CLISession) throws(CLIError) -> String {
     var spec = spec
     let engine = session.engine()
     let image = spec["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
-    let authorization = flags.isOn("with-registry-auth") ? RegistryLogin(session: session).header(for: image) : nil
-    let warning = ImageResolver.resolve(
+    let authorization = flags.isOn("with-registry-auth") ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
+    let warning = ImageDigestResolver.pinImageDigest(
       &spec["TaskTemplate"], asksRegistry: !flags.isOn("no-resolve-image"), authorization: authorization, engine)
     let headers = authorization.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? []
     let answer = try engine.post("/services/create", body: spec.json, headers: headers)

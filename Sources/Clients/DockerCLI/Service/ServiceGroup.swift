@@ -1,9 +1,9 @@
-extension CommandTree {
-  static let service = Command.group(
+extension DockerCommandTree {
+  static let service = CLICommand.group(
     "service", "Manage Swarm services", needs: .manager,
     [
-      ServiceList.command, ServiceTasks.command, ServiceRemove.command, ServiceScale.command, ServiceRollback.command,
-      ServiceInspect.command, ServiceLogs.command, ServiceCreate.command,
-      ServiceUpdate.command,
+      ServiceListCommand.command, ServicePsCommand.command, ServiceRemoveCommand.command, ServiceScaleCommand.command, ServiceRollbackCommand.command,
+      ServiceInspectCommand.command, ServiceLogsCommand.command, ServiceCreateCommand.command,
+      ServiceUpdateCommand.command,
     ])
 }

@@ -4,32 +4,32 @@ import SimBase
 /// `docker service inspect`: prints the details of services.
 ///
 /// Source: docker/cli `cli/command/service/inspect.go`.
-enum ServiceInspect {
-  static let command = Command(
+enum ServiceInspectCommand {
+  static let command = CLICommand(
     use: "inspect [OPTIONS] SERVICE [SERVICE...]", short: "Display detailed information on one or more services",
-    arity: .atLeast(1), options: [Inspector.formatOption, SharedOptions.pretty], run: run)
+    arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, SharedOptions.pretty], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     let isPretty = call.flags.isOn("pretty")
-    let format = call.flags.text("format")
+    let format = call.flags.stringValue("format")
     if isPretty, !format.isEmpty { throw CLIError("--format is incompatible with human friendly format") }
-    func find(_ name: String) throws(CLIError) -> Inspector.Element {
+    func fetchService(_ name: String) throws(CLIError) -> InspectOutputPrinter.InspectedObject {
       do throws(CLIError) {
         let service = try engine.get("/services/\(pathEscaped(name))", ["insertDefaults": "true"])
-        return Inspector.Element(typed: GoValue(service, as: "swarm.Service"), raw: nil)
+        return InspectOutputPrinter.InspectedObject(typed: GoValue(service, as: "swarm.Service"), raw: nil)
       } catch {
         throw error.isNotFound ? CLIError("Error: no such service: \(name)") : error
       }
     }
     let now = call.session.now
     let pretty = { (service: GoValue) throws(CLIError) in
-      ServicePrettyPrinter(service: service, networks: networkNames(of: service, engine), now: now).text
+      ServicePrettyPrinter(service: service, networks: fetchNetworkNames(of: service, engine), now: now).text
     }
-    try PrettyInspector.run(call, format: isPretty ? "pretty" : format, find: find, pretty: pretty)
+    try PrettyInspectPrinter.printObjects(call, format: isPretty ? "pretty" : format, find: fetchService, pretty: pretty)
   }
 
-  private static func networkNames(of service: GoValue, _ engine: DaemonClient) -> [String] {
+  private static func fetchNetworkNames(of service: GoValue, _ engine: DaemonClient) -> [String] {
     let networks = service["Spec"]["TaskTemplate"]["Networks"].elements + service["Spec"]["Networks"].elements
     return networks.map { network in
       let id = network["Target"].string ?? ""

@@ -4,13 +4,13 @@ import SimBase
 /// `docker service ls`: lists the swarm's services.
 ///
 /// Source: docker/cli `cli/command/service/list.go`, `formatter.go`.
-enum ServiceList {
-  static let command = Command(
+enum ServiceListCommand {
+  static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List services", aliases: ["docker service ls", "docker service list"],
     otherNames: ["list"],
     options: [SharedOptions.quietIDs, SharedOptions.tableFormat, SharedOptions.filter], run: run)
 
-  static let listing = Listing(
+  static let listing = ListFormatter(
     headers: [
       ("ID", "ID"), ("Name", "NAME"), ("Mode", "MODE"), ("Replicas", "REPLICAS"), ("Image", "IMAGE"),
       ("Ports", "PORTS"),
@@ -19,29 +19,29 @@ enum ServiceList {
     raw: "id: {{.ID}}\nname: {{.Name}}\nmode: {{.Mode}}\nreplicas: {{.Replicas}}\nimage: {{.Image}}\n"
       + "ports: {{.Ports}}\n")
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let isQuiet = call.flags.isOn("quiet")
     var query = call.flags.filters().query
     if !isQuiet { query["status"] = "true" }
     let services = try call.session.engine().get("/services", query).array ?? []
-    let rows = services.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map(row)
-    call.session.write(try listing.text(rows, format: call.listFormat(setting: "servicesFormat"), quiet: isQuiet))
+    let rows = services.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map(makeTableRow)
+    call.session.write(try listing.formatRows(rows, format: call.listOutputFormat(setting: "servicesFormat"), quiet: isQuiet))
   }
 
   /// Returns the table row for a service, as shown by `docker service ls` and `docker stack services`.
-  static func row(_ service: JSON) -> TableRow {
+  static func makeTableRow(_ service: JSON) -> TableRow {
     let image = service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
     return TableRow(
       "service.serviceContext",
       [
         ("ID", .string(truncatedID(service["ID"].string ?? ""))),
         ("Name", .string(service["Spec"]["Name"].string ?? "")),
-        ("Mode", .string(mode(service))), ("Replicas", .string(replicas(service))),
-        ("Image", .string(listedImage(image))), ("Ports", .string(ports(service["Endpoint"]["Ports"].array ?? []))),
+        ("Mode", .string(formatMode(service))), ("Replicas", .string(formatReplicaCounts(service))),
+        ("Image", .string(formatImageForListing(image))), ("Ports", .string(formatPorts(service["Endpoint"]["Ports"].array ?? []))),
       ])
   }
 
-  private static func mode(_ service: JSON) -> String {
+  private static func formatMode(_ service: JSON) -> String {
     let mode = service["Spec"]["Mode"]
     if !mode["Global"].isNull { return "global" }
     if !mode["Replicated"].isNull { return "replicated" }
@@ -49,7 +49,7 @@ enum ServiceList {
     return mode["GlobalJob"].isNull ? "" : "global job"
   }
 
-  private static func replicas(_ service: JSON) -> String {
+  private static func formatReplicaCounts(_ service: JSON) -> String {
     let status = service["ServiceStatus"]
     let running = status["RunningTasks"].int ?? 0
     let desired = status["DesiredTasks"].int ?? 0
@@ -71,15 +71,15 @@ enum ServiceList {
     var transport: String
 
     var text: String {
-      func duration(_ range: ClosedRange<Int64>) -> String {
+      func formatRange(_ range: ClosedRange<Int64>) -> String {
         range.count == 1 ? String(range.lowerBound) : "\(range.lowerBound)-\(range.upperBound)"
       }
-      return "*:\(duration(published))->\(duration(target))/\(transport)"
+      return "*:\(formatRange(published))->\(formatRange(target))/\(transport)"
     }
   }
 
   /// Formats the ingress ports, merging consecutive ones: `*:9000-9001->90-91/udp`.
-  private static func ports(_ ports: [JSON]) -> String {
+  private static func formatPorts(_ ports: [JSON]) -> String {
     let sorted = ports.filter { $0["PublishMode"].string == "ingress" }.sorted { a, b in
       let x = a["Protocol"].string ?? ""
       let y = b["Protocol"].string ?? ""
@@ -105,7 +105,7 @@ enum ServiceList {
 }
 
 /// Formats an image for listings: a tagged image without its digest, any other image unchanged.
-func listedImage(_ image: String) -> String {
+func formatImageForListing(_ image: String) -> String {
   guard let reference = try? ImageReference(image), let tag = reference.tag else { return image }
   return reference.familiarName + ":" + tag
 }

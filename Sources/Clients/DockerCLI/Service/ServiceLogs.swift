@@ -4,8 +4,8 @@ import SimBase
 /// `docker service logs`: prints the output of a service's or task's containers.
 ///
 /// Source: docker/cli `cli/command/service/logs.go`.
-enum ServiceLogs {
-  static let command = Command(
+enum ServiceLogsCommand {
+  static let command = CLICommand(
     use: "logs [OPTIONS] SERVICE|TASK", short: "Fetch the logs of a service or task", arity: .exactly(1),
     options: [
       Option("no-resolve", nil, .bool, "Do not map IDs to Names in output"),
@@ -14,7 +14,7 @@ enum ServiceLogs {
       Option("no-task-ids", nil, .bool, "Do not include task IDs in output"),
     ] + LogOptions.options, run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     let name = call.arguments[0]
     let isRaw = call.flags.isOn("raw")
@@ -37,16 +37,16 @@ enum ServiceLogs {
       }
     }
     if isTTY, !isRaw { throw CLIError("tty service logs only supported with --raw") }
-    var query = try LogOptions.query(call)
+    var query = try LogOptions.makeLogsQuery(call)
     if !isRaw { query["details"] = "1" }
     let stream = try engine.open("GET", "/\(path)/\(pathEscaped(name))/logs", query)
     defer { stream.close() }
     if isTTY || isRaw {
-      return try LogStream(stream: stream, isFramed: !isTTY).copy(to: call.session)
+      return try ContainerOutputReader(stream: stream, isFramed: !isTTY).copy(to: call.session)
     }
     var lines = ServiceLogFormatter(call: call, padding: padding)
     var failure: CLIError?
-    try LogStream(stream: stream, isFramed: true).forEach { bytes, target in
+    try ContainerOutputReader(stream: stream, isFramed: true).forEach { bytes, target in
       do throws(CLIError) {
         call.session.host.write(try lines.formatLine(bytes), to: target)
       } catch {
@@ -60,15 +60,15 @@ enum ServiceLogs {
 
 /// Prefixes each line of a service's logs with the task that printed it.
 private struct ServiceLogFormatter {
-  let call: Invocation
+  let call: CommandInvocation
   let padding: Int
-  private let resolver: NameResolver
+  private let resolver: SwarmObjectNameResolver
   private var titles: [String: String] = [:]
 
-  init(call: Invocation, padding: Int) {
+  init(call: CommandInvocation, padding: Int) {
     self.call = call
     self.padding = padding
-    resolver = NameResolver(engine: call.session.engine(), isOff: call.flags.isOn("no-resolve"))
+    resolver = SwarmObjectNameResolver(engine: call.session.engine(), isOff: call.flags.isOn("no-resolve"))
   }
 
   /// Formats one log line. The input is `[time ]details text`, where the details name the node, service and task.
@@ -81,7 +81,7 @@ private struct ServiceLogFormatter {
     }
     var details = SortedMap<String, String>()
     for pair in String(decoding: words[parts - 2], as: UTF8.self).split(separator: ",") {
-      guard let (key, value) = String(pair).cut("=") else { continue }
+      guard let (key, value) = String(pair).splitOnce("=") else { continue }
       details[queryUnescaped(key)] = queryUnescaped(value)
     }
     let prefix = "com.docker.swarm."
@@ -90,17 +90,17 @@ private struct ServiceLogFormatter {
     else { throw CLIError("missing node id in context") }
     var head = ""
     if parts == 3 { head += String(decoding: words[0], as: UTF8.self) + " " }
-    head += try title(task: task, service: service, node: node) + "    | "
+    head += try taskLogPrefix(task: task, service: service, node: node) + "    | "
     if call.flags.isOn("details") {
       head += details.map { "\($0.key)=\($0.value)" }.joined(separator: ",") + " "
     }
     return Array(head.utf8) + words.removeLast()
   }
 
-  private mutating func title(task: String, service: String, node: String) throws(CLIError) -> String {
+  private mutating func taskLogPrefix(task: String, service: String, node: String) throws(CLIError) -> String {
     if let known = titles[task] { return known }
-    let nodeName = try resolver.node(node)
-    var name = try resolver.service(service)
+    let nodeName = try resolver.resolveNodeName(node)
+    var name = try resolver.resolveServiceName(service)
     let slot = try call.session.engine().get("/tasks/\(pathEscaped(task))")["Slot"].int ?? 0
     name += ".\(slot)"
     if !call.flags.isOn("no-task-ids") { name += "." + (call.flags.isOn("no-trunc") ? task : truncatedID(task)) }

@@ -5,8 +5,8 @@ import SimBase
 /// Source: docker/cli `cli/command/service/opts.go` (`addServiceFlags`), `create.go`, `update.go`.
 enum ServiceOptions {
   /// Returns the flags that both commands have. Only `create` shows defaults, as `update` keeps unspecified values.
-  static func shared(statesDefaults: Bool) -> [Option] {
-    func text(_ usage: String, _ standard: String) -> String {
+  static func sharedOptions(statesDefaults: Bool) -> [Option] {
+    func usageWithDefault(_ usage: String, _ standard: String) -> String {
       statesDefaults ? "\(usage) (default \(standard))" : usage
     }
     return [
@@ -25,7 +25,7 @@ enum ServiceOptions {
         "limit-pids", nil, .int, default: "0", "Limit maximum number of processes (default 0 = unlimited)"),
       Option(
         "stop-grace-period", nil, .duration,
-        text("Time to wait before force killing a container (ns|us|ms|s|m|h)", "10s")),
+        usageWithDefault("Time to wait before force killing a container (ns|us|ms|s|m|h)", "10s")),
       Option("replicas", nil, .uint, "Number of tasks"),
       Option(
         "max-concurrent", nil, .uint, "Number of job tasks to run concurrently (default equal to --replicas)"),
@@ -41,11 +41,11 @@ enum ServiceOptions {
         "no-resolve-image", nil, .bool,
         "Do not query the registry to resolve image digest and supported platforms"),
       Option("log-driver", nil, "Logging driver for service"), Option("log-opt", nil, .list, "Logging driver options"),
-      Option("endpoint-mode", nil, default: "", text("Endpoint mode (vip or dnsrr)", "\"vip\"")),
-    ] + restart(text) + update("update", "update", text) + update("rollback", "rollback", text) + health
+      Option("endpoint-mode", nil, default: "", usageWithDefault("Endpoint mode (vip or dnsrr)", "\"vip\"")),
+    ] + restartPolicyOptions(usageWithDefault) + updateConfigOptions("update", "update", usageWithDefault) + updateConfigOptions("rollback", "rollback", usageWithDefault) + health
   }
 
-  private static func restart(_ text: (String, String) -> String) -> [Option] {
+  private static func restartPolicyOptions(_ text: (String, String) -> String) -> [Option] {
     [
       Option(
         "restart-condition", nil, text("Restart when condition is met (\"none\", \"on-failure\", \"any\")", "\"any\"")),
@@ -58,7 +58,7 @@ enum ServiceOptions {
     ]
   }
 
-  private static func update(_ prefix: String, _ word: String, _ text: (String, String) -> String) -> [Option] {
+  private static func updateConfigOptions(_ prefix: String, _ word: String, _ text: (String, String) -> String) -> [Option] {
     let isUpdate = prefix == "update"
     let actions = isUpdate ? "(\"pause\", \"continue\", \"rollback\")" : "(\"pause\", \"continue\")"
     let verb = isUpdate ? "updated" : "rolled back"
@@ -106,13 +106,13 @@ enum ServiceOptions {
     Option("container-label", nil, .labels, "Container labels"),
     Option("env", "e", .variables, "Set environment variables"),
     Option("env-file", nil, .list, "Read in a file of environment variables"),
-    Option("mount", nil, MountValue.kind, "Attach a filesystem mount to the service"),
+    Option("mount", nil, MountFlagParser.kind, "Attach a filesystem mount to the service"),
     Option("constraint", nil, .list, "Placement constraints"),
     Option("placement-pref", nil, .placementPreference, "Add a placement preference"),
-    Option("network", nil, NetworkValue.kind, "Network attachments"),
-    Option("secret", nil, FileReferenceValue.secret, "Specify secrets to expose to the service"),
-    Option("config", nil, FileReferenceValue.config, "Specify configurations to expose to the service"),
-    Option("publish", "p", PublishedPorts.kind, "Publish a port as a node port"),
+    Option("network", nil, NetworkFlagValue.kind, "Network attachments"),
+    Option("secret", nil, SecretOrConfigFlagValue.secret, "Specify secrets to expose to the service"),
+    Option("config", nil, SecretOrConfigFlagValue.config, "Specify configurations to expose to the service"),
+    Option("publish", "p", PublishFlagParser.kind, "Publish a port as a node port"),
     Option("group", nil, .list, "Set one or more supplementary user groups for the container"),
     Option("dns", nil, .addresses, "Set custom DNS servers"), Option("dns-option", nil, .list, "Set DNS options"),
     Option("dns-search", nil, .searchDomains, "Set custom DNS search domains"),
@@ -131,20 +131,20 @@ enum ServiceOptions {
     Option("container-label-rm", nil, .list, "Remove a container label by its key"),
     Option("env-add", nil, .variables, "Add or update an environment variable"),
     Option("env-rm", nil, .list, "Remove an environment variable"),
-    Option("mount-add", nil, MountValue.kind, "Add or update a mount on a service"),
+    Option("mount-add", nil, MountFlagParser.kind, "Add or update a mount on a service"),
     Option("mount-rm", nil, .list, "Remove a mount by its target path"),
     Option("constraint-add", nil, .list, "Add or update a placement constraint"),
     Option("constraint-rm", nil, .list, "Remove a constraint"),
     Option("placement-pref-add", nil, .placementPreference, "Add a placement preference"),
     Option("placement-pref-rm", nil, .placementPreference, "Remove a placement preference"),
-    Option("network-add", nil, NetworkValue.kind, "Add a network"),
+    Option("network-add", nil, NetworkFlagValue.kind, "Add a network"),
     Option("network-rm", nil, .list, "Remove a network"),
-    Option("secret-add", nil, FileReferenceValue.secret, "Add or update a secret on a service"),
+    Option("secret-add", nil, SecretOrConfigFlagValue.secret, "Add or update a secret on a service"),
     Option("secret-rm", nil, .list, "Remove a secret"),
-    Option("config-add", nil, FileReferenceValue.config, "Add or update a config file on a service"),
+    Option("config-add", nil, SecretOrConfigFlagValue.config, "Add or update a config file on a service"),
     Option("config-rm", nil, .list, "Remove a configuration file"),
-    Option("publish-add", nil, PublishedPorts.kind, "Add or update a published port"),
-    Option("publish-rm", nil, PublishedPorts.kind, "Remove a published port by its target port"),
+    Option("publish-add", nil, PublishFlagParser.kind, "Add or update a published port"),
+    Option("publish-rm", nil, PublishFlagParser.kind, "Remove a published port by its target port"),
     Option("group-add", nil, .list, "Add an additional supplementary user group to the container"),
     Option("group-rm", nil, .list, "Remove a previously added supplementary user group from the container"),
     Option("dns-add", nil, .addresses, "Add or update a custom DNS server"),

@@ -17,10 +17,10 @@ struct ServicePrettyPrinter {
       for (key, value) in labels { out += " \(key)\(value.isEmpty ? "" : "=" + value)\n" }
     }
     out += mode + updateStatus + placement
-    out += updateConfig("UpdateConfig", spec["UpdateConfig"], "Update order:      ")
-    out += updateConfig("RollbackConfig", spec["RollbackConfig"], "Rollback order:    ")
-    out += containerSpec + mounts + files("Configs", "ConfigName", container["Configs"])
-    out += files("Secrets", "SecretName", container["Secrets"]) + logDriver + resources
+    out += formatUpdateConfig("UpdateConfig", spec["UpdateConfig"], "Update order:      ")
+    out += formatUpdateConfig("RollbackConfig", spec["RollbackConfig"], "Rollback order:    ")
+    out += containerSpec + mounts + formatFileReferences("Configs", "ConfigName", container["Configs"])
+    out += formatFileReferences("Secrets", "SecretName", container["Secrets"]) + logDriver + resources
     if !networks.isEmpty { out += "Networks:" + networks.map { " " + $0 }.joined() + " \n" }
     out += "Endpoint Mode:\t\(spec["EndpointSpec"]["Mode"].string ?? "")\n"
     return out + ports + healthcheck
@@ -41,13 +41,13 @@ struct ServicePrettyPrinter {
   private var updateStatus: String {
     let status = service["UpdateStatus"]
     guard status.isTrue else { return "" }
-    func age(_ field: String) -> String? {
+    func formatAge(_ field: String) -> String? {
       guard case .time(let date?)? = status[field].target else { return nil }
       return (now - date).humanText + " ago"
     }
     var out = "UpdateStatus:\n State:\t\t\(status["State"].string ?? "")\n"
-    if let started = age("StartedAt") { out += " Started:\t\(started)\n" }
-    if status["State"].string == "completed", let completed = age("CompletedAt") {
+    if let started = formatAge("StartedAt") { out += " Started:\t\(started)\n" }
+    if status["State"].string == "completed", let completed = formatAge("CompletedAt") {
       out += " Completed:\t\(completed)\n"
     }
     return out + " Message:\t\(status["Message"].string ?? "")\n"
@@ -66,7 +66,7 @@ struct ServicePrettyPrinter {
     return "Placement:\n" + out
   }
 
-  private func updateConfig(_ title: String, _ config: GoValue, _ orderTitle: String) -> String {
+  private func formatUpdateConfig(_ title: String, _ config: GoValue, _ orderTitle: String) -> String {
     guard config.isTrue else { return "" }
     var out = "\(title):\n Parallelism:\t\(config["Parallelism"].printed)\n"
     if config["Delay"].isTrue { out += " Delay:\t\t\(config["Delay"].printed)\n" }
@@ -78,12 +78,12 @@ struct ServicePrettyPrinter {
   private var containerSpec: String {
     guard container.isTrue else { return "" }
     var out = "ContainerSpec:\n Image:\t\t\(container["Image"].printed)\n"
-    func words(_ title: String, _ field: String) {
+    func appendStringList(_ title: String, _ field: String) {
       let words = container[field].texts
       if !words.isEmpty { out += title + words.map { $0 + " " }.joined() + "\n" }
     }
-    words(" Args:\t\t", "Args")
-    words(" Env:\t\t", "Env")
+    appendStringList(" Args:\t\t", "Args")
+    appendStringList(" Env:\t\t", "Env")
     if container["Dir"].isTrue { out += " Dir:\t\t\(container["Dir"].printed)\n" }
     if container["Init"].isTrue { out += " Init:\t\t\(container["Init"].printed)\n" }
     if container["User"].isTrue { out += " User: \(container["User"].printed)\n" }
@@ -118,7 +118,7 @@ struct ServicePrettyPrinter {
       }.joined()
   }
 
-  private func files(_ title: String, _ name: String, _ references: GoValue) -> String {
+  private func formatFileReferences(_ title: String, _ name: String, _ references: GoValue) -> String {
     let references = references.elements
     if references.isEmpty { return "" }
     return title + ":\n"
@@ -142,18 +142,18 @@ struct ServicePrettyPrinter {
     let resources = task["Resources"]
     guard resources.isTrue else { return "" }
     var out = "Resources:\n"
-    func section(_ title: String, _ value: GoValue, _ memoryTitle: String) {
+    func appendResourceSection(_ title: String, _ value: GoValue, _ memoryTitle: String) {
       let cpus = value["NanoCPUs"].integer
       let memory = value["MemoryBytes"].integer
       let pids = value["Pids"].integer
       if (cpus ?? 0) == 0, (memory ?? 0) == 0, (pids ?? 0) == 0 { return }
       out += " \(title):\n"
       if let cpus, cpus > 0 { out += "  CPU:\t\t\(goFloat(Double(cpus) / 1e9))\n" }
-      if let memory, memory > 0 { out += "  Memory:\t\(bytesSize(Double(memory)))\n" }
+      if let memory, memory > 0 { out += "  Memory:\t\(formatBinarySize(Double(memory)))\n" }
       if let pids, pids > 0 { out += "  PIDs:\t\t\(pids)\n" }
     }
-    section("Reservations", resources["Reservations"], "")
-    section("Limits", resources["Limits"], "")
+    appendResourceSection("Reservations", resources["Reservations"], "")
+    appendResourceSection("Limits", resources["Limits"], "")
     return out
   }
 

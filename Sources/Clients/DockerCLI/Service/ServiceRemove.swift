@@ -1,9 +1,9 @@
 /// `docker service rm`: removes services and their tasks.
-enum ServiceRemove {
-  static let command = Command(
+enum ServiceRemoveCommand {
+  static let command = CLICommand(
     use: "rm SERVICE [SERVICE...]", short: "Remove one or more services",
     aliases: ["docker service rm", "docker service remove"], otherNames: ["remove"], arity: .atLeast(1),
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
         try call.session.engine().delete("/services/\(pathEscaped(name))")
         call.session.print(name)

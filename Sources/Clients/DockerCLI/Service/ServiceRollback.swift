@@ -4,21 +4,21 @@ import SimBase
 /// `docker service rollback`: reverts a service to its previous spec.
 ///
 /// Source: docker/cli `cli/command/service/rollback.go`.
-enum ServiceRollback {
-  static let command = Command(
+enum ServiceRollbackCommand {
+  static let command = CLICommand(
     use: "rollback [OPTIONS] SERVICE", short: "Revert changes to a service's configuration", arity: .exactly(1),
     options: [SharedOptions.quietProgress, SharedOptions.detach], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     let name = call.arguments[0]
     let service = GoValue(
       try engine.get("/services/\(pathEscaped(name))", ["insertDefaults": "false"]), as: "swarm.Service")
-    let answer = try ServiceUpdate.send(service, to: engine, ["rollback": "previous"])
+    let answer = try ServiceUpdateCommand.sendServiceUpdate(service, to: engine, ["rollback": "previous"])
     for warning in answer["Warnings"].array ?? [] { call.session.warn(warning.string ?? "") }
     call.session.print(name)
     if call.flags.isOn("detach") { return }
-    var progress = ServiceProgress(of: name, in: call.session, isQuiet: call.flags.isOn("quiet"))
+    var progress = ServiceConvergenceWaiter(of: name, in: call.session, isQuiet: call.flags.isOn("quiet"))
     try progress.wait()
   }
 }

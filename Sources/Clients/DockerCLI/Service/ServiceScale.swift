@@ -4,25 +4,25 @@ import SimBase
 /// `docker service scale`: sets the number of replicas of services.
 ///
 /// Source: docker/cli `cli/command/service/scale.go`.
-enum ServiceScale {
-  static let command = Command(
+enum ServiceScaleCommand {
+  static let command = CLICommand(
     use: "scale SERVICE=REPLICAS [SERVICE=REPLICAS...]", short: "Scale one or multiple replicated services",
     arity: .atLeast(1), options: [SharedOptions.detach], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
-    func isPair(_ text: String) -> Bool { text.cut("=").map { !$0.before.isEmpty && !$0.after.isEmpty } ?? false }
-    for argument in call.arguments where !isPair(argument) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
+    func isScaleSpecifier(_ text: String) -> Bool { text.splitOnce("=").map { !$0.before.isEmpty && !$0.after.isEmpty } ?? false }
+    for argument in call.arguments where !isScaleSpecifier(argument) {
       throw CLIError(
         "invalid scale specifier '\(argument)'.\nSee '\(call.path) --help'.\n\n"
-          + "Usage:  \(call.command.useLine(call.path))"
+          + "Usage:  \(call.command.usageLine(call.path))"
           + "\n\n\(call.command.short)")
     }
     var failures = CLIErrorCollector()
     var scaled: [String] = []
     for argument in call.arguments {
-      guard let (name, count) = argument.cut("=") else { continue }
+      guard let (name, count) = argument.splitOnce("=") else { continue }
       do throws(CLIError) {
-        try scale(name, to: count, call.session)
+        try scaleService(name, to: count, call.session)
         scaled.append(name)
       } catch {
         failures.record(CLIError("\(name): \(error.message)"))
@@ -31,7 +31,7 @@ enum ServiceScale {
     if !call.flags.isOn("detach") {
       for name in scaled {
         do throws(CLIError) {
-          var progress = ServiceProgress(of: name, in: call.session, isQuiet: false)
+          var progress = ServiceConvergenceWaiter(of: name, in: call.session, isQuiet: false)
           try progress.wait()
         } catch {
           failures.record(CLIError("\(name): \(error.message)"))
@@ -41,10 +41,10 @@ enum ServiceScale {
     try failures.throwIfAny()
   }
 
-  private static func scale(_ name: String, to text: String, _ session: Session) throws(CLIError) {
+  private static func scaleService(_ name: String, to text: String, _ session: CLISession) throws(CLIError) {
     let count: UInt64
     do throws(FlagError) {
-      count = try goUnsigned(text, bits: 64)
+      count = try parseGoUint(text, bits: 64)
     } catch {
       throw CLIError("invalid replicas value \(text): \(error.reason)")
     }
@@ -59,7 +59,7 @@ enum ServiceScale {
     } else {
       throw CLIError("scale can only be used with replicated or replicated-job mode")
     }
-    let answer = try ServiceUpdate.send(service, to: engine)
+    let answer = try ServiceUpdateCommand.sendServiceUpdate(service, to: engine)
     for warning in answer["Warnings"].array ?? [] { session.warn(warning.string ?? "") }
     session.print("\(name) scaled to \(count)")
   }

@@ -4,9 +4,9 @@ import SimBase
 /// Builds the parts of a service spec that `service create` and `service update` set with the same flags.
 ///
 /// Source: docker/cli `cli/command/service/opts.go`, `parse.go`.
-enum ServiceSpecParts {
+enum ServiceSpecFieldBuilder {
   /// Returns `current` with the `--restart-*` flags applied, or nil if none of them is set.
-  static func restartPolicy(_ flags: Flags, over current: GoValue?) -> GoValue? {
+  static func makeRestartPolicy(_ flags: ParsedFlags, over current: GoValue?) -> GoValue? {
     guard flags.isAnySet("restart-condition", "restart-delay", "restart-max-attempts", "restart-window") else {
       return nil
     }
@@ -16,15 +16,15 @@ enum ServiceSpecParts {
       policy["Delay"] = .duration(.seconds(5))
       policy["MaxAttempts"] = .uint(0)
     }
-    if flags.isSet("restart-condition") { policy["Condition"] = .string(flags.text("restart-condition")) }
-    if flags.isSet("restart-delay") { policy["Delay"] = .duration(flags.duration("restart-delay")) }
-    if flags.isSet("restart-max-attempts") { policy["MaxAttempts"] = .uint(flags.uint("restart-max-attempts")) }
-    if flags.isSet("restart-window") { policy["Window"] = .duration(flags.duration("restart-window")) }
+    if flags.isSet("restart-condition") { policy["Condition"] = .string(flags.stringValue("restart-condition")) }
+    if flags.isSet("restart-delay") { policy["Delay"] = .duration(flags.durationValue("restart-delay")) }
+    if flags.isSet("restart-max-attempts") { policy["MaxAttempts"] = .uint(flags.uintValue("restart-max-attempts")) }
+    if flags.isSet("restart-window") { policy["Window"] = .duration(flags.durationValue("restart-window")) }
     return policy
   }
 
   /// Returns `current` with the `--update-*` or `--rollback-*` flags applied, or nil if none of them is set.
-  static func updateConfig(_ flags: Flags, prefix: String, over current: GoValue?) -> GoValue? {
+  static func makeUpdateConfig(_ flags: ParsedFlags, prefix: String, over current: GoValue?) -> GoValue? {
     let names = ["parallelism", "delay", "monitor", "failure-action", "max-failure-ratio", "order"]
     guard names.contains(where: { flags.isSet("\(prefix)-\($0)") }) else { return nil }
     var config = current ?? .zero("swarm.UpdateConfig")
@@ -34,15 +34,15 @@ enum ServiceSpecParts {
       config["Monitor"] = .duration(.seconds(5))
       config["Order"] = "stop-first"
     }
-    func set(_ name: String, _ field: String, _ value: (String) -> GoValue) {
+    func setFieldIfGiven(_ name: String, _ field: String, _ value: (String) -> GoValue) {
       if flags.isSet("\(prefix)-\(name)") { config[field] = value("\(prefix)-\(name)") }
     }
-    set("parallelism", "Parallelism") { .uint(flags.uint($0)) }
-    set("delay", "Delay") { .duration(flags.duration($0)) }
-    set("monitor", "Monitor") { .duration(flags.duration($0)) }
-    set("failure-action", "FailureAction") { .string(flags.text($0)) }
-    set("max-failure-ratio", "MaxFailureRatio") { .float(flags.float($0)) }
-    set("order", "Order") { .string(flags.text($0)) }
+    setFieldIfGiven("parallelism", "Parallelism") { .uint(flags.uintValue($0)) }
+    setFieldIfGiven("delay", "Delay") { .duration(flags.durationValue($0)) }
+    setFieldIfGiven("monitor", "Monitor") { .duration(flags.durationValue($0)) }
+    setFieldIfGiven("failure-action", "FailureAction") { .string(flags.stringValue($0)) }
+    setFieldIfGiven("max-failure-ratio", "MaxFailureRatio") { .float(flags.doubleValue($0)) }
+    setFieldIfGiven("order", "Order") { .string(flags.stringValue($0)) }
     return config
   }
 
@@ -52,8 +52,8 @@ enum ServiceSpecParts {
   ]
 
   /// Returns the health check that the flags specify, or nil if they specify none.
-  static func healthcheck(_ flags: Flags) throws(CLIError) -> GoValue? {
-    let isGiven = healthFlags.contains { flags.isSet($0) && !["", "0"].contains(flags.text($0)) }
+  static func makeHealthcheck(_ flags: ParsedFlags) throws(CLIError) -> GoValue? {
+    let isGiven = healthFlags.contains { flags.isSet($0) && !["", "0"].contains(flags.stringValue($0)) }
     var health = GoValue.zero("container.HealthConfig")
     if flags.isOn("no-healthcheck") {
       if isGiven { throw CLIError("--no-healthcheck conflicts with --health-* options") }
@@ -61,43 +61,43 @@ enum ServiceSpecParts {
       return health
     }
     guard isGiven else { return nil }
-    let command = flags.text("health-cmd")
+    let command = flags.stringValue("health-cmd")
     if !command.isEmpty { health["Test"] = .strings(["CMD-SHELL", command]) }
     applyHealthTimingFlags(flags, &health)
     if flags.isSet("health-start-interval") {
-      health["StartInterval"] = .duration(flags.duration("health-start-interval"))
+      health["StartInterval"] = .duration(flags.durationValue("health-start-interval"))
     }
     return health
   }
 
   /// Sets the given durations and retry count in a health check. The start interval is left out, as updates ignore it.
-  static func applyHealthTimingFlags(_ flags: Flags, _ health: inout GoValue) {
+  static func applyHealthTimingFlags(_ flags: ParsedFlags, _ health: inout GoValue) {
     for (flag, field) in [
       ("health-interval", "Interval"), ("health-timeout", "Timeout"), ("health-start-period", "StartPeriod"),
-    ] where flags.isSet(flag) { health[field] = .duration(flags.duration(flag)) }
-    if flags.isSet("health-retries") { health["Retries"] = .int(flags.int("health-retries")) }
+    ] where flags.isSet(flag) { health[field] = .duration(flags.durationValue(flag)) }
+    if flags.isSet("health-retries") { health["Retries"] = .int(flags.intValue("health-retries")) }
   }
 
   /// Returns whether any health check flag that `service update` applies is set.
-  static func hasHealthFlags(_ flags: Flags) -> Bool {
+  static func hasHealthFlags(_ flags: ParsedFlags) -> Bool {
     flags.isSet("no-healthcheck") || healthFlags.contains { $0 != "health-start-interval" && flags.isSet($0) }
   }
 
-  static func preferences(_ texts: [String]) -> GoValue {
+  static func parsePlacementPreferences(_ texts: [String]) -> GoValue {
     let type = GoType.structure(engineStructs["swarm.PlacementPreference"])
     return .slice(
       type,
       texts.isEmpty
         ? nil
-        : texts.compactMap { $0.cut("=")?.after }.map { descriptor in
+        : texts.compactMap { $0.splitOnce("=")?.after }.map { descriptor in
           var preference = type.zero
           preference["Spread"]["SpreadDescriptor"] = .string(descriptor)
           return preference
         })
   }
 
-  static func credentialSpec(_ flags: Flags) -> GoValue? {
-    guard let text = flags.given("credential-spec"), !text.isEmpty else { return nil }
+  static func parseCredentialSpec(_ flags: ParsedFlags) -> GoValue? {
+    guard let text = flags.valueIfGiven("credential-spec"), !text.isEmpty else { return nil }
     var spec = GoValue.zero("swarm.CredentialSpec")
     for (prefix, field) in [("config://", "Config"), ("file://", "File"), ("registry://", "Registry")]
     where text.hasPrefix(prefix) { spec[field] = .string(String(text.dropFirst(prefix.count))) }
@@ -106,19 +106,19 @@ enum ServiceSpecParts {
 
   /// Resolves a `config://` credential spec to the config's ID, and adds that config to the container's configs.
   static func resolveCredentialSpec(
-    _ flags: Flags, _ container: inout GoValue, in session: Session
+    _ flags: ParsedFlags, _ container: inout GoValue, in session: CLISession
   ) throws(CLIError) {
     let name = container["Privileges"]["CredentialSpec"]["Config"].string ?? ""
     guard flags.isSet("credential-spec"), !name.isEmpty else { return }
-    let reference = try runtimeConfig(name, in: session)
+    let reference = try makeRuntimeConfigReference(name, in: session)
     container["Privileges"]["CredentialSpec"]["Config"] = reference["ConfigID"]
     let kept = container["Configs"].elements.filter { !($0["Runtime"].isTrue && $0["ConfigName"].string == name) }
-    container["Configs"] = referenceList(kept + [reference], kind: "config")
+    container["Configs"] = makeReferenceSlice(kept + [reference], kind: "config")
   }
 
   /// Looks up a config on the engine and returns a runtime reference to it, which mounts no file.
-  static func runtimeConfig(_ name: String, in session: Session) throws(CLIError) -> GoValue {
-    var filters = Filters()
+  static func makeRuntimeConfigReference(_ name: String, in session: CLISession) throws(CLIError) -> GoValue {
+    var filters = APIListFilters()
     filters.add("name", name)
     let found = try session.engine().get("/configs", filters.query).array ?? []
     guard let object = found.first(where: { $0["Spec"]["Name"].string == name }) else {
@@ -134,11 +134,11 @@ enum ServiceSpecParts {
   }
 
   /// Parses `kind=amount` pairs into the generic resources of a request.
-  static func genericResources(_ texts: [String]) throws(CLIError) -> GoValue {
+  static func parseGenericResources(_ texts: [String]) throws(CLIError) -> GoValue {
     let type = GoType.structure(engineStructs["swarm.GenericResource"])
     var resources: [GoValue] = []
     for text in texts {
-      guard let (kind, amount) = text.cut("=") else { continue }
+      guard let (kind, amount) = text.splitOnce("=") else { continue }
       let failure = "invalid generic resource specification: could not parse GenericResource: "
       if amount.contains("=") {
         throw CLIError(failure + "incorrect term \(text), missing '=' or malformed expression")
@@ -164,39 +164,39 @@ enum ServiceSpecParts {
   }
 
   /// Parses a `--network` value into an attachment, looking up the network's ID on the engine.
-  static func attachment(_ text: String, in session: Session) throws(CLIError) -> GoValue {
-    let value: NetworkValue
-    do throws(FlagError) { value = try NetworkValue(text) } catch { throw error.failure }
+  static func makeNetworkAttachment(_ text: String, in session: CLISession) throws(CLIError) -> GoValue {
+    let value: NetworkFlagValue
+    do throws(FlagError) { value = try NetworkFlagValue(text) } catch { throw error.failure }
     var attachment = GoValue.zero("swarm.NetworkAttachmentConfig")
-    attachment["Target"] = .string(try networkID(value.name, in: session))
+    attachment["Target"] = .string(try fetchNetworkID(value.name, in: session))
     attachment["Aliases"] = .strings(value.aliases.isEmpty ? nil : value.aliases)
     attachment["DriverOpts"] = .strings(value.driverOptions)
     return attachment
   }
 
-  static func networkID(_ name: String, in session: Session) throws(CLIError) -> String {
+  static func fetchNetworkID(_ name: String, in session: CLISession) throws(CLIError) -> String {
     try session.engine().get("/networks/\(pathEscaped(name))", ["scope": "swarm"])["Id"].string ?? ""
   }
 
   /// Parses `--secret` or `--config` values (`kind`) into references, looking up their IDs on the engine.
-  static func fileReferences(_ texts: [String], kind: String, in session: Session) throws(CLIError) -> [GoValue] {
-    var values: [FileReferenceValue] = []
+  static func parseFileReferences(_ texts: [String], kind: String, in session: CLISession) throws(CLIError) -> [GoValue] {
+    var values: [SecretOrConfigFlagValue] = []
     for text in texts {
-      do throws(FlagError) { values.append(try FileReferenceValue(text, kind: kind)) } catch { throw error.failure }
+      do throws(FlagError) { values.append(try SecretOrConfigFlagValue(text, kind: kind)) } catch { throw error.failure }
     }
-    return try resolve(values, kind: kind, in: session)
+    return try resolveFileReferences(values, kind: kind, in: session)
   }
 
   /// Looks up the IDs of secrets or configs and returns references to them.
-  static func resolve(
-    _ values: [FileReferenceValue], kind: String, in session: Session
+  static func resolveFileReferences(
+    _ values: [SecretOrConfigFlagValue], kind: String, in session: CLISession
   ) throws(CLIError) -> [GoValue] {
     if values.isEmpty { return [] }
     for (place, value) in values.enumerated() where values[..<place].contains(where: { $0.target == value.target }) {
       throw CLIError("duplicate \(kind) target for \(value.source) not allowed")
     }
     let isSecret = kind == "secret"
-    var filters = Filters()
+    var filters = APIListFilters()
     for value in values { filters.add("name", value.source) }
     let found = try session.engine().get("/\(kind)s", filters.query).array ?? []
     var references: [GoValue] = []
@@ -217,7 +217,7 @@ enum ServiceSpecParts {
   }
 
   /// Wraps references in the slice of pointers that a container spec holds.
-  static func referenceList(_ references: [GoValue], kind: String) -> GoValue {
+  static func makeReferenceSlice(_ references: [GoValue], kind: String) -> GoValue {
     let type = GoType.structure(engineStructs[kind == "secret" ? "swarm.SecretReference" : "swarm.ConfigReference"])
     return .slice(.pointer(type), references.isEmpty ? nil : references.map { .pointer(type, $0.target ?? $0) })
   }

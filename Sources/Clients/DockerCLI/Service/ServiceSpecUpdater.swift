@@ -6,33 +6,33 @@ import SimBase
 /// Source: docker/cli `cli/command/service/update.go` (`updateService`). **Differs from Docker:** environment variables
 /// keep their order, which the real CLI loses by storing them in a map.
 struct ServiceSpecUpdater {
-  let flags: Flags
-  let session: Session
+  let flags: ParsedFlags
+  let session: CLISession
 
   /// Applies each `service update` flag that was given to the service spec.
   mutating func apply(to spec: inout GoValue) throws(CLIError) {
-    changeMap("label", &spec["Labels"])
-    try changeContainer(&spec["TaskTemplate"]["ContainerSpec"])
-    try changeTask(&spec["TaskTemplate"])
-    if flags.isAnySet("network-add", "network-rm") { try changeNetworks(&spec) }
+    updateMapField("label", &spec["Labels"])
+    try updateContainerSpec(&spec["TaskTemplate"]["ContainerSpec"])
+    try updateTaskSpec(&spec["TaskTemplate"])
+    if flags.isAnySet("network-add", "network-rm") { try updateNetworks(&spec) }
     if flags.isSet("replicas") {
       guard spec["Mode"]["Replicated"].isTrue else {
         throw CLIError("replicas can only be used with replicated mode")
       }
-      spec["Mode"]["Replicated"]["Replicas"] = .uint(flags.uint("replicas"))
+      spec["Mode"]["Replicated"]["Replicas"] = .uint(flags.uintValue("replicas"))
     }
     for (prefix, field) in [("update", "UpdateConfig"), ("rollback", "RollbackConfig")] {
-      if let config = ServiceSpecParts.updateConfig(flags, prefix: prefix, over: dereferenced(spec[field])) {
+      if let config = ServiceSpecFieldBuilder.makeUpdateConfig(flags, prefix: prefix, over: dereferenced(spec[field])) {
         spec[field] = config
       }
     }
-    if flags.isSet("endpoint-mode") { spec["EndpointSpec"]["Mode"] = .string(flags.text("endpoint-mode")) }
-    if flags.isAnySet("publish-add", "publish-rm") { changePorts(&spec["EndpointSpec"]) }
+    if flags.isSet("endpoint-mode") { spec["EndpointSpec"]["Mode"] = .string(flags.stringValue("endpoint-mode")) }
+    if flags.isAnySet("publish-add", "publish-rm") { updatePublishedPorts(&spec["EndpointSpec"]) }
     for (kind, field) in [("secret", "Secrets"), ("config", "Configs")] {
       let current = spec["TaskTemplate"]["ContainerSpec"][field]
-      spec["TaskTemplate"]["ContainerSpec"][field] = try changedReferences(current, kind: kind)
+      spec["TaskTemplate"]["ContainerSpec"][field] = try updatedFileReferences(current, kind: kind)
     }
-    try ServiceSpecParts.resolveCredentialSpec(flags, &spec["TaskTemplate"]["ContainerSpec"], in: session)
+    try ServiceSpecFieldBuilder.resolveCredentialSpec(flags, &spec["TaskTemplate"]["ContainerSpec"], in: session)
   }
 
   /// Dereferences a Go pointer. Returns nil for a nil pointer or an empty value.
@@ -40,85 +40,85 @@ struct ServiceSpecUpdater {
     if case .pointer(_, let target) = value { target } else { value.isTrue ? value : nil }
   }
 
-  private func changeContainer(_ spec: inout GoValue) throws(CLIError) {
-    changeMap("container-label", &spec["Labels"])
+  private func updateContainerSpec(_ spec: inout GoValue) throws(CLIError) {
+    updateMapField("container-label", &spec["Labels"])
     for (flag, field) in [
       ("image", "Image"), ("workdir", "Dir"), ("user", "User"), ("hostname", "Hostname"), ("isolation", "Isolation"),
       ("stop-signal", "StopSignal"),
-    ] where flags.isSet(flag) { spec[field] = .string(flags.text(flag)) }
+    ] where flags.isSet(flag) { spec[field] = .string(flags.stringValue(flag)) }
     for (flag, field) in [("args", "Args"), ("entrypoint", "Command")] where flags.isSet(flag) {
-      spec[field] = .strings((try? shellWords(flags.text(flag))) ?? [])
+      spec[field] = .strings((try? splitShellWords(flags.stringValue(flag))) ?? [])
     }
     for (flag, field) in [("tty", "TTY"), ("read-only", "ReadOnly"), ("init", "Init")] where flags.isSet(flag) {
       spec[field] = .bool(flags.isOn(flag))
     }
-    try changeEnvironment(&spec)
-    try changeMounts(&spec)
-    changeMap("sysctl", &spec["Sysctls"])
-    if flags.isAnySet("ulimit-add", "ulimit-rm") { changeUlimits(&spec) }
-    if flags.isSet("oom-score-adj") { spec["OomScoreAdj"] = .int(flags.int("oom-score-adj")) }
-    if flags.isSet("stop-grace-period") { spec["StopGracePeriod"] = .duration(flags.duration("stop-grace-period")) }
-    changeList("group", &spec["Groups"])
+    try updateEnvironment(&spec)
+    try updateMounts(&spec)
+    updateMapField("sysctl", &spec["Sysctls"])
+    if flags.isAnySet("ulimit-add", "ulimit-rm") { updateUlimits(&spec) }
+    if flags.isSet("oom-score-adj") { spec["OomScoreAdj"] = .int(flags.intValue("oom-score-adj")) }
+    if flags.isSet("stop-grace-period") { spec["StopGracePeriod"] = .duration(flags.durationValue("stop-grace-period")) }
+    updateListField("group", &spec["Groups"])
     for (flag, field) in [("dns", "Nameservers"), ("dns-option", "Options"), ("dns-search", "Search")]
-    where flags.isAnySet(flag + "-add", flag + "-rm") { changeList(flag, &spec["DNSConfig"][field], eachOnce: true) }
-    if flags.isAnySet("host-add", "host-rm") { changeHosts(&spec) }
-    if ServiceSpecParts.hasHealthFlags(flags) { try changeHealth(&spec) }
-    if flags.isAnySet("cap-add", "cap-drop") { changeCapabilities(&spec) }
-    if let credential = ServiceSpecParts.credentialSpec(flags) { spec["Privileges"]["CredentialSpec"] = credential }
+    where flags.isAnySet(flag + "-add", flag + "-rm") { updateListField(flag, &spec["DNSConfig"][field], eachOnce: true) }
+    if flags.isAnySet("host-add", "host-rm") { updateExtraHosts(&spec) }
+    if ServiceSpecFieldBuilder.hasHealthFlags(flags) { try updateHealthcheck(&spec) }
+    if flags.isAnySet("cap-add", "cap-drop") { updateCapabilities(&spec) }
+    if let credential = ServiceSpecFieldBuilder.parseCredentialSpec(flags) { spec["Privileges"]["CredentialSpec"] = credential }
   }
 
-  private func changeTask(_ task: inout GoValue) throws(CLIError) {
-    if flags.isSet("limit-cpu") { task["Resources"]["Limits"]["NanoCPUs"] = cpus("limit-cpu") }
-    if flags.isSet("limit-memory") { task["Resources"]["Limits"]["MemoryBytes"] = .int(flags.size("limit-memory")) }
-    if flags.isSet("limit-pids") { task["Resources"]["Limits"]["Pids"] = .int(flags.int("limit-pids")) }
-    if flags.isSet("reserve-cpu") { task["Resources"]["Reservations"]["NanoCPUs"] = cpus("reserve-cpu") }
+  private func updateTaskSpec(_ task: inout GoValue) throws(CLIError) {
+    if flags.isSet("limit-cpu") { task["Resources"]["Limits"]["NanoCPUs"] = parseNanoCPUs("limit-cpu") }
+    if flags.isSet("limit-memory") { task["Resources"]["Limits"]["MemoryBytes"] = .int(flags.byteSizeValue("limit-memory")) }
+    if flags.isSet("limit-pids") { task["Resources"]["Limits"]["Pids"] = .int(flags.intValue("limit-pids")) }
+    if flags.isSet("reserve-cpu") { task["Resources"]["Reservations"]["NanoCPUs"] = parseNanoCPUs("reserve-cpu") }
     if flags.isSet("reserve-memory") {
-      task["Resources"]["Reservations"]["MemoryBytes"] = .int(flags.size("reserve-memory"))
+      task["Resources"]["Reservations"]["MemoryBytes"] = .int(flags.byteSizeValue("reserve-memory"))
     }
-    if flags.isAnySet("generic-resource-add", "generic-resource-rm") { try changeGenericResources(&task) }
-    if let policy = ServiceSpecParts.restartPolicy(flags, over: dereferenced(task["RestartPolicy"])) {
+    if flags.isAnySet("generic-resource-add", "generic-resource-rm") { try updateGenericResources(&task) }
+    if let policy = ServiceSpecFieldBuilder.makeRestartPolicy(flags, over: dereferenced(task["RestartPolicy"])) {
       task["RestartPolicy"] = policy
     }
-    if flags.isAnySet("constraint-add", "constraint-rm") { changeList("constraint", &task["Placement"]["Constraints"]) }
-    if flags.isAnySet("placement-pref-add", "placement-pref-rm") { changePreferences(&task) }
+    if flags.isAnySet("constraint-add", "constraint-rm") { updateListField("constraint", &task["Placement"]["Constraints"]) }
+    if flags.isAnySet("placement-pref-add", "placement-pref-rm") { updatePlacementPreferences(&task) }
     if flags.isSet("replicas-max-per-node") {
-      task["Placement"]["MaxReplicas"] = .uint(flags.uint("replicas-max-per-node"))
+      task["Placement"]["MaxReplicas"] = .uint(flags.uintValue("replicas-max-per-node"))
     }
-    if flags.isSet("log-driver"), !flags.text("log-driver").isEmpty {
+    if flags.isSet("log-driver"), !flags.stringValue("log-driver").isEmpty {
       var driver = GoValue.zero("swarm.Driver")
-      driver["Name"] = .string(flags.text("log-driver"))
-      driver["Options"] = .strings(flags.map("log-opt"))
+      driver["Name"] = .string(flags.stringValue("log-driver"))
+      driver["Options"] = .strings(flags.keyValueMap("log-opt"))
       task["LogDriver"] = driver
     }
     if flags.isOn("force") { task["ForceUpdate"] = .uint(UInt64(task["ForceUpdate"].integer ?? 0) + 1) }
   }
 
-  private func cpus(_ flag: String) -> GoValue { .int((try? parsedCPUs(flags.text(flag))) ?? 0) }
+  private func parseNanoCPUs(_ flag: String) -> GoValue { .int((try? parseCPUCount(flags.stringValue(flag))) ?? 0) }
 
   /// Updates a map such as labels: removes the `-rm` keys, then sets the `-add` pairs.
-  private func changeMap(_ flag: String, _ field: inout GoValue) {
+  private func updateMapField(_ flag: String, _ field: inout GoValue) {
     guard flags.isAnySet(flag + "-add", flag + "-rm") else { return }
     var entries = field.textMap
-    for key in flags.list(flag + "-rm") { entries.removeValue(key) }
-    for (key, value) in flags.map(flag + "-add") { entries[key] = value }
+    for key in flags.allValues(flag + "-rm") { entries.removeValue(key) }
+    for (key, value) in flags.keyValueMap(flag + "-add") { entries[key] = value }
     field = .strings(entries)
   }
 
   /// Updates a string list: adds, removes, then sorts. Duplicates are kept, as in Docker, unless `eachOnce`.
-  private func changeList(_ flag: String, _ field: inout GoValue, eachOnce: Bool = false) {
+  private func updateListField(_ flag: String, _ field: inout GoValue, eachOnce: Bool = false) {
     guard flags.isAnySet(flag + "-add", flag + "-rm") else { return }
-    let removed = flags.list(flag + "-rm")
-    let texts = (field.texts + flags.list(flag + "-add")).filter { !removed.contains($0) }
+    let removed = flags.allValues(flag + "-rm")
+    let texts = (field.texts + flags.allValues(flag + "-add")).filter { !removed.contains($0) }
     field = .strings(eachOnce ? Set(texts).sorted() : texts.sorted())
   }
 
-  private func changeEnvironment(_ spec: inout GoValue) throws(CLIError) {
+  private func updateEnvironment(_ spec: inout GoValue) throws(CLIError) {
     guard flags.isAnySet("env-add", "env-rm") else { return }
-    func name(_ variable: String) -> String { variable.cut("=")?.before ?? variable }
-    let removed = flags.list("env-rm")
-    var variables = spec["Env"].texts.filter { !removed.contains(name($0)) }
-    for variable in try Environment.variables(files: [], flags: flags.list("env-add"), in: session.host) {
-      if let place = variables.firstIndex(where: { name($0) == name(variable) }) {
+    func variableName(_ variable: String) -> String { variable.splitOnce("=")?.before ?? variable }
+    let removed = flags.allValues("env-rm")
+    var variables = spec["Env"].texts.filter { !removed.contains(variableName($0)) }
+    for variable in try EnvVariableReader.collectVariables(files: [], flags: flags.allValues("env-add"), in: session.host) {
+      if let place = variables.firstIndex(where: { variableName($0) == variableName(variable) }) {
         variables[place] = variable
       } else {
         variables.append(variable)
@@ -127,11 +127,11 @@ struct ServiceSpecUpdater {
     spec["Env"] = .strings(variables)
   }
 
-  private func changeMounts(_ spec: inout GoValue) throws(CLIError) {
+  private func updateMounts(_ spec: inout GoValue) throws(CLIError) {
     guard flags.isAnySet("mount-add", "mount-rm") || !spec["Mounts"].elements.isEmpty else { return }
     var mounts: [GoValue] = []
-    for text in flags.list("mount-add") {
-      guard let mount = try? MountValue.parse(text, session.host) else { continue }
+    for text in flags.allValues("mount-add") {
+      guard let mount = try? MountFlagParser.parse(text, session.host) else { continue }
       if mounts.contains(where: { $0["Target"].string == mount["Target"].string }) {
         throw CLIError("duplicate mount target")
       }
@@ -139,7 +139,7 @@ struct ServiceSpecUpdater {
     }
     let replaced = mounts.map { $0["Target"].string }
     mounts += spec["Mounts"].elements.filter { !replaced.contains($0["Target"].string) }
-    let removed = flags.list("mount-rm")
+    let removed = flags.allValues("mount-rm")
     mounts.removeAll { removed.contains($0["Target"].string ?? "") }
     spec["Mounts"].elements = mounts.sorted { a, b in
       let x = a["Source"].string ?? ""
@@ -148,21 +148,21 @@ struct ServiceSpecUpdater {
     }
   }
 
-  private func changeUlimits(_ spec: inout GoValue) {
-    let removed = flags.list("ulimit-rm")
+  private func updateUlimits(_ spec: inout GoValue) {
+    let removed = flags.allValues("ulimit-rm")
     var limits = SortedMap<String, GoValue>()
     for limit in spec["Ulimits"].elements where !removed.contains(limit["Name"].string ?? "") {
       limits[limit["Name"].string ?? ""] = limit
     }
-    for limit in flags.list("ulimit-add").compactMap({ try? parsedUlimit($0) }) {
+    for limit in flags.allValues("ulimit-add").compactMap({ try? parseUlimit($0) }) {
       limits[limit["Name"].string ?? ""] = limit
     }
     spec["Ulimits"].elements = limits.values
   }
 
   /// Applies `--host-rm` (`name` or `name:ip`) and `--host-add`. An address keeps its names that are not removed.
-  private func changeHosts(_ spec: inout GoValue) {
-    let removed = flags.list("host-rm").map { $0.cut(":") ?? (before: $0, after: "") }
+  private func updateExtraHosts(_ spec: inout GoValue) {
+    let removed = flags.allValues("host-rm").map { $0.splitOnce(":") ?? (before: $0, after: "") }
     var hosts: [String] = []
     for entry in spec["Hosts"].texts {
       let words = entry.split(separator: " ").map(String.init)
@@ -172,22 +172,22 @@ struct ServiceSpecUpdater {
       }
       if !names.isEmpty { hosts.append(([address] + names).joined(separator: " ")) }
     }
-    hosts += flags.list("host-add").compactMap(hostAddress).map { "\($0.address) \($0.name)" }
+    hosts += flags.allValues("host-add").compactMap(parseHostMapping).map { "\($0.address) \($0.name)" }
     var distinct: [String] = []
     for entry in hosts where !distinct.contains(entry) { distinct.append(entry) }
     spec["Hosts"] = .strings(distinct)
   }
 
-  private func changeHealth(_ spec: inout GoValue) throws(CLIError) {
+  private func updateHealthcheck(_ spec: inout GoValue) throws(CLIError) {
     if flags.isOn("no-healthcheck") {
-      if let none = try ServiceSpecParts.healthcheck(flags) { spec["Healthcheck"] = none }
+      if let none = try ServiceSpecFieldBuilder.makeHealthcheck(flags) { spec["Healthcheck"] = none }
       return
     }
     var health = dereferenced(spec["Healthcheck"]) ?? .zero("container.HealthConfig")
     if health["Test"].texts.first == "NONE" { health["Test"] = .slice(.string, nil) }
-    ServiceSpecParts.applyHealthTimingFlags(flags, &health)
+    ServiceSpecFieldBuilder.applyHealthTimingFlags(flags, &health)
     if flags.isSet("health-cmd") {
-      let command = flags.text("health-cmd")
+      let command = flags.stringValue("health-cmd")
       health["Test"] = .strings(command.isEmpty ? nil : ["CMD-SHELL", command])
     }
     spec["Healthcheck"] = health
@@ -195,11 +195,11 @@ struct ServiceSpecUpdater {
 
   /// Applies `--cap-add` and `--cap-drop`. Adding wins over dropping, and `RESET` first empties a list. A capability in
   /// the opposite list is only removed from that list, so an added capability must be dropped twice to be dropped.
-  private func changeCapabilities(_ spec: inout GoValue) {
+  private func updateCapabilities(_ spec: inout GoValue) {
     var adds = Set(spec["CapabilityAdd"].texts)
     var drops = Set(spec["CapabilityDrop"].texts)
-    var toAdd = normalizedCapabilities(flags.list("cap-add"))
-    var toDrop = normalizedCapabilities(flags.list("cap-drop"))
+    var toAdd = normalizedCapabilities(flags.allValues("cap-add"))
+    var toDrop = normalizedCapabilities(flags.allValues("cap-drop"))
     if toAdd.contains("RESET") { adds = [] }
     if toDrop.contains("RESET") { drops = [] }
     toAdd.removeAll { $0 == "RESET" }
@@ -211,14 +211,14 @@ struct ServiceSpecUpdater {
     spec["CapabilityDrop"] = .strings(settled.drop)
   }
 
-  private func changeGenericResources(_ task: inout GoValue) throws(CLIError) {
+  private func updateGenericResources(_ task: inout GoValue) throws(CLIError) {
     var resources = task["Resources"]["Reservations"]["GenericResources"].elements
-    func kind(_ resource: GoValue) -> String { resource["DiscreteResourceSpec"]["Kind"].string ?? "" }
-    let added = try ServiceSpecParts.genericResources(flags.list("generic-resource-add")).elements
-    resources.removeAll { added.map(kind).contains(kind($0)) }
+    func resourceKind(_ resource: GoValue) -> String { resource["DiscreteResourceSpec"]["Kind"].string ?? "" }
+    let added = try ServiceSpecFieldBuilder.parseGenericResources(flags.allValues("generic-resource-add")).elements
+    resources.removeAll { added.map(resourceKind).contains(resourceKind($0)) }
     resources += added
-    for name in flags.list("generic-resource-rm") {
-      guard let place = resources.firstIndex(where: { kind($0) == name }) else {
+    for name in flags.allValues("generic-resource-rm") {
+      guard let place = resources.firstIndex(where: { resourceKind($0) == name }) else {
         throw CLIError("could not find generic-resource `\(name)` to remove it")
       }
       resources.remove(at: place)
@@ -226,27 +226,27 @@ struct ServiceSpecUpdater {
     task["Resources"]["Reservations"]["GenericResources"].elements = resources
   }
 
-  private func changePreferences(_ task: inout GoValue) {
-    let removed = flags.list("placement-pref-rm").compactMap { $0.cut("=")?.after }
+  private func updatePlacementPreferences(_ task: inout GoValue) {
+    let removed = flags.allValues("placement-pref-rm").compactMap { $0.splitOnce("=")?.after }
     let kept = task["Placement"]["Preferences"].elements.filter { preference in
       !removed.contains(preference["Spread"]["SpreadDescriptor"].string ?? "")
     }
-    let added = ServiceSpecParts.preferences(flags.list("placement-pref-add")).elements
+    let added = ServiceSpecFieldBuilder.parsePlacementPreferences(flags.allValues("placement-pref-add")).elements
     task["Placement"]["Preferences"].elements = kept + added
   }
 
-  private func changeNetworks(_ spec: inout GoValue) throws(CLIError) {
+  private func updateNetworks(_ spec: inout GoValue) throws(CLIError) {
     var networks = spec["TaskTemplate"]["Networks"].elements
     if networks.isEmpty { networks = spec["Networks"].elements }
     spec["Networks"] = .slice(.structure(engineStructs["swarm.NetworkAttachmentConfig"]), nil)
-    for name in flags.list("network-rm") {
-      let id = try ServiceSpecParts.networkID(name, in: session)
+    for name in flags.allValues("network-rm") {
+      let id = try ServiceSpecFieldBuilder.fetchNetworkID(name, in: session)
       networks.removeAll { $0["Target"].string == id }
     }
-    for text in flags.list("network-add") {
-      let attachment = try ServiceSpecParts.attachment(text, in: session)
+    for text in flags.allValues("network-add") {
+      let attachment = try ServiceSpecFieldBuilder.makeNetworkAttachment(text, in: session)
       if networks.contains(where: { $0["Target"].string == attachment["Target"].string }) {
-        throw CLIError("service is already attached to network \((try? NetworkValue(text))?.name ?? text)")
+        throw CLIError("service is already attached to network \((try? NetworkFlagValue(text))?.name ?? text)")
       }
       networks.append(attachment)
     }
@@ -255,8 +255,8 @@ struct ServiceSpecUpdater {
     }
   }
 
-  private func changePorts(_ endpoint: inout GoValue) {
-    func words(_ port: GoValue) -> (published: String, target: String, transport: String, mode: String) {
+  private func updatePublishedPorts(_ endpoint: inout GoValue) {
+    func portFields(_ port: GoValue) -> (published: String, target: String, transport: String, mode: String) {
       let transport = port["Protocol"].string ?? ""
       let mode = port["PublishMode"].string ?? ""
       return (
@@ -264,28 +264,28 @@ struct ServiceSpecUpdater {
         mode.isEmpty ? "ingress" : mode
       )
     }
-    func key(_ port: GoValue) -> String {
-      let w = words(port)
+    func portKey(_ port: GoValue) -> String {
+      let w = portFields(port)
       return "\(w.published):\(w.target)/\(w.transport)/\(w.mode)"
     }
-    let removed = flags.list("publish-rm").flatMap { (try? PublishedPorts.parse($0)) ?? [] }.map(words)
+    let removed = flags.allValues("publish-rm").flatMap { (try? PublishFlagParser.parse($0)) ?? [] }.map(portFields)
     let current = endpoint["Ports"].elements
     var ports = current.filter { port in
-      let mine = words(port)
+      let mine = portFields(port)
       return !removed.contains { $0.target == mine.target && $0.transport == mine.transport && $0.mode == mine.mode }
     }
-    let known = Set(current.map(key))
-    ports += flags.list("publish-add").flatMap { (try? PublishedPorts.parse($0)) ?? [] }.filter {
-      !known.contains(key($0))
+    let known = Set(current.map(portKey))
+    ports += flags.allValues("publish-add").flatMap { (try? PublishFlagParser.parse($0)) ?? [] }.filter {
+      !known.contains(portKey($0))
     }
-    endpoint["Ports"].elements = ports.sorted { key($0) < key($1) }
+    endpoint["Ports"].elements = ports.sorted { portKey($0) < portKey($1) }
   }
 
-  private func changedReferences(_ current: GoValue, kind: String) throws(CLIError) -> GoValue {
-    let removed = flags.list("\(kind)-rm")
+  private func updatedFileReferences(_ current: GoValue, kind: String) throws(CLIError) -> GoValue {
+    let removed = flags.allValues("\(kind)-rm")
     let name = kind == "secret" ? "SecretName" : "ConfigName"
     let kept = current.elements.filter { !removed.contains($0[name].string ?? "") }
-    let added = try ServiceSpecParts.fileReferences(flags.list("\(kind)-add"), kind: kind, in: session)
-    return ServiceSpecParts.referenceList(kept + added, kind: kind)
+    let added = try ServiceSpecFieldBuilder.parseFileReferences(flags.allValues("\(kind)-add"), kind: kind, in: session)
+    return ServiceSpecFieldBuilder.makeReferenceSlice(kept + added, kind: kind)
   }
 }

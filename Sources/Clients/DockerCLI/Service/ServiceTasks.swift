@@ -3,17 +3,17 @@ import EngineTypes
 /// `docker service ps`: lists the tasks of services.
 ///
 /// Source: docker/cli `cli/command/service/ps.go`.
-enum ServiceTasks {
-  static let command = Command(
+enum ServicePsCommand {
+  static let command = CLICommand(
     use: "ps [OPTIONS] SERVICE [SERVICE...]", short: "List the tasks of one or more services", arity: .atLeast(1),
-    options: TaskListing.options + [
+    options: TaskTablePrinter.options + [
       SharedOptions.taskFormat, Option("quiet", "q", .bool, "Only display task IDs"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
-    var byID = Filters()
-    var byName = Filters()
+    var byID = APIListFilters()
+    var byName = APIListFilters()
     for name in call.arguments {
       byID.add("id", name)
       byName.add("name", name)
@@ -24,7 +24,7 @@ enum ServiceTasks {
     var failures = CLIErrorCollector()
     for name in call.arguments {
       do throws(CLIError) {
-        if let id = try lookUp(name, byID: found, byName: named) {
+        if let id = try findServiceID(name, byID: found, byName: named) {
           filters.add("service", id)
         } else {
           failures.record(CLIError("no such service: \(name)"))
@@ -37,16 +37,16 @@ enum ServiceTasks {
     if filters.contains("node") {
       let nodes = filters.values("node")
       filters.remove("node")
-      for node in nodes { filters.add("node", try nodeReference(node, engine)) }
+      for node in nodes { filters.add("node", try resolveNodeReference(node, engine)) }
     }
     let tasks = try engine.get("/tasks", filters.query).array ?? []
     let isTruncated = !call.flags.isOn("no-trunc") && !call.flags.isOn("quiet")
-    try TaskListing(call, isTruncated: isTruncated).print(tasks)
+    try TaskTablePrinter(call, isTruncated: isTruncated).print(tasks)
     try failures.throwIfAny()
   }
 
   /// Finds a service's ID by full ID, then by name, then by ID prefix. Returns nil if nothing matches.
-  private static func lookUp(_ name: String, byID: [JSON], byName: [JSON]) throws(CLIError) -> String? {
+  private static func findServiceID(_ name: String, byID: [JSON], byName: [JSON]) throws(CLIError) -> String? {
     if let exact = byID.first(where: { $0["ID"].string == name }) { return exact["ID"].string }
     if let exact = byName.first(where: { $0["Spec"]["Name"].string == name }) { return exact["ID"].string }
     let prefixed = byID.filter { ($0["ID"].string ?? "").hasPrefix(name) }

@@ -2,56 +2,56 @@ import EngineTypes
 import SimBase
 
 /// Conversion of a service's container spec.
-extension StackConverter {
+extension StackServiceConverter {
   /// Returns a service's container spec, without its mounts, health check and privileges.
-  func container(_ service: JSON) throws(CLIError) -> GoValue {
+  func makeContainerSpec(_ service: JSON) throws(CLIError) -> GoValue {
     var spec = GoValue.zero("swarm.ContainerSpec")
-    func text(_ key: String, _ field: String) { spec[field] = .string(service[key].string ?? "") }
-    func truth(_ key: String, _ field: String) { spec[field] = .bool(service[key].bool ?? false) }
-    func optional(_ texts: [String]) -> GoValue { .strings(texts.isEmpty ? nil : texts) }
-    text("image", "Image")
-    spec["Labels"] = .strings(namespace.labels(service["labels"]))
-    spec["Command"] = optional(service["entrypoint"].texts)
-    spec["Args"] = optional(service["command"].texts)
-    text("hostname", "Hostname")
-    spec["Env"] = optional(environment(service["environment"]))
-    text("working_dir", "Dir")
-    text("user", "User")
+    func copyStringField(_ key: String, _ field: String) { spec[field] = .string(service[key].string ?? "") }
+    func copyBoolField(_ key: String, _ field: String) { spec[field] = .bool(service[key].bool ?? false) }
+    func stringsOrNil(_ texts: [String]) -> GoValue { .strings(texts.isEmpty ? nil : texts) }
+    copyStringField("image", "Image")
+    spec["Labels"] = .strings(namespace.addingStackLabel(service["labels"]))
+    spec["Command"] = stringsOrNil(service["entrypoint"].texts)
+    spec["Args"] = stringsOrNil(service["command"].texts)
+    copyStringField("hostname", "Hostname")
+    spec["Env"] = stringsOrNil(formatEnvironment(service["environment"]))
+    copyStringField("working_dir", "Dir")
+    copyStringField("user", "User")
     if let isInit = service["init"].bool { spec["Init"] = .bool(isInit) }
-    text("stop_signal", "StopSignal")
-    truth("tty", "TTY")
-    truth("stdin_open", "OpenStdin")
-    truth("read_only", "ReadOnly")
-    if let grace = duration(service["stop_grace_period"]) { spec["StopGracePeriod"] = .duration(grace) }
-    spec["Hosts"] = optional(hosts(service["extra_hosts"]))
+    copyStringField("stop_signal", "StopSignal")
+    copyBoolField("tty", "TTY")
+    copyBoolField("stdin_open", "OpenStdin")
+    copyBoolField("read_only", "ReadOnly")
+    if let grace = decodeDuration(service["stop_grace_period"]) { spec["StopGracePeriod"] = .duration(grace) }
+    spec["Hosts"] = stringsOrNil(convertExtraHosts(service["extra_hosts"]))
     let dns = service["dns"].texts
     let search = service["dns_search"].texts
     if !service["dns"].isNull || !service["dns_search"].isNull {
-      spec["DNSConfig"]["Nameservers"] = optional(dns)
-      spec["DNSConfig"]["Search"] = optional(search)
+      spec["DNSConfig"]["Nameservers"] = stringsOrNil(dns)
+      spec["DNSConfig"]["Search"] = stringsOrNil(search)
     }
-    text("isolation", "Isolation")
+    copyStringField("isolation", "Isolation")
     spec["Sysctls"] = .strings(service["sysctls"].textTable)
     let capabilities = effectiveCapabilities(
       add: service["cap_add"].texts, drop: service["cap_drop"].texts)
-    spec["CapabilityAdd"] = optional(capabilities.add)
-    spec["CapabilityDrop"] = optional(capabilities.drop)
-    spec["Ulimits"].elements = ulimits(service["ulimits"])
-    spec["Secrets"] = list(try references(service["secrets"], kind: "secret", file.secrets), kind: "secret")
-    var configs = try references(service["configs"], kind: "config", file.configs)
+    spec["CapabilityAdd"] = stringsOrNil(capabilities.add)
+    spec["CapabilityDrop"] = stringsOrNil(capabilities.drop)
+    spec["Ulimits"].elements = convertUlimits(service["ulimits"])
+    spec["Secrets"] = makeSortedReferenceSlice(try resolveFileReferences(service["secrets"], kind: "secret", file.secrets), kind: "secret")
+    var configs = try resolveFileReferences(service["configs"], kind: "config", file.configs)
     if let key = service["credential_spec"]["config"].string {
-      configs.append(try ServiceSpecParts.runtimeConfig(try name(of: key, kind: "config", file.configs), in: session))
+      configs.append(try ServiceSpecFieldBuilder.makeRuntimeConfigReference(try fullObjectName(of: key, kind: "config", file.configs), in: session))
     }
-    spec["Configs"] = list(configs, kind: "config")
+    spec["Configs"] = makeSortedReferenceSlice(configs, kind: "config")
     return spec
   }
 
-  private func environment(_ json: JSON) -> [String] {
+  private func formatEnvironment(_ json: JSON) -> [String] {
     (json.fields ?? []).map { field in field.value.string.map { "\(field.key)=\($0)" } ?? field.key }.sorted()
   }
 
   /// Converts a `credential_spec` into `swarm.Privileges`. A config is referred to by its ID.
-  func privileges(_ json: JSON, configs: [GoValue]) throws(CLIError) -> GoValue {
+  func convertPrivileges(_ json: JSON, configs: [GoValue]) throws(CLIError) -> GoValue {
     var privileges = GoValue.zero("swarm.Privileges")
     let given = ["Config", "File", "Registry"].filter { !json.field($0).isNull }
     guard let last = given.last, var value = json.field(last).string else { return privileges }
@@ -60,7 +60,7 @@ extension StackConverter {
       throw CLIError("invalid credential spec: cannot specify both \(others) and \(last.goQuoted)")
     }
     if last == "Config" {
-      guard let config = configs.first(where: { [value, namespace.scoped(value)].contains($0["ConfigName"].string) })
+      guard let config = configs.first(where: { [value, namespace.prefixedName(value)].contains($0["ConfigName"].string) })
       else {
         throw CLIError("invalid credential spec: spec specifies config \(value), but no such config can be found")
       }
@@ -70,7 +70,7 @@ extension StackConverter {
     return privileges
   }
 
-  func healthcheck(_ json: JSON) throws(CLIError) -> GoValue? {
+  func convertHealthcheck(_ json: JSON) throws(CLIError) -> GoValue? {
     if json.isNull { return nil }
     var health = GoValue.zero("container.HealthConfig")
     if json["disable"].bool == true {
@@ -82,16 +82,16 @@ extension StackConverter {
     for (key, field) in [
       ("interval", "Interval"), ("timeout", "Timeout"), ("start_period", "StartPeriod"),
       ("start_interval", "StartInterval"),
-    ] { health[field] = .duration(duration(json[key]) ?? .zero) }
+    ] { health[field] = .duration(decodeDuration(json[key]) ?? .zero) }
     health["Retries"] = .int(json["retries"].int ?? 0)
     return health
   }
 
-  private func hosts(_ json: JSON) -> [String] {
-    json.texts.compactMap { $0.cut(":") }.map { name, address in "\(address) \(name)" }
+  private func convertExtraHosts(_ json: JSON) -> [String] {
+    json.texts.compactMap { $0.splitOnce(":") }.map { name, address in "\(address) \(name)" }
   }
 
-  private func ulimits(_ json: JSON) -> [GoValue] {
+  private func convertUlimits(_ json: JSON) -> [GoValue] {
     let type = GoType.structure(engineStructs["units.Ulimit"])
     return (json.fields ?? []).sorted { $0.key < $1.key }.map { field in
       var limit = type.zero
@@ -103,29 +103,29 @@ extension StackConverter {
   }
 
   /// Returns references to a service's secrets or configs, looking up their IDs on the engine.
-  private func references(_ json: JSON, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError) -> [GoValue]
+  private func resolveFileReferences(_ json: JSON, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError) -> [GoValue]
   {
-    var values: [FileReferenceValue] = []
+    var values: [SecretOrConfigFlagValue] = []
     for entry in json.array ?? [] {
       let source = entry["source"].string ?? ""
-      var value = FileReferenceValue(source: try name(of: source, kind: kind, declared))
+      var value = SecretOrConfigFlagValue(source: try fullObjectName(of: source, kind: kind, declared))
       value.target = entry["target"].string ?? source
       value.uid = entry["uid"].string ?? "0"
       value.gid = entry["gid"].string ?? "0"
       value.mode = entry["mode"].int.map { UInt64(clamping: $0) } ?? 0o444
       values.append(value)
     }
-    return try ServiceSpecParts.resolve(values, kind: kind, in: session)
+    return try ServiceSpecFieldBuilder.resolveFileReferences(values, kind: kind, in: session)
   }
 
-  private func name(of key: String, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError) -> String {
+  private func fullObjectName(of key: String, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError) -> String {
     guard let object = declared[key] else { throw CLIError("undefined \(kind) \(key.goQuoted)") }
-    return namespace.name(of: object, key)
+    return namespace.fullName(of: object, key)
   }
 
-  private func list(_ references: [GoValue], kind: String) -> GoValue {
+  private func makeSortedReferenceSlice(_ references: [GoValue], kind: String) -> GoValue {
     let name = capitalizedWord(kind) + "Name"
-    return ServiceSpecParts.referenceList(
+    return ServiceSpecFieldBuilder.makeReferenceSlice(
       references.sorted { ($0[name].string ?? "") < ($1[name].string ?? "") }, kind: kind)
   }
 }

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 
 /// Conversion of a service's mounts.
-extension StackConverter {
+extension StackServiceConverter {
   /// For each mount type, the options that are incompatible with it, in the order in which Docker checks them.
   private static let incompatibleOptions = [
     "volume": ["tmpfs", "bind"], "bind": ["volume", "tmpfs"], "tmpfs": ["bind", "volume"],
@@ -10,9 +10,9 @@ extension StackConverter {
     "image": ["volume", "bind", "tmpfs"], "cluster": ["tmpfs", "bind", "volume"],
   ]
 
-  func mount(_ json: JSON) throws(CLIError) -> GoValue {
+  func convertMount(_ json: JSON) throws(CLIError) -> GoValue {
     let type = json["type"].string ?? "volume"
-    try check(json, as: type)
+    try validateMount(json, as: type)
     var mount = GoValue.zero("mount.Mount")
     for key in ["type", "source", "target", "consistency"] {
       mount[capitalizedWord(key)] = .string(json[key].string ?? "")
@@ -26,12 +26,12 @@ extension StackConverter {
       return mount
     }
     guard let declared = file.volumes[source] else { throw CLIError("undefined volume \(source.goQuoted)") }
-    mount["Source"] = .string(namespace.name(of: declared, source))
-    if type == "volume" { mount["VolumeOptions"] = volumeOptions(json["volume"], of: declared) }
+    mount["Source"] = .string(namespace.fullName(of: declared, source))
+    if type == "volume" { mount["VolumeOptions"] = convertVolumeOptions(json["volume"], of: declared) }
     return mount
   }
 
-  private func check(_ json: JSON, as type: String) throws(CLIError) {
+  private func validateMount(_ json: JSON, as type: String) throws(CLIError) {
     guard let foreign = Self.incompatibleOptions[type] else {
       throw CLIError("volume type must be volume, bind, tmpfs, npipe, or cluster")
     }
@@ -41,12 +41,12 @@ extension StackConverter {
     for key in foreign where !json[key].isNull { throw CLIError("\(key) options are incompatible with type \(type)") }
   }
 
-  private func volumeOptions(_ json: JSON, of declared: JSON) -> GoValue {
+  private func convertVolumeOptions(_ json: JSON, of declared: JSON) -> GoValue {
     var options = GoValue.zero("mount.VolumeOptions")
     options["NoCopy"] = .bool(json["nocopy"].bool ?? false)
     options["Subpath"] = .string(json["subpath"].string ?? "")
     if declared["external"].bool == true { return options }
-    options["Labels"] = .strings(namespace.labels(declared["labels"]))
+    options["Labels"] = .strings(namespace.addingStackLabel(declared["labels"]))
     if !declared["driver"].isNull || !declared["driver_opts"].isNull {
       options["DriverConfig"]["Name"] = .string(declared["driver"].string ?? "")
       options["DriverConfig"]["Options"] = .strings(declared["driver_opts"].textTable)

@@ -5,30 +5,30 @@ import SimBase
 /// `+Container` the container spec, and `+Mounts` the mounts.
 ///
 /// Source: docker/cli `cli/compose/convert` (`service.go`, `compose.go`, `volume.go`).
-struct StackConverter {
+struct StackServiceConverter {
   let namespace: StackNamespace
-  let file: ComposeFile
-  let session: Session
+  let file: MergedStackFile
+  let session: CLISession
 
   /// Returns the `swarm.ServiceSpec` for a service.
-  func serviceSpec(_ name: String, _ service: JSON) throws(CLIError) -> GoValue {
+  func makeServiceSpec(_ name: String, _ service: JSON) throws(CLIError) -> GoValue {
     let deploy = service["deploy"]
     var spec = GoValue.zero("swarm.ServiceSpec")
-    var labels = namespace.labels(deploy["labels"])
+    var labels = namespace.addingStackLabel(deploy["labels"])
     labels[StackNamespace.imageLabel] = service["image"].string ?? ""
-    spec["Name"] = .string(namespace.scoped(name))
+    spec["Name"] = .string(namespace.prefixedName(name))
     spec["Labels"] = .strings(labels)
     // The steps that can fail run in Docker's order, so that the same error is reported first.
-    var container = try container(service)
-    spec["Mode"] = try mode(deploy)
-    container["Mounts"].elements = try (service["volumes"].array ?? []).map(mount)
+    var container = try makeContainerSpec(service)
+    spec["Mode"] = try convertServiceMode(deploy)
+    container["Mounts"].elements = try (service["volumes"].array ?? []).map(convertMount)
     var task = GoValue.zero("swarm.TaskSpec")
-    task["Resources"] = try resources(deploy["resources"])
-    if let policy = try restartPolicy(service) { task["RestartPolicy"] = policy }
-    if let health = try healthcheck(service["healthcheck"]) { container["Healthcheck"] = health }
-    task["Placement"] = placement(deploy["placement"])
-    task["Networks"] = try networks(name, service["networks"])
-    container["Privileges"] = try privileges(service["credential_spec"], configs: container["Configs"].elements)
+    task["Resources"] = try convertResources(deploy["resources"])
+    if let policy = try convertRestartPolicy(service) { task["RestartPolicy"] = policy }
+    if let health = try convertHealthcheck(service["healthcheck"]) { container["Healthcheck"] = health }
+    task["Placement"] = convertPlacement(deploy["placement"])
+    task["Networks"] = try convertNetworkAttachments(name, service["networks"])
+    container["Privileges"] = try convertPrivileges(service["credential_spec"], configs: container["Configs"].elements)
     task["ContainerSpec"] = container
     let logging = service["logging"]
     if !logging.isNull {
@@ -36,15 +36,15 @@ struct StackConverter {
       task["LogDriver"]["Options"] = .strings(logging["options"].textTable)
     }
     spec["TaskTemplate"] = task
-    if let config = updateConfig(deploy["update_config"]) { spec["UpdateConfig"] = config }
-    if let config = updateConfig(deploy["rollback_config"]) { spec["RollbackConfig"] = config }
+    if let config = convertUpdateConfig(deploy["update_config"]) { spec["UpdateConfig"] = config }
+    if let config = convertUpdateConfig(deploy["rollback_config"]) { spec["RollbackConfig"] = config }
     spec["EndpointSpec"] = .zero("swarm.EndpointSpec")
     spec["EndpointSpec"]["Mode"] = .string(deploy["endpoint_mode"].string?.lowercased() ?? "")
-    spec["EndpointSpec"]["Ports"].elements = ports(service["ports"])
+    spec["EndpointSpec"]["Ports"].elements = convertPorts(service["ports"])
     return spec
   }
 
-  private func mode(_ deploy: JSON) throws(CLIError) -> GoValue {
+  private func convertServiceMode(_ deploy: JSON) throws(CLIError) -> GoValue {
     var mode = GoValue.zero("swarm.ServiceMode")
     let replicas = deploy["replicas"].int.map { GoValue.uint(UInt64(clamping: $0)) }
     let word = deploy["mode"].string ?? ""
@@ -67,14 +67,14 @@ struct StackConverter {
     return mode
   }
 
-  func duration(_ json: JSON) -> Duration? { json.int.map { .nanoseconds($0) } }
+  func decodeDuration(_ json: JSON) -> Duration? { json.int.map { .nanoseconds($0) } }
 
-  private func resources(_ json: JSON) throws(CLIError) -> GoValue {
+  private func convertResources(_ json: JSON) throws(CLIError) -> GoValue {
     var resources = GoValue.zero("swarm.ResourceRequirements")
-    func amounts(_ json: JSON, _ type: String) throws(CLIError) -> GoValue {
+    func convertCPUAndMemory(_ json: JSON, _ type: String) throws(CLIError) -> GoValue {
       var value = GoValue.zero(type)
       do throws(FlagError) {
-        if let cpus = json["cpus"].string { value["NanoCPUs"] = .int(try parsedCPUs(cpus)) }
+        if let cpus = json["cpus"].string { value["NanoCPUs"] = .int(try parseCPUCount(cpus)) }
       } catch {
         throw error.failure
       }
@@ -82,11 +82,11 @@ struct StackConverter {
       return value
     }
     if !json["limits"].isNull {
-      resources["Limits"] = try amounts(json["limits"], "swarm.Limit")
+      resources["Limits"] = try convertCPUAndMemory(json["limits"], "swarm.Limit")
       resources["Limits"]["Pids"] = .int(json["limits"]["pids"].int ?? 0)
     }
     if !json["reservations"].isNull {
-      var reserved = try amounts(json["reservations"], "swarm.Resources")
+      var reserved = try convertCPUAndMemory(json["reservations"], "swarm.Resources")
       reserved["GenericResources"].elements = (json["reservations"]["generic_resources"].array ?? []).map { entry in
         // Go's decoder matches keys case-insensitively.
         GoValue(["DiscreteResourceSpec": entry["discrete_resource_spec"]], as: "swarm.GenericResource")
@@ -96,18 +96,18 @@ struct StackConverter {
     return resources
   }
 
-  private func restartPolicy(_ service: JSON) throws(CLIError) -> GoValue? {
+  private func convertRestartPolicy(_ service: JSON) throws(CLIError) -> GoValue? {
     let json = service["deploy"]["restart_policy"]
     var policy = GoValue.zero("swarm.RestartPolicy")
     if !json.isNull {
       policy["Condition"] = .string(json["condition"].string ?? "")
-      if let delay = duration(json["delay"]) { policy["Delay"] = .duration(delay) }
+      if let delay = decodeDuration(json["delay"]) { policy["Delay"] = .duration(delay) }
       if let attempts = json["max_attempts"].int { policy["MaxAttempts"] = .uint(UInt64(clamping: attempts)) }
-      if let window = duration(json["window"]) { policy["Window"] = .duration(window) }
+      if let window = decodeDuration(json["window"]) { policy["Window"] = .duration(window) }
       return policy
     }
     let restart = service["restart"].string ?? ""
-    let plain = try RunRequest.restartPolicy(restart)
+    let plain = try ContainerCreateRequestBuilder.parseRestartPolicy(restart)
     switch plain["Name"].string ?? "" {
     case "", "no": return nil
     case "always", "unless-stopped": policy["Condition"] = "any"
@@ -119,28 +119,28 @@ struct StackConverter {
     return policy
   }
 
-  private func placement(_ json: JSON) -> GoValue {
+  private func convertPlacement(_ json: JSON) -> GoValue {
     var placement = GoValue.zero("swarm.Placement")
     placement["Constraints"] = .strings(json["constraints"].texts)
-    placement["Preferences"] = ServiceSpecParts.preferences(
+    placement["Preferences"] = ServiceSpecFieldBuilder.parsePlacementPreferences(
       (json["preferences"].array ?? []).map { "spread=" + ($0["spread"].string ?? "") })
     placement["MaxReplicas"] = .uint(UInt64(clamping: json["max_replicas_per_node"].int ?? 0))
     return placement
   }
 
-  private func updateConfig(_ json: JSON) -> GoValue? {
+  private func convertUpdateConfig(_ json: JSON) -> GoValue? {
     if json.isNull { return nil }
     var config = GoValue.zero("swarm.UpdateConfig")
     config["Parallelism"] = .uint(UInt64(clamping: json["parallelism"].int ?? 1))
-    config["Delay"] = .duration(duration(json["delay"]) ?? .zero)
+    config["Delay"] = .duration(decodeDuration(json["delay"]) ?? .zero)
     config["FailureAction"] = .string(json["failure_action"].string ?? "")
-    config["Monitor"] = .duration(duration(json["monitor"]) ?? .zero)
+    config["Monitor"] = .duration(decodeDuration(json["monitor"]) ?? .zero)
     config["MaxFailureRatio"] = .float(json["max_failure_ratio"].double ?? 0)
     config["Order"] = .string(json["order"].string ?? "")
     return config
   }
 
-  private func networks(_ service: String, _ json: JSON) throws(CLIError) -> GoValue {
+  private func convertNetworkAttachments(_ service: String, _ json: JSON) throws(CLIError) -> GoValue {
     var wanted = json.fields ?? []
     if wanted.isEmpty { wanted = [.init("default", .null)] }
     let type = GoType.structure(engineStructs["swarm.NetworkAttachmentConfig"])
@@ -148,7 +148,7 @@ struct StackConverter {
     for network in wanted {
       let declared = file.networks[network.key]
       if declared == nil, network.key != "default" { throw CLIError("undefined network \(network.key.goQuoted)") }
-      let target = namespace.name(of: declared, network.key)
+      let target = namespace.fullName(of: declared, network.key)
       var aliases = network.value["aliases"].texts
       if Self.isUserDefined(network: target) { aliases.append(service) }
       var attachment = type.zero
@@ -163,9 +163,9 @@ struct StackConverter {
   /// Returns whether a network is not one of the engine's predefined networks.
   static func isUserDefined(network name: String) -> Bool { !["host", "none", "bridge", "default"].contains(name) }
 
-  private func ports(_ json: JSON) -> [GoValue] {
+  private func convertPorts(_ json: JSON) -> [GoValue] {
     (json.array ?? []).sorted { $0["published"].int ?? 0 < $1["published"].int ?? 0 }.map { port in
-      PublishedPorts.config(
+      PublishFlagParser.makePortConfig(
         target: UInt64(clamping: port["target"].int ?? 0), published: UInt64(clamping: port["published"].int ?? 0),
         transport: port["protocol"].string ?? "", mode: port["mode"].string ?? "")
     }

@@ -5,10 +5,10 @@ import SimBase
 ///
 /// Networks are deployed first, then secrets and configs, then services, each in name order.
 /// Source: docker/cli `cli/command/stack/deploy.go`, `deploy_composefile.go`.
-enum StackDeploy {
+enum StackDeployCommand {
   static let composeFile = Option("compose-file", "c", .strings, "Path to a Compose file, or \"-\" to read from stdin")
 
-  static let command = Command(
+  static let command = CLICommand(
     use: "deploy [OPTIONS] STACK", short: "Deploy a new stack or update an existing stack",
     aliases: ["docker stack deploy", "docker stack up"], otherNames: ["up"], arity: .exactly(1),
     options: [
@@ -23,13 +23,13 @@ enum StackDeploy {
       SharedOptions.quietProgress,
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let namespace = try StackNamespace(call.arguments[0])
-    let file = try ComposeFile(call.flags.list("compose-file"), in: session)
+    let file = try MergedStackFile(call.flags.allValues("compose-file"), in: session)
     for warning in file.unsupportedKeys.warnings { session.warn(warning) }
     try file.checkImages()
-    let policy = call.flags.text("resolve-image")
+    let policy = call.flags.stringValue("resolve-image")
     guard ["always", "changed", "never"].contains(policy) else {
       throw CLIError("Invalid option \(policy) for flag --resolve-image")
     }
@@ -44,8 +44,8 @@ enum StackDeploy {
         "this node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to connect this node to"
           + " swarm and try again")
     }
-    if call.flags.isOn("prune") { try prune(namespace, file, session) }
-    let deployment = StackDeployment(namespace: namespace, file: file, session: session, call: call)
+    if call.flags.isOn("prune") { try removeUndeclaredServices(namespace, file, session) }
+    let deployment = StackDeployer(namespace: namespace, file: file, session: session, call: call)
     try deployment.checkExternalNetworks()
     try deployment.createNetworks()
     try deployment.deploySecretsOrConfigs("secret", file.secrets)
@@ -55,7 +55,7 @@ enum StackDeploy {
     var failures = CLIErrorCollector()
     for id in services {
       do throws(CLIError) {
-        var progress = ServiceProgress(of: id, in: session, isQuiet: call.flags.isOn("quiet"))
+        var progress = ServiceConvergenceWaiter(of: id, in: session, isQuiet: call.flags.isOn("quiet"))
         try progress.wait()
       } catch {
         failures.record(CLIError("\(id): \(error.message)"))
@@ -64,19 +64,19 @@ enum StackDeploy {
     try failures.throwIfAny()
   }
 
-  private static func prune(_ namespace: StackNamespace, _ file: ComposeFile, _ session: Session) throws(CLIError) {
+  private static func removeUndeclaredServices(_ namespace: StackNamespace, _ file: MergedStackFile, _ session: CLISession) throws(CLIError) {
     let services = try session.engine().get("/services", namespace.filters.query).array ?? []
-    let gone = services.filter { !file.services.contains(namespace.descoped($0["Spec"]["Name"].string ?? "")) }
-    _ = StackRemove.removeServices(gone, session)
+    let gone = services.filter { !file.services.contains(namespace.unprefixedName($0["Spec"]["Name"].string ?? "")) }
+    _ = StackRemoveCommand.removeServices(gone, session)
   }
 }
 
 /// Runs the steps of one `docker stack deploy`.
-private struct StackDeployment {
+private struct StackDeployer {
   let namespace: StackNamespace
-  let file: ComposeFile
-  let session: Session
-  let call: Invocation
+  let file: MergedStackFile
+  let session: CLISession
+  let call: CommandInvocation
 
   private var engine: DaemonClient { session.engine() }
 
@@ -93,8 +93,8 @@ private struct StackDeployment {
 
   func checkExternalNetworks() throws(CLIError) {
     for name in usedNetworks {
-      let full = namespace.name(of: file.networks[name], name)
-      guard file.networks[name]?["external"].bool == true, StackConverter.isUserDefined(network: full) else { continue }
+      let full = namespace.fullName(of: file.networks[name], name)
+      guard file.networks[name]?["external"].bool == true, StackServiceConverter.isUserDefined(network: full) else { continue }
       let network: JSON
       do throws(CLIError) {
         network = try engine.get("/networks/\(pathEscaped(full))")
@@ -119,23 +119,23 @@ private struct StackDeployment {
       // An undeclared network is created anyway; the service that names it is rejected later.
       let json = file.networks[name] ?? .object([])
       if json["external"].bool == true { continue }
-      let full = namespace.name(of: json, name)
+      let full = namespace.fullName(of: json, name)
       if existing.contains(full) { continue }
       existing.append(full)
       session.print("Creating network \(full)")
       do throws(CLIError) {
-        try engine.post("/networks/create", body: network(json, named: full))
+        try engine.post("/networks/create", body: makeNetworkCreateBody(json, named: full))
       } catch {
         throw CLIError("failed to create network \(full): \(error.message)")
       }
     }
   }
 
-  private func network(_ json: JSON, named name: String) -> JSON {
+  private func makeNetworkCreateBody(_ json: JSON, named name: String) -> JSON {
     var request = GoValue.zero("network.CreateRequest")
     request["Name"] = .string(name)
     request["Driver"] = .string(json["driver"].string ?? "overlay")
-    request["Labels"] = .strings(namespace.labels(json["labels"]))
+    request["Labels"] = .strings(namespace.addingStackLabel(json["labels"]))
     if !json["driver_opts"].isNull { request["Options"] = .strings(json["driver_opts"].textTable) }
     request["Internal"] = .bool(json["internal"].bool ?? false)
     request["Attachable"] = .bool(json["attachable"].bool ?? false)
@@ -162,10 +162,10 @@ private struct StackDeployment {
     var specs: [(name: String, spec: GoValue)] = []
     for (name, json) in objects {
       if json["external"].bool == true { continue }
-      let full = namespace.name(of: json, name)
+      let full = namespace.fullName(of: json, name)
       var spec = GoValue.zero(kind == "secret" ? "swarm.SecretSpec" : "swarm.ConfigSpec")
       spec["Name"] = .string(full)
-      spec["Labels"] = .strings(namespace.labels(json["labels"]))
+      spec["Labels"] = .strings(namespace.addingStackLabel(json["labels"]))
       if let driver = json["driver"].string, kind == "secret" {
         spec["Driver"]["Name"] = .string(driver)
         spec["Driver"]["Options"] = .strings(json["driver_opts"].textTable)
@@ -175,10 +175,10 @@ private struct StackDeployment {
       if let template = json["template_driver"].string { spec["Templating"]["Name"] = .string(template) }
       specs.append((full, spec))
     }
-    for (name, spec) in specs { try createOrUpdate(kind, name, spec) }
+    for (name, spec) in specs { try createOrUpdateObject(kind, name, spec) }
   }
 
-  private func createOrUpdate(_ kind: String, _ name: String, _ spec: GoValue) throws(CLIError) {
+  private func createOrUpdateObject(_ kind: String, _ name: String, _ spec: GoValue) throws(CLIError) {
     var known: JSON?
     do throws(CLIError) { known = try engine.get("/\(kind)s/\(pathEscaped(name))") } catch  where error.isNotFound {
       known = nil
@@ -202,30 +202,30 @@ private struct StackDeployment {
 
   /// Creates or updates the stack's services and returns their IDs.
   func deployServices() throws(CLIError) -> [String] {
-    let converter = StackConverter(namespace: namespace, file: file, session: session)
+    let converter = StackServiceConverter(namespace: namespace, file: file, session: session)
     var specs: [(name: String, spec: GoValue)] = []
     for (name, service) in file.services {
-      do throws(CLIError) { specs.append((name, try converter.serviceSpec(name, service))) } catch {
+      do throws(CLIError) { specs.append((name, try converter.makeServiceSpec(name, service))) } catch {
         throw CLIError("service \(name): \(error.message)")
       }
     }
     let existing = try engine.get("/services", namespace.filters.query).array ?? []
     var ids: [String] = []
     for (name, spec) in specs {
-      let full = namespace.scoped(name)
+      let full = namespace.prefixedName(name)
       let image = spec["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
       let login =
-        call.flags.isOn("with-registry-auth") ? RegistryLogin(session: session).header(for: image) : nil
+        call.flags.isOn("with-registry-auth") ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
       if let old = existing.first(where: { $0["Spec"]["Name"].string == full }) {
-        ids.append(try update(old, with: spec, login))
+        ids.append(try updateService(old, with: spec, login))
       } else {
         session.print("Creating service \(full)")
         var spec = spec
-        let asksRegistry = call.flags.text("resolve-image") != "never"
-        _ = ImageResolver.resolve(
+        let asksRegistry = call.flags.stringValue("resolve-image") != "never"
+        _ = ImageDigestResolver.pinImageDigest(
           &spec["TaskTemplate"], asksRegistry: asksRegistry, authorization: login, engine)
         do throws(CLIError) {
-          ids.append(try engine.post("/services/create", body: spec.json, headers: headers(login))["ID"].string ?? "")
+          ids.append(try engine.post("/services/create", body: spec.json, headers: registryAuthHeaders(login))["ID"].string ?? "")
         } catch {
           throw CLIError("failed to create service \(full): \(error.message)")
         }
@@ -234,16 +234,16 @@ private struct StackDeployment {
     return ids
   }
 
-  private func headers(_ login: String?) -> [HTTPHeader] { login.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? [] }
+  private func registryAuthHeaders(_ login: String?) -> [HTTPHeader] { login.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? [] }
 
-  private func update(_ old: JSON, with spec: GoValue, _ login: String?) throws(CLIError) -> String {
+  private func updateService(_ old: JSON, with spec: GoValue, _ login: String?) throws(CLIError) -> String {
     var service = GoValue(old, as: "swarm.Service")
     let id = service["ID"].string ?? ""
     let name = spec["Name"].string ?? ""
     session.print("Updating service \(name) (id: \(id))")
     let image = spec["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
     let isSameImage = service["Spec"]["Labels"].textMap[StackNamespace.imageLabel] == image
-    let policy = call.flags.text("resolve-image")
+    let policy = call.flags.stringValue("resolve-image")
     let asksRegistry = policy == "always" || policy == "changed" && !isSameImage
     let stored = service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"]
     let forced = service["Spec"]["TaskTemplate"]["ForceUpdate"]
@@ -252,10 +252,10 @@ private struct StackDeployment {
     if !asksRegistry, isSameImage { service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"] = stored }
     // Keeps `ForceUpdate`, which every deployment would otherwise reset.
     service["Spec"]["TaskTemplate"]["ForceUpdate"] = forced
-    let warning = ImageResolver.resolve(
+    let warning = ImageDigestResolver.pinImageDigest(
       &service["Spec"]["TaskTemplate"], asksRegistry: asksRegistry, authorization: login, engine)
     do throws(CLIError) {
-      let answer = try ServiceUpdate.send(service, to: engine, headers: headers(login))
+      let answer = try ServiceUpdateCommand.sendServiceUpdate(service, to: engine, headers: registryAuthHeaders(login))
       for text in answer["Warnings"].array ?? [] { session.warn(text.string ?? "") }
       if let warning { session.warn(warning) }
     } catch {

@@ -1,15 +1,15 @@
 import EngineTypes
 import SimBase
 
-extension CommandTree {
-  static let stack = Command(
+extension DockerCommandTree {
+  static let stack = CLICommand(
     use: "stack COMMAND", short: "Manage Swarm stacks",
     options: [
-      Option("orchestrator", nil, hidden: true, "Orchestrator to use (swarm|all)").deprecated("option will be ignored")
+      Option("orchestrator", nil, hidden: true, "Orchestrator to use (swarm|all)").markingDeprecated("option will be ignored")
     ], need: .manager,
     children: [
-      StackConfig.command, StackDeploy.command, StackList.command, StackTasks.command, StackRemove.command,
-      StackServices.command,
+      StackConfigCommand.command, StackDeployCommand.command, StackListCommand.command, StackPsCommand.command, StackRemoveCommand.command,
+      StackServicesCommand.command,
     ])
 }
 
@@ -27,19 +27,19 @@ struct StackNamespace {
   }
 
   /// Returns an object's name with the stack's prefix.
-  func scoped(_ short: String) -> String { name + "_" + short }
+  func prefixedName(_ short: String) -> String { name + "_" + short }
 
   /// Returns a declared object's full name: its explicit `name`, or else its key with the stack's prefix.
-  func name(of declared: JSON?, _ key: String) -> String { declared?["name"].string ?? scoped(key) }
+  func fullName(of declared: JSON?, _ key: String) -> String { declared?["name"].string ?? prefixedName(key) }
 
   /// Returns a full name without the stack's prefix.
-  func descoped(_ full: String) -> String { full.hasPrefix(name + "_") ? String(full.dropFirst(name.count + 1)) : full }
+  func unprefixedName(_ full: String) -> String { full.hasPrefix(name + "_") ? String(full.dropFirst(name.count + 1)) : full }
 
   /// The filters that match the stack's objects.
-  var filters: Filters { Filters(("label", "\(Self.label)=\(name)")) }
+  var filters: APIListFilters { APIListFilters(("label", "\(Self.label)=\(name)")) }
 
   /// Returns the given labels plus the stack's namespace label.
-  func labels(_ json: JSON) -> SortedMap<String, String> {
+  func addingStackLabel(_ json: JSON) -> SortedMap<String, String> {
     var labels = json.textTable
     labels[Self.label] = name
     return labels

@@ -4,16 +4,16 @@ import SimBase
 /// `docker stack ls`: lists the swarm's stacks, found by the labels of their services.
 ///
 /// Source: docker/cli `cli/command/stack/list.go`.
-enum StackList {
-  static let command = Command(
+enum StackListCommand {
+  static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List stacks", aliases: ["docker stack ls", "docker stack list"],
     otherNames: ["list"], options: [SharedOptions.tableFormat], run: run)
 
-  private static let listing = Listing(
+  private static let listing = ListFormatter(
     headers: [("Name", "NAME"), ("Services", "SERVICES")], table: "{{.Name}}\t{{.Services}}")
 
-  private static func run(_ call: Invocation) throws(CLIError) {
-    let filters = Filters(("label", StackNamespace.label))
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
+    let filters = APIListFilters(("label", StackNamespace.label))
     var counts = SortedMap<String, Int>()
     for service in try call.session.engine().get("/services", filters.query).array ?? [] {
       guard let name = service["Spec"]["Labels"][StackNamespace.label].string else { continue }
@@ -23,6 +23,6 @@ enum StackList {
       TableRow("formatter.stackContext", [("Name", .string(name)), ("Services", .string(String(count)))])
     }
     let sorted = rows.sorted(naturallyBy: { $0.member("Name", [])?.string ?? "" })
-    call.session.write(try listing.text(sorted, format: call.flags.text("format"), quiet: false))
+    call.session.write(try listing.formatRows(sorted, format: call.flags.stringValue("format"), quiet: false))
   }
 }

@@ -4,14 +4,14 @@ import SimBase
 /// `docker stack rm`: removes the services, secrets, configs and networks of stacks.
 ///
 /// Source: docker/cli `cli/command/stack/remove.go`.
-enum StackRemove {
-  static let command = Command(
+enum StackRemoveCommand {
+  static let command = CLICommand(
     use: "rm [OPTIONS] STACK [STACK...]", short: "Remove one or more stacks",
     aliases: ["docker stack rm", "docker stack remove", "docker stack down"], otherNames: ["remove", "down"],
     arity: .atLeast(1),
     options: [Option("detach", "d", .bool, default: "true", "Do not wait for stack removal")], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     var failures = CLIErrorCollector()
     for name in call.arguments {
@@ -29,34 +29,34 @@ enum StackRemove {
       for (kind, objects) in [("secret", secrets), ("config", configs)] {
         for object in objects {
           let id = object["ID"].string ?? ""
-          if !remove(kind, id, object["Spec"]["Name"].string ?? "", call.session) { removedAll = false }
+          if !removeObject(kind, id, object["Spec"]["Name"].string ?? "", call.session) { removedAll = false }
         }
       }
       for network in networks {
         let id = network["Id"].string ?? ""
-        if !remove("network", id, network["Name"].string ?? "", call.session) { removedAll = false }
+        if !removeObject("network", id, network["Name"].string ?? "", call.session) { removedAll = false }
       }
       if !removedAll {
         failures.record(CLIError("failed to remove some resources from stack: \(name)"))
       } else if !call.flags.isOn("detach") {
-        try wait(for: namespace, call.session)
+        try waitUntilTasksEnd(for: namespace, call.session)
       }
     }
     try failures.throwIfAny()
   }
 
   /// Removes services in name order. Returns whether all of them were removed.
-  static func removeServices(_ services: [JSON], _ session: Session) -> Bool {
+  static func removeServices(_ services: [JSON], _ session: CLISession) -> Bool {
     let sorted = services.sorted { ($0["Spec"]["Name"].string ?? "") < ($1["Spec"]["Name"].string ?? "") }
     var removedAll = true
     for service in sorted
     where
-      !remove("service", service["ID"].string ?? "", service["Spec"]["Name"].string ?? "", session)
+      !removeObject("service", service["ID"].string ?? "", service["Spec"]["Name"].string ?? "", session)
     { removedAll = false }
     return removedAll
   }
 
-  private static func remove(_ kind: String, _ id: String, _ name: String, _ session: Session) -> Bool {
+  private static func removeObject(_ kind: String, _ id: String, _ name: String, _ session: CLISession) -> Bool {
     session.print("Removing \(kind) \(name)")
     do throws(CLIError) {
       try session.engine().delete("/\(kind)s/\(id)")
@@ -68,11 +68,11 @@ enum StackRemove {
   }
 
   /// Waits until the stack's tasks have ended.
-  private static func wait(for namespace: StackNamespace, _ session: Session) throws(CLIError) {
+  private static func waitUntilTasksEnd(for namespace: StackNamespace, _ session: CLISession) throws(CLIError) {
     let engine = session.engine()
     while !session.host.isInterrupted {
       let tasks = try engine.get("/tasks", namespace.filters.query).array ?? []
-      let isOver = tasks.allSatisfy { ObservedTask($0).isEnded }
+      let isOver = tasks.allSatisfy { TaskProgressSnapshot($0).isEnded }
       if isOver { return }
       engine.sleep(.milliseconds(200))
     }

@@ -4,12 +4,12 @@ import SimBase
 /// `docker stack services`: lists the services of a stack.
 ///
 /// Source: docker/cli `cli/command/stack/services.go`.
-enum StackServices {
-  static let command = Command(
+enum StackServicesCommand {
+  static let command = CLICommand(
     use: "services [OPTIONS] STACK", short: "List the services in the stack", arity: .exactly(1),
     options: [SharedOptions.quietIDs, SharedOptions.tableFormat, SharedOptions.filter], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let namespace = try StackNamespace(call.arguments[0])
     var filters = call.flags.filters()
     filters.add("label", "\(StackNamespace.label)=\(namespace.name)")
@@ -18,8 +18,8 @@ enum StackServices {
     if !isQuiet { query["status"] = "true" }
     let services = try call.session.engine().get("/services", query).array ?? []
     if services.isEmpty { return call.session.warn("Nothing found in stack: \(namespace.name)") }
-    let rows = services.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map(ServiceList.row)
-    let format = call.listFormat(setting: "servicesFormat")
-    call.session.write(try ServiceList.listing.text(rows, format: format, quiet: isQuiet))
+    let rows = services.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map(ServiceListCommand.makeTableRow)
+    let format = call.listOutputFormat(setting: "servicesFormat")
+    call.session.write(try ServiceListCommand.listing.formatRows(rows, format: format, quiet: isQuiet))
   }
 }

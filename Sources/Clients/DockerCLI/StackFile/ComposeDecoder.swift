@@ -5,38 +5,38 @@ import SimBase
 ///
 /// Durations become nanoseconds and sizes bytes. A zero or empty scalar is dropped; an empty list or mapping stays.
 /// Source: docker/cli `cli/compose/loader/loader.go` (`Transform`); go-viper/mapstructure for the error messages.
-struct ComposeDecoder {
-  private let session: Session
+struct StackFileDecoder {
+  private let session: CLISession
   /// The scalars that YAML parsed as dates. A date is accepted only as a variable's or label's value.
   private let dates: [String]
   private var errors: [String] = []
 
-  init(session: Session, dates: [String]) {
+  init(session: CLISession, dates: [String]) {
     self.session = session
     self.dates = dates
   }
 
   /// Returns a section's entry in long syntax. Throws all decoding errors together, each with its path.
-  func decodeEntry(_ value: JSON, as record: ComposeRecord, at place: String = "") throws(CLIError) -> JSON {
+  func decodeEntry(_ value: JSON, as record: StackSchemaRecord, at place: String = "") throws(CLIError) -> JSON {
     var decoder = self
-    let result = decoder.decode(value, .record(record), at: place)
+    let result = decoder.decodeValue(value, .record(record), at: place)
     if decoder.errors.isEmpty { return result }
     throw CLIError("decoding failed due to the following error(s):\n\n" + decoder.errors.joined(separator: "\n"))
   }
 
-  private mutating func decode(_ value: JSON, _ shape: ComposeValueType, at place: String) -> JSON {
-    do throws(FlagError) { return try longForm(value, shape, at: place) } catch {
+  private mutating func decodeValue(_ value: JSON, _ shape: StackValueType, at place: String) -> JSON {
+    do throws(FlagError) { return try expandToLongSyntax(value, shape, at: place) } catch {
       return recordDecodingError(error, at: place)
     }
   }
 
-  private mutating func longForm(_ value: JSON, _ shape: ComposeValueType, at place: String) throws(FlagError) -> JSON {
+  private mutating func expandToLongSyntax(_ value: JSON, _ shape: StackValueType, at place: String) throws(FlagError) -> JSON {
     switch shape {
     case .truth, .fraction, .external: return value
     case .text:
-      if goType(value) == "string" { return value }
+      if goTypeName(value) == "string" { return value }
       return recordError(
-        "'\(place)' expected type 'string', got unconvertible type '\(goType(value))', value: '\(ComposeForms.scalar(value))'"
+        "'\(place)' expected type 'string', got unconvertible type '\(goTypeName(value))', value: '\(ComposeValueNormalizer.scalarToString(value))'"
       )
     case .unsigned where value.double ?? 0 < 0:
       return recordError("cannot parse '\(place)', \(value.text) overflows uint")
@@ -46,69 +46,69 @@ struct ComposeDecoder {
         throw FlagError(Duration.goParseErrorMessage(of: value.string ?? ""))
       }
       return .int(duration.nanoseconds)
-    case .size: return .int(try parsedSize(value.string ?? ""))
+    case .size: return .int(try parseByteSize(value.string ?? ""))
     case .command:
-      guard let line = value.string else { return decode(value, .list(.text), at: place) }
-      return .array(try shellWords(line).map(JSON.string))
-    case .test: return decode(value.array == nil ? ["CMD-SHELL", value] : value, .list(.text), at: place)
-    case .textOrTexts: return decode(.array(ComposeForms.list(value)), .list(.text), at: place)
+      guard let line = value.string else { return decodeValue(value, .list(.text), at: place) }
+      return .array(try splitShellWords(line).map(JSON.string))
+    case .test: return decodeValue(value.array == nil ? ["CMD-SHELL", value] : value, .list(.text), at: place)
+    case .textOrTexts: return decodeValue(.array(ComposeValueNormalizer.toList(value)), .list(.text), at: place)
     case .exposed: return .array(value.texts.map(JSON.string))
-    case .labels, .options: return .object(ComposeForms.map(value).map { .init($0.key, .string($0.value)) })
+    case .labels, .options: return .object(ComposeValueNormalizer.toStringMap(value).map { .init($0.key, .string($0.value)) })
     case .variables:
-      let variables = SortedMap((ComposeForms.dictionary(value).fields ?? []).map { ($0.key, $0.value) })
-      return .object(variables.map { .init($0.key, $0.value.isNull ? .null : .string(ComposeForms.scalar($0.value))) })
-    case .hosts: return .array(hosts(value).map(JSON.string))
+      let variables = SortedMap((ComposeValueNormalizer.toObject(value).fields ?? []).map { ($0.key, $0.value) })
+      return .object(variables.map { .init($0.key, $0.value.isNull ? .null : .string(ComposeValueNormalizer.scalarToString($0.value))) })
+    case .hosts: return .array(expandExtraHosts(value).map(JSON.string))
     case .ports:
       var all: [JSON] = []
-      for entry in value.array ?? [] { all += try ports(entry) }
-      return decode(.array(all), .list(.record(ComposeSchema.port)), at: place)
-    case .mounts: return .array((value.array ?? []).enumerated().map { mount($1, at: "\(place)[\($0)]") })
+      for entry in value.array ?? [] { all += try expandPortEntry(entry) }
+      return decodeValue(.array(all), .list(.record(StackFileSchema.port)), at: place)
+    case .mounts: return .array((value.array ?? []).enumerated().map { decodeMount($1, at: "\(place)[\($0)]") })
     case .references:
       let references = (value.array ?? []).map { entry -> JSON in entry.string == nil ? entry : ["source": entry] }
-      return decode(.array(references), .list(.record(ComposeSchema.reference)), at: place)
+      return decodeValue(.array(references), .list(.record(StackFileSchema.reference)), at: place)
     case .attachments:
       let networks = value.fields ?? value.texts.map { JSON.Field($0, .null) }
-      return .object(networks.map { .init($0.key, attachment($0.value, at: "\(place)[\($0.key)]")) })
+      return .object(networks.map { .init($0.key, decodeNetworkAttachment($0.value, at: "\(place)[\($0.key)]")) })
     case .ulimits:
-      return .object((value.fields ?? []).map { .init($0.key, ulimit($0.value, at: "\(place)[\($0.key)]")) })
-    case .build: return fields(value.string == nil ? value : ["context": value], ComposeSchema.build, at: place)
+      return .object((value.fields ?? []).map { .init($0.key, decodeUlimit($0.value, at: "\(place)[\($0.key)]")) })
+    case .build: return decodeFields(value.string == nil ? value : ["context": value], StackFileSchema.build, at: place)
     case .list(let element):
-      return .array((value.array ?? []).enumerated().map { decode($1, element, at: "\(place)[\($0)]") })
-    case .record(let record): return fields(value, record, at: place)
+      return .array((value.array ?? []).enumerated().map { decodeValue($1, element, at: "\(place)[\($0)]") })
+    case .record(let record): return decodeFields(value, record, at: place)
     }
   }
 
-  private mutating func fields(_ value: JSON, _ record: ComposeRecord, at place: String) -> JSON {
+  private mutating func decodeFields(_ value: JSON, _ record: StackSchemaRecord, at place: String) -> JSON {
     guard value.fields != nil || value.isNull else {
-      return recordError("'\(place)' expected a map, got '\(goType(value))'")
+      return recordError("'\(place)' expected a map, got '\(goTypeName(value))'")
     }
     var result: [JSON.Field] = []
     for field in record.fields where field.keeping != .never && !value[field.key].isNull {
-      let long = decode(value[field.key], field.shape, at: place.isEmpty ? field.title : "\(place).\(field.title)")
+      let long = decodeValue(value[field.key], field.shape, at: place.isEmpty ? field.title : "\(place).\(field.title)")
       if field.keeping == .always || !long.isZero || long.array != nil || long.fields != nil {
         result.append(.init(field.key, long))
       }
     }
-    return .object(result + record.extensions(of: value))
+    return .object(result + record.extensionFields(of: value))
   }
 
   // MARK: Short syntax
 
   /// Returns `extra_hosts` as `name:address` strings. List entries split at `=` or `:`; addresses lose their brackets.
-  private func hosts(_ value: JSON) -> [String] {
-    let mapped = (value.fields ?? []).filter { !$0.value.isNull }.map { "\($0.key):\(ComposeForms.scalar($0.value))" }
-    let listed = value.texts.compactMap { $0.cut("=") ?? $0.cut(":") }
-    return (mapped.sorted().compactMap { $0.cut(":") } + listed).map { name, address in
+  private func expandExtraHosts(_ value: JSON) -> [String] {
+    let mapped = (value.fields ?? []).filter { !$0.value.isNull }.map { "\($0.key):\(ComposeValueNormalizer.scalarToString($0.value))" }
+    let listed = value.texts.compactMap { $0.splitOnce("=") ?? $0.splitOnce(":") }
+    return (mapped.sorted().compactMap { $0.splitOnce(":") } + listed).map { name, address in
       let isBracketed = address.count > 2 && address.hasPrefix("[") && address.hasSuffix("]")
       return "\(name):\(isBracketed ? String(address.dropFirst().dropLast()) : address)"
     }
   }
 
   /// Expands a port entry into one entry per port. Docker sorts the ports of a range as strings.
-  private func ports(_ entry: JSON) throws(FlagError) -> [JSON] {
+  private func expandPortEntry(_ entry: JSON) throws(FlagError) -> [JSON] {
     if entry.fields != nil { return [entry] }
     if case .double = entry { throw FlagError("invalid type float64 for port") }
-    let mapping = try PortMapping(ComposeForms.scalar(entry))
+    let mapping = try PortMapping(ComposeValueNormalizer.scalarToString(entry))
     if !["", "0.0.0.0", "::"].contains(mapping.address) {
       let address = mapping.address.contains(":") ? "[\(mapping.address)]" : mapping.address
       for target in mapping.targets {
@@ -124,23 +124,23 @@ struct ComposeDecoder {
     }
   }
 
-  private mutating func mount(_ entry: JSON, at place: String) -> JSON {
-    guard let text = entry.string else { return fields(entry, ComposeSchema.mount, at: place) }
-    do throws(FlagError) { return try ComposeVolume.longForm(of: text) } catch {
+  private mutating func decodeMount(_ entry: JSON, at place: String) -> JSON {
+    guard let text = entry.string else { return decodeFields(entry, StackFileSchema.mount, at: place) }
+    do throws(FlagError) { return try VolumeShortSyntaxParser.expandToLongSyntax(of: text) } catch {
       return recordDecodingError(error, at: place)
     }
   }
 
-  private mutating func attachment(_ entry: JSON, at place: String) -> JSON {
-    entry.isNull ? .null : fields(entry, ComposeSchema.attachment, at: place)
+  private mutating func decodeNetworkAttachment(_ entry: JSON, at place: String) -> JSON {
+    entry.isNull ? .null : decodeFields(entry, StackFileSchema.attachment, at: place)
   }
 
-  private mutating func ulimit(_ entry: JSON, at place: String) -> JSON {
+  private mutating func decodeUlimit(_ entry: JSON, at place: String) -> JSON {
     switch entry {
     case .int(0): .object([])
     case .int, .null: entry
-    case .object: fields(entry, ComposeSchema.ulimit, at: place)
-    default: recordDecodingError(FlagError("invalid type \(goType(entry)) for ulimits"), at: place)
+    case .object: decodeFields(entry, StackFileSchema.ulimit, at: place)
+    default: recordDecodingError(FlagError("invalid type \(goTypeName(entry)) for ulimits"), at: place)
     }
   }
 
@@ -155,7 +155,7 @@ struct ComposeDecoder {
     return .null
   }
 
-  private func goType(_ value: JSON) -> String {
+  private func goTypeName(_ value: JSON) -> String {
     switch value {
     case .null: "<nil>"
     case .bool: "bool"

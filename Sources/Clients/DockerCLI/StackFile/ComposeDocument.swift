@@ -5,7 +5,7 @@ import YAML
 /// One parsed stack file, before interpolation and validation.
 ///
 /// Source: docker/cli `cli/compose/loader/loader.go` (`ParseYAML`).
-struct ComposeDocument {
+struct ParsedStackFile {
   let root: JSON
   /// The scalars in the file that YAML parsed as dates.
   private(set) var dates: [String] = []
@@ -22,7 +22,7 @@ struct ComposeDocument {
 
   /// The file format version. A missing version or `3` means the newest, 3.13.
   var version: String {
-    let text = root[field: "version"].map { $0.isNull ? "<nil>" : ComposeForms.scalar($0) } ?? ""
+    let text = root[field: "version"].map { $0.isNull ? "<nil>" : ComposeValueNormalizer.scalarToString($0) } ?? ""
     return text.isEmpty || text == "3" ? "3.13" : text
   }
 

@@ -8,10 +8,10 @@ import SimBase
 /// ones (`StackServiceMerger`). The engine is not contacted, so a file that is rejected here has created nothing.
 ///
 /// Source: docker/cli `cli/compose/loader/loader.go`, `cli/command/stack/loader/loader.go`.
-struct ComposeFile {
+struct MergedStackFile {
   /// A top-level section other than `services`. The section `networks:` has the kind `network`.
   typealias Section = (
-    kind: String, record: ComposeRecord, entries: WritableKeyPath<ComposeFile, SortedMap<String, JSON>>
+    kind: String, record: StackSchemaRecord, entries: WritableKeyPath<MergedStackFile, SortedMap<String, JSON>>
   )
 
   let version: String
@@ -27,18 +27,18 @@ struct ComposeFile {
 
   static var sections: [Section] {
     [
-      ("network", ComposeSchema.network, \.networks), ("volume", ComposeSchema.volume, \.volumes),
-      ("secret", ComposeSchema.secret, \.secrets), ("config", ComposeSchema.config, \.configs),
+      ("network", StackFileSchema.network, \.networks), ("volume", StackFileSchema.volume, \.volumes),
+      ("secret", StackFileSchema.secret, \.secrets), ("config", StackFileSchema.config, \.configs),
     ]
   }
 
   /// Reads and merges files; `-` is standard input. If `explains`, the error for a field that swarm services forbid
   /// includes advice.
-  init(_ paths: [String], in session: Session, interpolates: Bool = true, explains: Bool = true) throws(CLIError) {
+  init(_ paths: [String], in session: CLISession, interpolates: Bool = true, explains: Bool = true) throws(CLIError) {
     if paths.isEmpty { throw CLIError("Specify a Compose file (with --compose-file)") }
-    var documents: [ComposeDocument] = []
+    var documents: [ParsedStackFile] = []
     for path in paths {
-      documents.append(try ComposeDocument(path == "-" ? session.readAllInput() : try session.host.contents(of: path)))
+      documents.append(try ParsedStackFile(path == "-" ? session.readAllInput() : try session.host.contents(of: path)))
     }
     version = documents[0].version
     let folder = cleanPath(session.host.absolute(paths[0]) + "/..")
@@ -47,13 +47,13 @@ struct ComposeFile {
         throw CLIError("version mismatched between two composefiles : \(version) and \(document.version)")
       }
       try unsupportedKeys.recordKeys(document.root, explains: explains)
-      let root = interpolates ? try ComposeInterpolation(host: session.host).apply(to: document.root) : document.root
+      let root = interpolates ? try StackFileInterpolator(host: session.host).apply(to: document.root) : document.root
       guard let minor = (0...13).first(where: { document.version == "3.\($0)" }) else {
         throw CLIError("unsupported Compose file version: \(version)")
       }
-      try StackFileValidator.run(root, minor: minor)
-      let decoder = ComposeDecoder(session: session, dates: document.dates)
-      try add(root, StackEntryResolver(folder: folder, minor: minor, decoder: decoder, session: session))
+      try StackFileValidator.validateDocument(root, minor: minor)
+      let decoder = StackFileDecoder(session: session, dates: document.dates)
+      try mergeEntries(root, StackEntryResolver(folder: folder, minor: minor, decoder: decoder, session: session))
       if place == 0 { extensions = (root.fields ?? []).filter { $0.key.hasPrefix("x-") } }
     }
   }
@@ -71,14 +71,14 @@ struct ComposeFile {
   }
 
   /// Merges a file's services over the earlier ones. Other objects replace any earlier object of the same name.
-  private mutating func add(_ root: JSON, _ entries: StackEntryResolver) throws(CLIError) {
+  private mutating func mergeEntries(_ root: JSON, _ entries: StackEntryResolver) throws(CLIError) {
     for entry in root["services"].fields ?? [] {
-      let service = try entries.service(entry.value)
-      services[entry.key] = services[entry.key].map { ComposeMerge.services($0, service) } ?? service
+      let service = try entries.resolveService(entry.value)
+      services[entry.key] = services[entry.key].map { StackServiceMerger.mergeServices($0, service) } ?? service
     }
     for section in Self.sections {
       for entry in root[section.kind + "s"].fields ?? [] {
-        self[keyPath: section.entries][entry.key] = try entries.object(entry, in: section)
+        self[keyPath: section.entries][entry.key] = try entries.resolveObject(entry, in: section)
       }
     }
   }

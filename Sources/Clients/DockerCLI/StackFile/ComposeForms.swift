@@ -2,24 +2,24 @@ import EngineTypes
 import SimBase
 
 /// Normalizes values that Compose files allow in several syntaxes.
-package enum ComposeForms {
+package enum ComposeValueNormalizer {
   /// Converts `K: v` or `- K=v` to an object. A `- K` without a value becomes null.
-  package static func dictionary(_ json: JSON) -> JSON {
+  package static func toObject(_ json: JSON) -> JSON {
     guard let elements = json.array else { return json.fields == nil ? .object([]) : json }
     return .object(
       elements.map { element in
-        let text = scalar(element)
-        return text.cut("=").map { .init($0.before, .string($0.after)) } ?? .init(text, .null)
+        let text = scalarToString(element)
+        return text.splitOnce("=").map { .init($0.before, .string($0.after)) } ?? .init(text, .null)
       })
   }
 
   /// Returns a list's elements, or a single value as a one-element list.
-  package static func list(_ json: JSON) -> [JSON] { json.isNull ? [] : json.array ?? [json] }
+  package static func toList(_ json: JSON) -> [JSON] { json.isNull ? [] : json.array ?? [json] }
 
-  package static func texts(_ json: JSON) -> [String] { list(json).map(scalar) }
+  package static func toStringList(_ json: JSON) -> [String] { toList(json).map(scalarToString) }
 
   /// Returns a scalar as a string; null becomes the empty string.
-  package static func scalar(_ json: JSON) -> String {
+  package static func scalarToString(_ json: JSON) -> String {
     switch json {
     case .string(let text): text
     case .null: ""
@@ -29,7 +29,7 @@ package enum ComposeForms {
   }
 
   /// Converts `K: v` or `- K=v` to a map of strings.
-  package static func map(_ json: JSON) -> SortedMap<String, String> {
-    SortedMap((dictionary(json).fields ?? []).map { ($0.key, scalar($0.value)) })
+  package static func toStringMap(_ json: JSON) -> SortedMap<String, String> {
+    SortedMap((toObject(json).fields ?? []).map { ($0.key, scalarToString($0.value)) })
   }
 }

@@ -8,41 +8,41 @@ import SimBase
 /// `$A-b` is `${A-b}`.
 ///
 /// Source: docker/cli `cli/compose/template/template.go`, `interpolation/interpolation.go`.
-struct ComposeInterpolation {
+struct StackFileInterpolator {
   let host: any CLIHost
 
   /// Returns the document with the variables in its values substituted.
-  func apply(to document: JSON) throws(CLIError) -> JSON { try value(document, at: []) }
+  func apply(to document: JSON) throws(CLIError) -> JSON { try interpolateValue(document, at: []) }
 
-  private func value(_ json: JSON, at path: [String]) throws(CLIError) -> JSON {
+  private func interpolateValue(_ json: JSON, at path: [String]) throws(CLIError) -> JSON {
     switch json {
     case .string(let text):
       let replaced: String
       do throws(FlagError) {
-        replaced = try substitute(text)
+        replaced = try substituteVariables(text)
       } catch {
         throw CLIError(
           "invalid interpolation format for \(path.joined(separator: ".")): \(error.reason.goQuoted);"
             + " you may need to escape any $ with another $")
       }
-      return replaced == text ? json : try cast(replaced, at: path)
+      return replaced == text ? json : try castToFieldType(replaced, at: path)
     case .array(let elements):
       var result: [JSON] = []
-      for element in elements { result.append(try value(element, at: path + ["[]"])) }
+      for element in elements { result.append(try interpolateValue(element, at: path + ["[]"])) }
       return .array(result)
     case .object(let members):
       var result: [JSON.Field] = []
-      for member in members { result.append(.init(member.key, try value(member.value, at: path + [member.key]))) }
+      for member in members { result.append(.init(member.key, try interpolateValue(member.value, at: path + [member.key]))) }
       return .object(result)
     default: return json
     }
   }
 
-  private enum Kind { case integer, number, truth }
+  private enum CastTargetType { case integer, number, truth }
 
   /// The paths at which an interpolated string is cast to another type; `*` is any key, `[]` any list element.
-  private static let kinds: [(path: [String], kind: Kind)] = {
-    let services: [(String, Kind)] = [
+  private static let kinds: [(path: [String], kind: CastTargetType)] = {
+    let services: [(String, CastTargetType)] = [
       ("configs.[].mode", .integer), ("secrets.[].mode", .integer), ("healthcheck.retries", .integer),
       ("healthcheck.disable", .truth), ("deploy.replicas", .integer), ("deploy.update_config.parallelism", .integer),
       ("deploy.update_config.max_failure_ratio", .number), ("deploy.rollback_config.parallelism", .integer),
@@ -52,7 +52,7 @@ struct ComposeInterpolation {
       ("ulimits.*.soft", .integer), ("privileged", .truth), ("oom_score_adj", .integer), ("read_only", .truth),
       ("stdin_open", .truth), ("tty", .truth), ("volumes.[].read_only", .truth), ("volumes.[].volume.nocopy", .truth),
     ]
-    let others: [(String, Kind)] = [
+    let others: [(String, CastTargetType)] = [
       ("networks.*.external", .truth), ("networks.*.internal", .truth), ("networks.*.attachable", .truth),
       ("volumes.*.external", .truth), ("secrets.*.external", .truth), ("configs.*.external", .truth),
     ]
@@ -62,36 +62,36 @@ struct ComposeInterpolation {
   }()
 
   /// Casts an interpolated string to the type that the schema expects at `path`.
-  private func cast(_ text: String, at path: [String]) throws(CLIError) -> JSON {
+  private func castToFieldType(_ text: String, at path: [String]) throws(CLIError) -> JSON {
     // A dot in a name counts as a path separator, so nothing is cast in a service whose name has one.
-    let path = path.flatMap { $0.pieces(separatedBy: ".") }
+    let path = path.flatMap { $0.splitKeepingEmpty(separatedBy: ".") }
     let entry = Self.kinds.first { pattern, _ in
       pattern.count == path.count && zip(pattern, path).allSatisfy { $0 == "*" || $0 == $1 }
     }
-    func refuse(_ reason: String) -> CLIError {
+    func makeCastError(_ reason: String) -> CLIError {
       CLIError("error while interpolating \(path.joined(separator: ".")): failed to cast to expected type: \(reason)")
     }
     switch entry?.kind {
     case .integer:
-      guard let number = Int64(text) else { throw refuse("strconv.Atoi: parsing \(text.goQuoted): invalid syntax") }
+      guard let number = Int64(text) else { throw makeCastError("strconv.Atoi: parsing \(text.goQuoted): invalid syntax") }
       return .int(number)
     case .number:
       guard let number = Double(text) else {
-        throw refuse("strconv.ParseFloat: parsing \(text.goQuoted): invalid syntax")
+        throw makeCastError("strconv.ParseFloat: parsing \(text.goQuoted): invalid syntax")
       }
       return .double(number)
     case .truth:
       switch text.lowercased() {
       case "y", "yes", "true", "on": return .bool(true)
       case "n", "no", "false", "off": return .bool(false)
-      default: throw refuse("invalid boolean: \(text)")
+      default: throw makeCastError("invalid boolean: \(text)")
       }
     case nil: return .string(text)
     }
   }
 
   /// Substitutes the variables in a string. Throws the string itself if it is malformed, or a required-variable error.
-  private func substitute(_ text: String) throws(FlagError) -> String {
+  private func substituteVariables(_ text: String) throws(FlagError) -> String {
     var result = ""
     var rest = text[...]
     // Docker reports an error only if the last variable in the string fails.
@@ -103,7 +103,7 @@ struct ComposeInterpolation {
         result.append(rest.removeFirst())
       } else if let expression = Self.parseExpression(from: &rest) {
         failure = nil
-        do throws(FlagError) { result += try value(of: expression) } catch { failure = error }
+        do throws(FlagError) { result += try evaluateVariable(of: expression) } catch { failure = error }
       } else {
         failure = FlagError(text)
       }
@@ -127,15 +127,15 @@ struct ComposeInterpolation {
     return expression
   }
 
-  private func value(of expression: Substring) throws(FlagError) -> String {
+  private func evaluateVariable(of expression: Substring) throws(FlagError) -> String {
     for mark in Self.operators {
       guard let place = expression.firstRange(of: mark) else { continue }
       let name = String(expression[..<place.lowerBound])
       let argument = String(expression[place.upperBound...])
-      if let value = host.environment(name), !value.isEmpty || !mark.hasPrefix(":") { return value }
+      if let value = host.environmentVariable(name), !value.isEmpty || !mark.hasPrefix(":") { return value }
       if mark.hasSuffix("-") { return argument }
       throw FlagError("required variable \(name) is missing a value: \(argument)")
     }
-    return host.environment(String(expression)) ?? ""
+    return host.environmentVariable(String(expression)) ?? ""
   }
 }

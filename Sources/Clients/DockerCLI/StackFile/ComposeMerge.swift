@@ -6,67 +6,67 @@ import SimBase
 /// Empty values change nothing, plain lists are appended, and ports, mounts, secrets and configs are deduplicated and
 /// sorted by their key. `docker compose` has different merge rules.
 /// Source: docker/cli `cli/compose/loader/merge.go`; darccio/mergo `merge.go`.
-enum ComposeMerge {
+enum StackServiceMerger {
   /// Returns the service `new` merged over `old`.
-  static func services(_ old: JSON, _ new: JSON) -> JSON {
-    var service = records(old, new, ComposeSchema.service)
+  static func mergeServices(_ old: JSON, _ new: JSON) -> JSON {
+    var service = mergeRecords(old, new, StackFileSchema.service)
     if let earlier = old[field: "logging"], let later = new[field: "logging"] {
-      service[field: "logging"] = logging(earlier, later)
+      service[field: "logging"] = mergeLogging(earlier, later)
     }
     return service
   }
 
-  private static func records(_ old: JSON, _ new: JSON, _ record: ComposeRecord) -> JSON {
-    var result = mergedExtensions(old, .object(record.extensions(of: new)))
+  private static func mergeRecords(_ old: JSON, _ new: JSON, _ record: StackSchemaRecord) -> JSON {
+    var result = mergedExtensions(old, .object(record.extensionFields(of: new)))
     for field in record.fields {
       result[field: field.key] =
-        old[field: field.key].map { merged($0, new[field.key], field.shape) } ?? new[field: field.key]
+        old[field: field.key].map { mergeValues($0, new[field.key], field.shape) } ?? new[field: field.key]
     }
     return result
   }
 
-  private static func merged(_ old: JSON, _ new: JSON, _ shape: ComposeValueType) -> JSON {
+  private static func mergeValues(_ old: JSON, _ new: JSON, _ shape: StackValueType) -> JSON {
     let both = (old.array ?? []) + (new.array ?? [])
     switch shape {
     case .text, .truth, .signed, .fraction, .duration, .size, .command, .external: return new.isZero ? old : new
     case .unsigned: return new.isNull ? old : new
     case .test, .textOrTexts, .exposed, .hosts, .list: return .array(both)
-    case .labels, .options, .ulimits: return joined(old, new) { $1 }
-    case .variables: return joined(old, new) { $1.isZero && !$0.isZero ? $0 : $1 }
+    case .labels, .options, .ulimits: return mergeMappings(old, new) { $1 }
+    case .variables: return mergeMappings(old, new) { $1.isZero && !$0.isZero ? $0 : $1 }
     case .ports: return .array(SortedMap(both.map { ($0["published"].int ?? 0, $0) }).values)
     case .mounts: return .array(SortedMap(both.map { ($0["target"].string ?? "", $0) }).values)
     case .references: return .array(SortedMap(both.map { ($0["source"].string ?? "", $0) }).values)
-    case .attachments: return joined(old, new, attachments)
-    case .build: return records(old, new, ComposeSchema.build)
-    case .record(let record): return records(old, new, record)
+    case .attachments: return mergeMappings(old, new, mergeNetworkAttachments)
+    case .build: return mergeRecords(old, new, StackFileSchema.build)
+    case .record(let record): return mergeRecords(old, new, record)
     }
   }
 
   /// Merges a network attachment: `aliases` always come from the later file, `driver_opts` from the earlier one.
-  private static func attachments(_ old: JSON, _ new: JSON) -> JSON {
+  private static func mergeNetworkAttachments(_ old: JSON, _ new: JSON) -> JSON {
     if old.isNull || new.isNull { return old.isNull ? new : old }
-    var result = joined(old, new) { $1 }
+    var result = mergeMappings(old, new) { $1 }
     result[field: "aliases"] = new[field: "aliases"]
     result[field: "driver_opts"] = old[field: "driver_opts"]
     return result
   }
 
   /// Merges `logging`; a different driver replaces it. Docker drops later options if the earlier file had none.
-  private static func logging(_ old: JSON, _ new: JSON) -> JSON {
+  private static func mergeLogging(_ old: JSON, _ new: JSON) -> JSON {
     if let driver = old["driver"].string, let other = new["driver"].string, driver != other { return new }
-    var result = joined(old, new) { $1 }
-    result[field: "options"] = old[field: "options"].map { merged($0, new["options"], .options) }
+    var result = mergeMappings(old, new) { $1 }
+    result[field: "options"] = old[field: "options"].map { mergeValues($0, new["options"], .options) }
     return result
   }
 
   /// Merges `x-` extension values, which have no schema: mappings recursively, lists by appending.
   private static func mergedExtensions(_ old: JSON, _ new: JSON) -> JSON {
-    if old.fields != nil, new.fields != nil { return joined(old, new, mergedExtensions) }
+    if old.fields != nil, new.fields != nil { return mergeMappings(old, new, mergedExtensions) }
     if let elements = old.array, let others = new.array { return .array(elements + others) }
     return new
   }
 
-  private static func joined(_ old: JSON, _ new: JSON, _ join: (JSON, JSON) -> JSON) -> JSON {
+  private static func mergeMappings(_ old: JSON, _ new: JSON, _ join: (JSON, JSON) -> JSON) -> JSON {
     var result = old
     for field in new.fields ?? [] {
       result[field: field.key] = old[field: field.key].map { join($0, field.value) } ?? field.value

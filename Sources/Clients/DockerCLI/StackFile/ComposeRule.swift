@@ -1,7 +1,7 @@
 /// A validation rule for a value in a stack file: the subset of JSON Schema that Docker's schemas use.
-struct ComposeRule: Sendable {
+struct StackValidationRule: Sendable {
   /// The JSON Schema types, named as in error messages.
-  enum Kind: String { case string, integer, number, boolean, null, list, mapping }
+  enum JSONSchemaType: String { case string, integer, number, boolean, null, list, mapping }
 
   /// A constraint on a value in addition to its type.
   indirect enum ValueConstraint: Sendable {
@@ -10,13 +10,13 @@ struct ComposeRule: Sendable {
     case ports
     case notNegative
     case word([String])
-    case elements(ComposeRule, areDistinct: Bool)
-    case fields(ComposeRecord)
+    case elements(StackValidationRule, areDistinct: Bool)
+    case fields(StackSchemaRecord)
     /// Entries whose keys match must satisfy the rule; other entries are rejected or ignored.
-    case entries(KeyPattern, ComposeRule, refusesOthers: Bool)
-    case oneOf([ComposeRule])
+    case entries(KeyPattern, StackValidationRule, refusesOthers: Bool)
+    case oneOf([StackValidationRule])
     /// One rule from the given minor format version onward, and another for earlier versions.
-    case since(Int, ComposeRule, before: ComposeRule)
+    case since(Int, StackValidationRule, before: StackValidationRule)
   }
 
   /// The pattern that the keys of a mapping must match.
@@ -36,18 +36,18 @@ struct ComposeRule: Sendable {
   }
 
   /// The allowed types; empty allows any.
-  private(set) var kinds: [Kind]
+  private(set) var kinds: [JSONSchemaType]
   let demand: ValueConstraint
 
-  init(_ kinds: Kind..., demand: ValueConstraint = .nothing) {
+  init(_ kinds: JSONSchemaType..., demand: ValueConstraint = .nothing) {
     self.kinds = kinds
     self.demand = demand
   }
 
-  init(_ record: ComposeRecord) { self.init(.mapping, demand: .fields(record)) }
+  init(_ record: StackSchemaRecord) { self.init(.mapping, demand: .fields(record)) }
 
   /// Creates the default rule for a value type.
-  init(for shape: ComposeValueType) {
+  init(for shape: StackValueType) {
     self =
       switch shape {
       case .text, .size: .text
@@ -55,67 +55,67 @@ struct ComposeRule: Sendable {
       case .signed, .unsigned: Self(.integer)
       case .fraction: Self(.number)
       case .duration: Self(.string, demand: .duration)
-      case .command, .test: .oneOf(.text, .list(.text))
+      case .command, .test: .oneOf(.text, .listRule(.text))
       case .textOrTexts: .oneOf(.text, .distinctTexts)
-      case .exposed: .list(Self(.string, .number), distinct: true)
+      case .exposed: .listRule(Self(.string, .number), distinct: true)
       case .labels, .variables, .hosts:
-        .oneOf(.mapping(.any, Self(.string, .number, .null), refusesOthers: true), .distinctTexts)
-      case .options: .mapping(.any, Self(.string, .number))
-      case .ports: .list(.port, distinct: true)
-      case .mounts: .list(.oneOf(.text, Self(ComposeSchema.mount))).since(2, before: .distinctTexts)
-      case .references: .list(.oneOf(.text, Self(ComposeSchema.reference)))
+        .oneOf(.mappingRule(.any, Self(.string, .number, .null), refusesOthers: true), .distinctTexts)
+      case .options: .mappingRule(.any, Self(.string, .number))
+      case .ports: .listRule(.port, distinct: true)
+      case .mounts: .listRule(.oneOf(.text, Self(StackFileSchema.mount))).sinceVersion(2, before: .distinctTexts)
+      case .references: .listRule(.oneOf(.text, Self(StackFileSchema.reference)))
       case .attachments:
         .oneOf(
-          .distinctTexts, .mapping(.plain, .oneOf(Self(ComposeSchema.attachment), Self(.null)), refusesOthers: true))
-      case .ulimits: .mapping(.smallLetters, .oneOf(Self(.integer), Self(ComposeSchema.ulimit)))
-      case .build: .oneOf(.text, Self(ComposeSchema.build))
-      case .external: .external(isOpen: false)
-      case .list(let element): .list(Self(for: element))
+          .distinctTexts, .mappingRule(.plain, .oneOf(Self(StackFileSchema.attachment), Self(.null)), refusesOthers: true))
+      case .ulimits: .mappingRule(.smallLetters, .oneOf(Self(.integer), Self(StackFileSchema.ulimit)))
+      case .build: .oneOf(.text, Self(StackFileSchema.build))
+      case .external: .externalFieldRule(isOpen: false)
+      case .list(let element): .listRule(Self(for: element))
       case .record(let record): Self(record)
       }
   }
 
   /// The rule for a whole stack file.
-  static let file: ComposeRule = {
-    func section(_ key: String, _ entry: ComposeRule, since: Int = 0) -> ComposeField {
-      ComposeField(key, since: since, rule: .mapping(.plain, entry, refusesOthers: key != "networks"))
+  static let file: StackValidationRule = {
+    func makeSectionField(_ key: String, _ entry: StackValidationRule, since: Int = 0) -> StackSchemaField {
+      StackSchemaField(key, since: since, rule: .mappingRule(.plain, entry, refusesOthers: key != "networks"))
     }
     let fields = [
-      ComposeField("version"), section("services", Self(ComposeSchema.service)),
-      section("networks", Self(ComposeSchema.network).orNull), section("volumes", Self(ComposeSchema.volume).orNull),
-      section("secrets", Self(ComposeSchema.secret), since: 1),
-      section("configs", Self(ComposeSchema.config), since: 3),
+      StackSchemaField("version"), makeSectionField("services", Self(StackFileSchema.service)),
+      makeSectionField("networks", Self(StackFileSchema.network).orNull), makeSectionField("volumes", Self(StackFileSchema.volume).orNull),
+      makeSectionField("secrets", Self(StackFileSchema.secret), since: 1),
+      makeSectionField("configs", Self(StackFileSchema.config), since: 3),
     ]
-    return Self(ComposeRecord(extendsSince: 4, fields))
+    return Self(StackSchemaRecord(extendsSince: 4, fields))
   }()
 
-  static let any = ComposeRule()
-  static let distinctTexts = list(.text, distinct: true)
-  private static let text = ComposeRule(.string)
+  static let any = StackValidationRule()
+  static let distinctTexts = listRule(.text, distinct: true)
+  private static let text = StackValidationRule(.string)
   private static let port = oneOf(
-    ComposeRule(.number, demand: .ports), ComposeRule(.string, demand: .ports), ComposeRule(ComposeSchema.port)
-  ).since(2, before: ComposeRule(.string, .number, demand: .ports))
+    StackValidationRule(.number, demand: .ports), StackValidationRule(.string, demand: .ports), StackValidationRule(StackFileSchema.port)
+  ).sinceVersion(2, before: StackValidationRule(.string, .number, demand: .ports))
 
   /// This rule, extended to also allow `null`.
-  var orNull: ComposeRule {
+  var orNull: StackValidationRule {
     var rule = self
     rule.kinds.append(.null)
     return rule
   }
 
-  func since(_ minor: Int, before: ComposeRule) -> ComposeRule { Self(demand: .since(minor, self, before: before)) }
+  func sinceVersion(_ minor: Int, before: StackValidationRule) -> StackValidationRule { Self(demand: .since(minor, self, before: before)) }
 
-  static func mapping(_ names: KeyPattern, _ entry: ComposeRule, refusesOthers: Bool = false) -> ComposeRule {
+  static func mappingRule(_ names: KeyPattern, _ entry: StackValidationRule, refusesOthers: Bool = false) -> StackValidationRule {
     Self(.mapping, demand: .entries(names, entry, refusesOthers: refusesOthers))
   }
 
-  static func external(isOpen: Bool) -> ComposeRule {
-    Self(.boolean, .mapping, demand: .fields(ComposeRecord(openSince: isOpen ? 0 : .max, [ComposeField("name")])))
+  static func externalFieldRule(isOpen: Bool) -> StackValidationRule {
+    Self(.boolean, .mapping, demand: .fields(StackSchemaRecord(openSince: isOpen ? 0 : .max, [StackSchemaField("name")])))
   }
 
-  private static func list(_ element: ComposeRule, distinct: Bool = false) -> ComposeRule {
+  private static func listRule(_ element: StackValidationRule, distinct: Bool = false) -> StackValidationRule {
     Self(.list, demand: .elements(element, areDistinct: distinct))
   }
 
-  private static func oneOf(_ rules: ComposeRule...) -> ComposeRule { Self(demand: .oneOf(rules)) }
+  private static func oneOf(_ rules: StackValidationRule...) -> StackValidationRule { Self(demand: .oneOf(rules)) }
 }

@@ -2,153 +2,153 @@
 ///
 /// One table covers all versions; `since` gives the minor version that introduced a field.
 /// Source: docker/cli `cli/compose/schema/data/config_schema_v3.*.json`, `cli/compose/types/types.go`.
-enum ComposeSchema {
-  private typealias Key = ComposeField
+enum StackFileSchema {
+  private typealias Key = StackSchemaField
 
-  static let service = ComposeRecord(
+  static let service = StackSchemaRecord(
     extendsSince: 7,
     [
-      Key("build", .build), distinct("cap_add"), distinct("cap_drop"), Key("cgroupns_mode", since: 9),
+      Key("build", .build), uniqueStringListField("cap_add"), uniqueStringListField("cap_drop"), Key("cgroupns_mode", since: 9),
       Key("cgroup_parent"), Key("command", .command), Key("configs", .references, since: 3), Key("container_name"),
-      Key("credential_spec", closed(Key("config", since: 8), Key("file"), Key("registry")), since: 3),
-      distinct("depends_on"), Key("deploy", .record(deploy), rule: ComposeRule(deploy).orNull), distinct("devices"),
+      Key("credential_spec", strictRecord(Key("config", since: 8), Key("file"), Key("registry")), since: 3),
+      uniqueStringListField("depends_on"), Key("deploy", .record(deploy), rule: StackValidationRule(deploy).orNull), uniqueStringListField("devices"),
       Key("dns", .textOrTexts, title: "DNS"), Key("dns_search", .textOrTexts), Key("domainname", title: "domainname"),
       Key("entrypoint", .command), Key("environment", .variables), Key("env_file", .textOrTexts),
-      Key("expose", .exposed), distinct("external_links"), Key("extra_hosts", .hosts), Key("hostname"),
+      Key("expose", .exposed), uniqueStringListField("external_links"), Key("extra_hosts", .hosts), Key("hostname"),
       Key("healthcheck", healthcheck, kept: .always, title: "HealthCheck"), Key("image"),
       Key("init", .truth, kept: .always, since: 7), Key("ipc"), Key("isolation", since: 5, title: "isolation"),
-      labels, distinct("links"), Key("logging", logging, kept: .always), Key("mac_address"), Key("network_mode"),
-      Key("networks", .attachments), Key("pid", rule: ComposeRule(.string, .null)), Key("ports", .ports),
+      labels, uniqueStringListField("links"), Key("logging", logging, kept: .always), Key("mac_address"), Key("network_mode"),
+      Key("networks", .attachments), Key("pid", rule: StackValidationRule(.string, .null)), Key("ports", .ports),
       Key("privileged", .truth), Key("read_only", .truth), Key("restart"), Key("secrets", .references, since: 1),
-      distinct("security_opt"), Key("shm_size", rule: ComposeRule(.number, .string)), Key("stdin_open", .truth),
+      uniqueStringListField("security_opt"), Key("shm_size", rule: StackValidationRule(.number, .string)), Key("stdin_open", .truth),
       Key("stop_grace_period", .duration, kept: .always), Key("stop_signal"), Key("sysctls", .labels),
       Key("tmpfs", .textOrTexts), Key("tty", .truth), Key("ulimits", .ulimits), Key("user"),
       Key("oom_score_adj", .signed, kept: .never, since: 13), Key("userns_mode"), Key("volumes", .mounts),
       Key("working_dir"),
     ])
 
-  static let build = ComposeRecord(
+  static let build = StackSchemaRecord(
     openSince: 11,
     [
       Key("context"), Key("dockerfile"), Key("args", .variables), Key("labels", .labels, since: 3),
-      distinct("cache_from", since: 2), Key("extra_hosts", .hosts, since: 9), Key("network", since: 4),
-      Key("target", since: 4), Key("shm_size", kept: .never, since: 5, rule: ComposeRule(.integer, .string)),
+      uniqueStringListField("cache_from", since: 2), Key("extra_hosts", .hosts, since: 9), Key("network", since: 4),
+      Key("target", since: 4), Key("shm_size", kept: .never, since: 5, rule: StackValidationRule(.integer, .string)),
     ])
 
-  static let port = ComposeRecord([Key("mode"), Key("target", .unsigned), Key("published", .unsigned), Key("protocol")])
+  static let port = StackSchemaRecord([Key("mode"), Key("target", .unsigned), Key("published", .unsigned), Key("protocol")])
 
-  static let mount = ComposeRecord(
+  static let mount = StackSchemaRecord(
     required: ["type"],
     [
       Key("type"), Key("source"), Key("target"), Key("read_only", .truth), Key("consistency"),
-      Key("bind", open(Key("propagation")), kept: .always),
-      Key("volume", open(Key("nocopy", .truth), Key("subpath", rule: .any, title: "subpath")), kept: .always),
+      Key("bind", permissiveRecord(Key("propagation")), kept: .always),
+      Key("volume", permissiveRecord(Key("nocopy", .truth), Key("subpath", rule: .any, title: "subpath")), kept: .always),
       Key(
-        "tmpfs", open(Key("size", .signed, rule: ComposeRule(.integer, demand: .notNegative))), kept: .always, since: 6),
+        "tmpfs", permissiveRecord(Key("size", .signed, rule: StackValidationRule(.integer, demand: .notNegative))), kept: .always, since: 6),
     ])
 
-  static let reference = ComposeRecord(
+  static let reference = StackSchemaRecord(
     openSince: 0,
     [
       Key("source"), Key("target"), Key("uid", title: "UID"), Key("gid", title: "GID"),
-      Key("mode", .unsigned, kept: .always, rule: ComposeRule(.number)),
+      Key("mode", .unsigned, kept: .always, rule: StackValidationRule(.number)),
     ])
 
-  static let attachment = ComposeRecord([
-    distinct("aliases"), Key("driver_opts", .options, since: 13), Key("ipv4_address"), Key("ipv6_address"),
+  static let attachment = StackSchemaRecord([
+    uniqueStringListField("aliases"), Key("driver_opts", .options, since: 13), Key("ipv4_address"), Key("ipv6_address"),
   ])
 
-  static let ulimit = ComposeRecord(required: ["soft", "hard"], [Key("soft", .signed), Key("hard", .signed)])
+  static let ulimit = StackSchemaRecord(required: ["soft", "hard"], [Key("soft", .signed), Key("hard", .signed)])
 
-  private static let logging = closed(
-    Key("driver"), Key("options", .options, rule: .mapping(.any, ComposeRule(.string, .number, .null))))
+  private static let logging = strictRecord(
+    Key("driver"), Key("options", .options, rule: .mappingRule(.any, StackValidationRule(.string, .number, .null))))
 
-  private static let healthcheck = closed(
+  private static let healthcheck = strictRecord(
     Key("test", .test), Key("timeout", .duration, kept: .always, rule: healthDuration),
     Key("interval", .duration, kept: .always, rule: healthDuration),
-    Key("retries", .unsigned, kept: .always, rule: ComposeRule(.number)),
+    Key("retries", .unsigned, kept: .always, rule: StackValidationRule(.number)),
     Key("start_period", .duration, kept: .always, since: 4), Key("start_interval", .duration, kept: .always, since: 12),
     Key("disable", .truth))
-  private static let healthDuration = ComposeRule(for: .duration).since(4, before: ComposeRule(.string))
+  private static let healthDuration = StackValidationRule(for: .duration).sinceVersion(4, before: StackValidationRule(.string))
 
   // MARK: Deployment
 
-  private static let deploy = ComposeRecord([
+  private static let deploy = StackSchemaRecord([
     Key("mode"), Key("replicas", .unsigned, kept: .always), labels, Key("update_config", update, kept: .always),
     Key("rollback_config", update, kept: .always, since: 7),
-    Key("resources", closed(Key("limits", limits, kept: .always), Key("reservations", reservations, kept: .always))),
+    Key("resources", strictRecord(Key("limits", limits, kept: .always), Key("reservations", reservations, kept: .always))),
     Key("restart_policy", restart, kept: .always), Key("placement", placement), Key("endpoint_mode", since: 2),
   ])
 
-  private static let update = closed(
+  private static let update = strictRecord(
     Key("parallelism", .unsigned, kept: .always), Key("delay", .duration), Key("failure_action"),
     Key("monitor", .duration), Key("max_failure_ratio", .fraction),
-    Key("order", since: 4, rule: ComposeRule(.string, demand: .word(["start-first", "stop-first"]))))
+    Key("order", since: 4, rule: StackValidationRule(.string, demand: .word(["start-first", "stop-first"]))))
 
   private static let cpus = Key("cpus", title: "cpus")
   private static let memory = Key("memory", .size, title: "memory")
-  private static let limits = closed(cpus, memory, Key("pids", .signed, since: 9))
-  private static let reservations = closed(
+  private static let limits = strictRecord(cpus, memory, Key("pids", .signed, since: 9))
+  private static let reservations = strictRecord(
     cpus, memory,
-    Key("generic_resources", .list(closed(Key("discrete_resource_spec", resource, kept: .always))), since: 5))
-  private static let resource = closed(
-    Key("kind", kept: .always), Key("value", .signed, kept: .always, rule: ComposeRule(.number)))
+    Key("generic_resources", .list(strictRecord(Key("discrete_resource_spec", resource, kept: .always))), since: 5))
+  private static let resource = strictRecord(
+    Key("kind", kept: .always), Key("value", .signed, kept: .always, rule: StackValidationRule(.number)))
 
-  private static let restart = closed(
+  private static let restart = strictRecord(
     Key("condition"), Key("delay", .duration, kept: .always), Key("max_attempts", .unsigned, kept: .always),
     Key("window", .duration, kept: .always))
 
-  private static let placement = closed(
-    Key("constraints", .list(.text)), Key("preferences", .list(closed(Key("spread"))), since: 3),
+  private static let placement = strictRecord(
+    Key("constraints", .list(.text)), Key("preferences", .list(strictRecord(Key("spread"))), since: 3),
     Key("max_replicas_per_node", .unsigned, since: 8))
 
   // MARK: Networks, volumes, secrets and configs
 
-  static let network = ComposeRecord(
+  static let network = StackSchemaRecord(
     extendsSince: 7,
     [
       Key("name", since: 5), Key("driver"), Key("driver_opts", .options),
-      Key("ipam", closed(Key("driver"), Key("config", .list(closed(Key("subnet")))))), Key("external", .external),
+      Key("ipam", strictRecord(Key("driver"), Key("config", .list(strictRecord(Key("subnet")))))), Key("external", .external),
       Key("internal", .truth), Key("attachable", .truth, since: 2), labels,
     ])
 
-  static let volume = ComposeRecord(
+  static let volume = StackSchemaRecord(
     extendsSince: 7,
     [
       Key("name", since: 4), Key("driver"), Key("driver_opts", .options), Key("external", .external), labels,
       Key("x-cluster-spec", cluster, kept: .always, since: 10),
     ])
 
-  static let secret = stored(with: [Key("driver", since: 8), Key("driver_opts", .options, since: 8)])
-  static let config = stored(with: [])
+  static let secret = makeSecretOrConfigRecord(with: [Key("driver", since: 8), Key("driver_opts", .options, since: 8)])
+  static let config = makeSecretOrConfigRecord(with: [])
 
-  private static func stored(with drivers: [Key]) -> ComposeRecord {
+  private static func makeSecretOrConfigRecord(with drivers: [Key]) -> StackSchemaRecord {
     let common = [
-      Key("name", since: 5), Key("file"), Key("external", .external, rule: .external(isOpen: true)), labels,
+      Key("name", since: 5), Key("file"), Key("external", .external, rule: .externalFieldRule(isOpen: true)), labels,
     ]
-    return ComposeRecord(extendsSince: 7, common + drivers + [Key("template_driver", since: 8)])
+    return StackSchemaRecord(extendsSince: 7, common + drivers + [Key("template_driver", since: 8)])
   }
 
-  private static let cluster = open(
+  private static let cluster = permissiveRecord(
     Key("group"), Key("access_mode", access, kept: .always),
-    Key("accessibility_requirements", open(Key("requisite", places), Key("preferred", places)), kept: .always),
-    Key("capacity_range", open(Key("required_bytes", .size), Key("limit_bytes", .size)), kept: .always),
-    Key("secrets", .list(open(Key("key"), Key("secret"))), rule: .any), Key("availability"))
-  private static let access = open(
+    Key("accessibility_requirements", permissiveRecord(Key("requisite", places), Key("preferred", places)), kept: .always),
+    Key("capacity_range", permissiveRecord(Key("required_bytes", .size), Key("limit_bytes", .size)), kept: .always),
+    Key("secrets", .list(permissiveRecord(Key("key"), Key("secret"))), rule: .any), Key("availability"))
+  private static let access = permissiveRecord(
     Key("scope"), Key("sharing"),
-    Key("mount_volume", open(Key("fs_type"), Key("mount_flags", .list(.text))), kept: .always),
-    Key("block_volume", open(), kept: .always))
-  private static let places = ComposeValueType.list(open(Key("segments", .labels)))
+    Key("mount_volume", permissiveRecord(Key("fs_type"), Key("mount_flags", .list(.text))), kept: .always),
+    Key("block_volume", permissiveRecord(), kept: .always))
+  private static let places = StackValueType.list(permissiveRecord(Key("segments", .labels)))
 
   // MARK: Helpers
 
   private static let labels = Key("labels", .labels)
 
   /// Returns a field that holds a list of unique strings.
-  private static func distinct(_ key: String, since: Int = 0) -> Key {
+  private static func uniqueStringListField(_ key: String, since: Int = 0) -> Key {
     Key(key, .list(.text), since: since, rule: .distinctTexts)
   }
 
-  private static func closed(_ fields: Key...) -> ComposeValueType { .record(ComposeRecord(fields)) }
-  private static func open(_ fields: Key...) -> ComposeValueType { .record(ComposeRecord(openSince: 0, fields)) }
+  private static func strictRecord(_ fields: Key...) -> StackValueType { .record(StackSchemaRecord(fields)) }
+  private static func permissiveRecord(_ fields: Key...) -> StackValueType { .record(StackSchemaRecord(openSince: 0, fields)) }
 }

@@ -2,7 +2,7 @@ import EngineTypes
 
 /// The type of a value in a stack file. `StackValidationRule` validates each type, `StackFileDecoder` converts it to
 /// long syntax, `StackServiceMerger` merges it, and `StackConfigCommand` prints it.
-indirect enum ComposeValueType: Sendable {
+indirect enum StackValueType: Sendable {
   case text
   case truth
   case signed
@@ -37,38 +37,38 @@ indirect enum ComposeValueType: Sendable {
   case build
   /// `true`, or the old `{name: …}`.
   case external
-  case list(ComposeValueType)
-  case record(ComposeRecord)
+  case list(StackValueType)
+  case record(StackSchemaRecord)
 }
 
 /// A mapping with known keys, in the order in which docker writes them.
-struct ComposeRecord: Sendable {
-  let fields: [ComposeField]
+struct StackSchemaRecord: Sendable {
+  let fields: [StackSchemaField]
   /// The minor format version from which unknown keys are ignored.
   let openSince: Int
   /// The minor format version from which `x-` keys are allowed and kept.
   let extendsSince: Int
   let required: [String]
 
-  init(openSince: Int = .max, extendsSince: Int = .max, required: [String] = [], _ fields: [ComposeField]) {
+  init(openSince: Int = .max, extendsSince: Int = .max, required: [String] = [], _ fields: [StackSchemaField]) {
     self.fields = fields
     self.openSince = openSince
     self.extendsSince = extendsSince
     self.required = required
   }
 
-  subscript(key: String) -> ComposeField? { fields.first { $0.key == key } }
+  subscript(key: String) -> StackSchemaField? { fields.first { $0.key == key } }
 
   /// Returns the `x-` extension fields of `value`, if this record allows them.
-  func extensions(of value: JSON) -> [JSON.Field] {
+  func extensionFields(of value: JSON) -> [JSON.Field] {
     extendsSince == .max ? [] : (value.fields ?? []).filter { $0.key.hasPrefix("x-") && self[$0.key] == nil }
   }
 }
 
 /// A field of a `StackSchemaRecord`.
-struct ComposeField: Sendable {
+struct StackSchemaField: Sendable {
   /// Whether the field's value is kept after decoding.
-  enum Retention {
+  enum ValueRetention {
     /// Zero, false and empty values count as absent.
     case unlessZero
     /// Zero values are meaningful, as in `replicas: 0`.
@@ -78,18 +78,18 @@ struct ComposeField: Sendable {
   }
 
   let key: String
-  let shape: ComposeValueType
-  let keeping: Retention
+  let shape: StackValueType
+  let keeping: ValueRetention
   /// The minor format version that introduced the field.
   let since: Int
   /// A validation rule that overrides the default rule of the field's type.
-  let rule: ComposeRule?
+  let rule: StackValidationRule?
   /// The field's name in Docker's decoding errors.
   let title: String
 
   init(
-    _ key: String, _ shape: ComposeValueType = .text, kept keeping: Retention = .unlessZero, since: Int = 0,
-    rule: ComposeRule? = nil, title: String? = nil
+    _ key: String, _ shape: StackValueType = .text, kept keeping: ValueRetention = .unlessZero, since: Int = 0,
+    rule: StackValidationRule? = nil, title: String? = nil
   ) {
     self.key = key
     self.shape = shape

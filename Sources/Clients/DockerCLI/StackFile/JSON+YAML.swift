@@ -22,7 +22,7 @@ extension JSON {
       self = .array(values)
     case .mapping(let pairs):
       var fields: [Field] = []
-      for pair in pairs { fields.append(.init(try JSON.key(pair.key), try JSON(pair.value))) }
+      for pair in pairs { fields.append(.init(try JSON.decodeMappingKey(pair.key), try JSON(pair.value))) }
       self = .object(fields)
     }
   }
@@ -38,7 +38,7 @@ extension JSON {
   }
 
   /// Returns a mapping key as a string. Throws for other keys, such as numbers and booleans, which Docker rejects.
-  private static func key(_ node: YAMLNode) throws(YAMLError) -> String {
+  private static func decodeMappingKey(_ node: YAMLNode) throws(YAMLError) -> String {
     guard let scalar = try node.scalar() else {
       // This is usually an unrendered template placeholder, such as `{{ NAME }}`.
       let problem = "invalid map key: \(try JSON(node).goSyntax)"

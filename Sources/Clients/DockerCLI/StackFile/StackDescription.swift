@@ -14,14 +14,14 @@ package struct StackDescription: Sendable {
   /// Loads the files as `docker stack deploy` does, and throws the same errors.
   package init(_ name: String, files: [String], in host: any CLIHost) throws(CLIError) {
     let namespace = try StackNamespace(name)
-    let file = try ComposeFile(files, in: Session(host: host, globals: GlobalOptions()))
+    let file = try MergedStackFile(files, in: CLISession(host: host, globals: GlobalOptions()))
     try file.checkImages()
-    func named(_ entries: SortedMap<String, JSON>) -> SortedMap<String, JSON> {
-      SortedMap(entries.map { (namespace.name(of: $0.value, $0.key), $0.value) })
+    func keyedByFullName(_ entries: SortedMap<String, JSON>) -> SortedMap<String, JSON> {
+      SortedMap(entries.map { (namespace.fullName(of: $0.value, $0.key), $0.value) })
     }
     self.name = name
-    services = SortedMap(file.services.map { (namespace.scoped($0.key), $0.value) })
-    (networks, volumes) = (named(file.networks), named(file.volumes))
-    (secrets, configs) = (named(file.secrets), named(file.configs))
+    services = SortedMap(file.services.map { (namespace.prefixedName($0.key), $0.value) })
+    (networks, volumes) = (keyedByFullName(file.networks), keyedByFullName(file.volumes))
+    (secrets, configs) = (keyedByFullName(file.secrets), keyedByFullName(file.configs))
   }
 }

@@ -10,26 +10,26 @@ struct StackEntryResolver {
   let folder: String
   /// The file's format is `3.minor`.
   let minor: Int
-  let decoder: ComposeDecoder
-  let session: Session
+  let decoder: StackFileDecoder
+  let session: CLISession
 
   /// Returns a service in long syntax, with its environment and bind mount paths resolved.
-  func service(_ written: JSON) throws(CLIError) -> JSON {
-    var service = try decoder.decodeEntry(written, as: ComposeSchema.service)
-    service[field: "environment"] = try environment(of: service)
-    if let mounts = service[field: "volumes"] { service[field: "volumes"] = try mounts.mapElements(mount) }
+  func resolveService(_ written: JSON) throws(CLIError) -> JSON {
+    var service = try decoder.decodeEntry(written, as: StackFileSchema.service)
+    service[field: "environment"] = try resolveEnvironment(of: service)
+    if let mounts = service[field: "volumes"] { service[field: "volumes"] = try mounts.mapElements(resolveBindSource) }
     return service
   }
 
   /// Returns a network, volume, secret or config in long syntax, with its name and file path resolved.
-  func object(_ entry: JSON.Field, in section: ComposeFile.Section) throws(CLIError) -> JSON {
+  func resolveObject(_ entry: JSON.Field, in section: MergedStackFile.Section) throws(CLIError) -> JSON {
     var object = try decoder.decodeEntry(entry.value, as: section.record, at: "[\(entry.key)]")
     let kind = section.kind
     if kind == "network" || kind == "volume", object["external"].isNull {
       // Docker drops the `x-` extensions of networks and volumes that are not external.
-      for field in section.record.extensions(of: object) { object[field: field.key] = nil }
+      for field in section.record.extensionFields(of: object) { object[field: field.key] = nil }
     } else if !object["external"].isNull {
-      object[field: "name"] = .string(try name(ofExternal: object, kind, entry.key))
+      object[field: "name"] = .string(try resolveName(ofExternal: object, kind, entry.key))
       object[field: "external"] = true
     } else if object["driver"].isNull {
       object[field: "file"] = .string(absolutePath(object["file"].string ?? ""))
@@ -39,7 +39,7 @@ struct StackEntryResolver {
     return object
   }
 
-  private func name(ofExternal object: JSON, _ kind: String, _ key: String) throws(CLIError) -> String {
+  private func resolveName(ofExternal object: JSON, _ kind: String, _ key: String) throws(CLIError) -> String {
     for own in ["driver", "driver_opts", "labels"] where kind == "volume" && !object[own].isZero {
       throw CLIError("conflicting parameters \"external\" and \(own.goQuoted) specified for volume \(key.goQuoted)")
     }
@@ -55,32 +55,32 @@ struct StackEntryResolver {
   }
 
   /// Merges `env_file` and then `environment`. A variable with no value or an empty one takes the caller's, if set.
-  private func environment(of service: JSON) throws(CLIError) -> JSON {
+  private func resolveEnvironment(of service: JSON) throws(CLIError) -> JSON {
     var variables = SortedMap<String, JSON>()
     for path in service["env_file"].texts {
-      for (name, value) in keyValues(try Environment.read(absolutePath(path), in: session.host)) {
+      for (name, value) in parseKeyValuePairs(try EnvVariableReader.readEnvFile(absolutePath(path), in: session.host)) {
         variables[name] = .string(value)
       }
     }
     for field in service["environment"].fields ?? [] { variables[field.key] = field.value }
     return .object(
       variables.map { name, value in
-        .init(name, value.isZero ? session.host.environment(name).map(JSON.string) ?? value : value)
+        .init(name, value.isZero ? session.host.environmentVariable(name).map(JSON.string) ?? value : value)
       })
   }
 
-  private func mount(_ written: JSON) throws(CLIError) -> JSON {
+  private func resolveBindSource(_ written: JSON) throws(CLIError) -> JSON {
     guard written["type"].string == "bind" else { return written }
     guard var source = written["source"].string else {
       throw CLIError("invalid mount config for type \"bind\": field Source must not be empty")
     }
     if source.hasPrefix("~") {
-      let home = session.host.environment("HOME")
+      let home = session.host.environmentVariable("HOME")
       if home == nil { session.logWarning("cannot expand '~', because the environment lacks HOME") }
       source = (home ?? "~") + source.dropFirst()
     }
     var mount = written
-    mount[field: "source"] = .string(ComposeVolume.isWindowsPath(source) ? source : absolutePath(source))
+    mount[field: "source"] = .string(VolumeShortSyntaxParser.isWindowsPath(source) ? source : absolutePath(source))
     return mount
   }
 

@@ -17,14 +17,14 @@ struct StackFileValidator {
   private static let root = "(root)"
 
   /// Validates a document of format `3.minor` and throws its highest-ranked error.
-  static func run(_ document: JSON, minor: Int) throws(CLIError) {
+  static func validateDocument(_ document: JSON, minor: Int) throws(CLIError) {
     var check = StackFileValidator(minor: minor)
     check.validate(document, against: .file, at: root)
     if let first = check.errors.min(by: { $0.rank > $1.rank }) { throw CLIError(first.text) }
   }
 
-  private mutating func validate(_ value: JSON, against rule: ComposeRule, at path: String) {
-    if let last = rule.kinds.last, !rule.kinds.contains(where: value.isOf) {
+  private mutating func validate(_ value: JSON, against rule: StackValidationRule, at path: String) {
+    if let last = rule.kinds.last, !rule.kinds.contains(where: value.matchesSchemaType) {
       let others = rule.kinds.dropLast().map(\.rawValue).joined(separator: ", ")
       return recordError(path, "must be a \(others.isEmpty ? "" : others + " or ")\(last.rawValue)", isOfKind: true)
     }
@@ -62,22 +62,22 @@ struct StackFileValidator {
     score += value.isNull || value.bool != nil ? 3 : 4
   }
 
-  private mutating func validate(_ fields: [JSON.Field], against record: ComposeRecord, at path: String) {
+  private mutating func validate(_ fields: [JSON.Field], against record: StackSchemaRecord, at path: String) {
     for key in record.required {
       if fields.contains(where: { $0.key == key }) { score += 1 } else { recordError(path, "\(key) is required") }
     }
-    func known(_ key: String) -> ComposeField? { record[key].flatMap { minor >= $0.since ? $0 : nil } }
-    for field in fields where known(field.key) == nil && minor < record.openSince {
+    func supportedField(_ key: String) -> StackSchemaField? { record[key].flatMap { minor >= $0.since ? $0 : nil } }
+    for field in fields where supportedField(field.key) == nil && minor < record.openSince {
       if !field.key.hasPrefix("x-") || minor < record.extendsSince { rejectUnknownProperty(field.key, at: path) }
     }
     for field in fields {
-      guard let known = known(field.key) else { continue }
+      guard let known = supportedField(field.key) else { continue }
       let place = path == Self.root ? field.key : "\(path).\(field.key)"
-      validate(field.value, against: known.rule ?? ComposeRule(for: known.shape), at: place)
+      validate(field.value, against: known.rule ?? StackValidationRule(for: known.shape), at: place)
     }
   }
 
-  private mutating func validate(_ value: JSON, againstOneOf forms: [ComposeRule], at path: String) {
+  private mutating func validate(_ value: JSON, againstOneOf forms: [StackValidationRule], at path: String) {
     var trials: [StackFileValidator] = []
     for form in forms {
       var trial = StackFileValidator(minor: minor)
@@ -111,7 +111,7 @@ struct StackFileValidator {
 }
 
 extension JSON {
-  fileprivate func isOf(_ kind: ComposeRule.Kind) -> Bool {
+  fileprivate func matchesSchemaType(_ kind: StackValidationRule.JSONSchemaType) -> Bool {
     switch kind {
     case .string: string != nil
     case .integer: int != nil

@@ -34,7 +34,7 @@ struct UnsupportedStackKeys {
   /// Records the service keys of a file. Throws for a forbidden key, with advice if `explains`.
   mutating func recordKeys(_ document: JSON, explains: Bool) throws(CLIError) {
     for service in document["services"].fields ?? [] { keys.formUnion((service.value.fields ?? []).map(\.key)) }
-    guard let found = explained(by: Self.forbidden) else { return }
+    guard let found = formatKeyReasons(by: Self.forbidden) else { return }
     throw CLIError(
       explains
         ? "Compose file contains unsupported options:\n\n\(found)" : "Configuration contains forbidden properties")
@@ -44,11 +44,11 @@ struct UnsupportedStackKeys {
   var warnings: [String] {
     let ignored = keys.intersection(Self.unsupported).sorted().joined(separator: ", ")
     var paragraphs = ignored.isEmpty ? [] : ["Ignoring unsupported options: \(ignored)\n"]
-    if let found = explained(by: Self.deprecated) { paragraphs.append("Ignoring deprecated options:\n\n\(found)") }
+    if let found = formatKeyReasons(by: Self.deprecated) { paragraphs.append("Ignoring deprecated options:\n\n\(found)") }
     return paragraphs
   }
 
-  private func explained(by reasons: [String: String]) -> String? {
+  private func formatKeyReasons(by reasons: [String: String]) -> String? {
     let lines = keys.sorted().compactMap { key in reasons[key].map { "\(key): \($0)\n" } }
     return lines.isEmpty ? nil : lines.joined(separator: "\n")
   }

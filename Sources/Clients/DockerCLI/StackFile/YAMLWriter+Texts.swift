@@ -6,10 +6,10 @@ import YAML
 /// Source: go-yaml v3 `encode.go` (`stringv`), `emitterc.go` (`yaml_emitter_analyze_scalar`).
 extension YAMLWriter {
   /// Formats a string on one line: unquoted if possible, else in single quotes, else in double quotes.
-  static func quoted(_ text: String) -> String {
+  static func quoteIfNeeded(_ text: String) -> String {
     guard case .text = YAMLScalar(plain: text), UInt64(text) == nil, !isYAML11Boolean(text), !isSexagesimal(text),
       text.unicodeScalars.allSatisfy(isPrintable)
-    else { return "\"" + text.unicodeScalars.map(escaped).joined() + "\"" }
+    else { return "\"" + text.unicodeScalars.map(escapeUnicodeScalar).joined() + "\"" }
     let spaced = text + " "
     let needsQuotes =
       " !&*{}[]|>@`%#'\",".contains(text.first ?? " ") || spaced.includes(": ") || text.includes(" #")
@@ -18,14 +18,14 @@ extension YAMLWriter {
   }
 
   /// Returns whether a string can be a block scalar: it has several printable lines, none ending in a space.
-  static func isBlock(_ text: String) -> Bool {
+  static func canBeBlockScalar(_ text: String) -> Bool {
     text.contains("\n") && !(text + "\n").includes(" \n")
       && text.unicodeScalars.allSatisfy { isPrintable($0) || $0 == "\n" || $0 == "\t" }
   }
 
-  static func block(_ text: String, after key: String, indent: Int) -> [String] {
+  static func formatBlockScalar(_ text: String, after key: String, indent: Int) -> [String] {
     let margin = String(repeating: " ", count: indent)
-    var body = text.pieces(separatedBy: "\n")
+    var body = text.splitKeepingEmpty(separatedBy: "\n")
     let depth = text.hasPrefix(" ") || text.hasPrefix("\n") ? "2" : ""
     let newlineEnding = text == "\n" || text.hasSuffix("\n\n") ? "+" : ""
     let ending = text.hasSuffix("\n") ? newlineEnding : "-"
@@ -42,8 +42,8 @@ extension YAMLWriter {
   /// Returns whether YAML 1.1 would read `text` as a base-60 number, such as `22:22`.
   private static func isSexagesimal(_ text: String) -> Bool {
     let bare = String(text.dropFirst(text.hasPrefix("-") || text.hasPrefix("+") ? 1 : 0))
-    let (whole, fraction) = bare.cut(".") ?? (bare, "")
-    let parts = whole.pieces(separatedBy: ":")
+    let (whole, fraction) = bare.splitOnce(".") ?? (bare, "")
+    let parts = whole.splitKeepingEmpty(separatedBy: ":")
     return parts.count > 1 && whole.first?.isNumber == true
       && (parts.joined() + fraction).allSatisfy { "0123456789_".contains($0) }
       && parts.dropFirst().allSatisfy { $0.count <= 2 && UInt($0) ?? 60 < 60 }
@@ -62,7 +62,7 @@ extension YAMLWriter {
     0x2028: "L", 0x2029: "P",
   ]
 
-  private static func escaped(_ scalar: Unicode.Scalar) -> String {
+  private static func escapeUnicodeScalar(_ scalar: Unicode.Scalar) -> String {
     if let letter = escapes[scalar.value] { return "\\" + letter }
     if isPrintable(scalar) { return String(scalar) }
     let unicodeEscape = scalar.value <= 0xFFFF ? ("u", 4) : ("U", 8)

@@ -3,43 +3,43 @@ import SimBase
 
 /// Writes YAML as go-yaml v3 does: two spaces per level, with lists indented below their key.
 package enum YAMLWriter {
-  package static func text(_ json: JSON) -> String { lines(json, indent: 0).map { $0 + "\n" }.joined() }
+  package static func serialize(_ json: JSON) -> String { formatLines(json, indent: 0).map { $0 + "\n" }.joined() }
 
-  private static func lines(_ json: JSON, indent: Int) -> [String] {
+  private static func formatLines(_ json: JSON, indent: Int) -> [String] {
     let margin = String(repeating: " ", count: indent)
     switch json {
     case .object(let fields):
       return fields.flatMap { field in
-        let key = margin + scalar(.string(field.key)) + ":"
-        if let inline = inline(field.value) { return [key + " " + inline] }
-        if case .string(let text) = field.value { return block(text, after: key, indent: indent + 2) }
-        return [key] + lines(field.value, indent: indent + 2)
+        let key = margin + formatScalar(.string(field.key)) + ":"
+        if let inline = formatInline(field.value) { return [key + " " + inline] }
+        if case .string(let text) = field.value { return formatBlockScalar(text, after: key, indent: indent + 2) }
+        return [key] + formatLines(field.value, indent: indent + 2)
       }
     case .array(let elements):
       return elements.flatMap { element in
-        if let inline = inline(element) { return [margin + "- " + inline] }
-        if case .string(let text) = element { return block(text, after: margin + "-", indent: indent + 2) }
-        var nested = lines(element, indent: indent + 2)
+        if let inline = formatInline(element) { return [margin + "- " + inline] }
+        if case .string(let text) = element { return formatBlockScalar(text, after: margin + "-", indent: indent + 2) }
+        var nested = formatLines(element, indent: indent + 2)
         if let first = nested.first { nested[0] = margin + "- " + first.dropFirst(indent + 2) }
         return nested
       }
-    default: return [margin + scalar(json)]
+    default: return [margin + formatScalar(json)]
     }
   }
 
   /// Returns a value that fits on its key's line, or nil if the value needs lines of its own.
-  private static func inline(_ json: JSON) -> String? {
+  private static func formatInline(_ json: JSON) -> String? {
     switch json {
     case .object(let fields): fields.isEmpty ? "{}" : nil
     case .array(let elements): elements.isEmpty ? "[]" : nil
-    case .string(let text): isBlock(text) ? nil : scalar(json)
-    default: scalar(json)
+    case .string(let text): canBeBlockScalar(text) ? nil : formatScalar(json)
+    default: formatScalar(json)
     }
   }
 
-  private static func scalar(_ json: JSON) -> String {
+  private static func formatScalar(_ json: JSON) -> String {
     switch json {
-    case .string(let text): quoted(text)
+    case .string(let text): quoteIfNeeded(text)
     case .double(let number): goFloat(number)
     default: json.text
     }
@@ -49,17 +49,17 @@ package enum YAMLWriter {
 
   /// Returns the value with the keys of all its mappings sorted as go-yaml sorts map keys.
   static func withSortedKeys(_ json: JSON) -> JSON {
-    if let fields = json.fields { return map(fields.map { .init($0.key, withSortedKeys($0.value)) }) }
+    if let fields = json.fields { return sortedMapping(fields.map { .init($0.key, withSortedKeys($0.value)) }) }
     return json.array.map { .array($0.map(withSortedKeys)) } ?? json
   }
 
   /// Returns a mapping of the fields, sorted as go-yaml sorts map keys.
-  package static func map(_ fields: [JSON.Field]) -> JSON { .object(fields.sorted { precedes($0.key, $1.key) }) }
+  package static func sortedMapping(_ fields: [JSON.Field]) -> JSON { .object(fields.sorted { keySortsBefore($0.key, $1.key) }) }
 
   /// Compares keys: digit runs numerically, and letters last unless they follow a digit.
   ///
   /// Source: go-yaml v3 `sorter.go`.
-  private static func precedes(_ one: String, _ other: String) -> Bool {
+  private static func keySortsBefore(_ one: String, _ other: String) -> Bool {
     let common = zip(one, other).prefix { $0 == $1 }.count
     let left = one.dropFirst(common)
     let right = other.dropFirst(common)
@@ -67,10 +67,10 @@ package enum YAMLWriter {
     let sharedDigits = String(one.prefix(common).reversed().prefix(while: \.isNumber).reversed())
     if a.isLetter && b.isLetter { return a < b }
     if a.isLetter || b.isLetter { return sharedDigits.isEmpty ? b.isLetter : a.isLetter }
-    func rank(_ rest: Substring, _ first: Character) -> (Double, Int, Character) {
+    func numericSortKey(_ rest: Substring, _ first: Character) -> (Double, Int, Character) {
       let digits = sharedDigits + rest.prefix(while: \.isNumber)
       return (Double(digits) ?? 0, digits.count, first)
     }
-    return rank(left, a) < rank(right, b)
+    return numericSortKey(left, a) < numericSortKey(right, b)
   }
 }

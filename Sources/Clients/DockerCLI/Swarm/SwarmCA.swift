@@ -5,8 +5,8 @@ import SimBase
 /// `docker swarm ca`: shows or rotates the swarm's root certificate authority.
 ///
 /// Source: docker/cli `cli/command/swarm/ca.go`, `progress/root_rotation.go`.
-enum SwarmCA {
-  private static let pemFile = Option.Kind.custom("pem-file", .once) { (path, host) throws(FlagError) in
+enum SwarmCACommand {
+  private static let pemFile = Option.ValueKind.custom("pem-file", .once) { (path, host) throws(FlagError) in
     let text: String
     do throws(HostFileError) {
       text = String(decoding: try host.readFile(host.absolute(path)), as: UTF8.self)
@@ -18,7 +18,7 @@ enum SwarmCA {
     }
   }
 
-  static let command = Command(
+  static let command = CLICommand(
     use: "ca [OPTIONS]", short: "Display and rotate the root CA",
     options: [
       Option(
@@ -30,7 +30,7 @@ enum SwarmCA {
       Option("quiet", "q", .bool, "Suppress progress output"), SwarmOptions.certExpiry, SwarmOptions.externalCA,
     ], need: .manager, run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     let flags = call.flags
     var cluster = GoValue(try engine.get("/swarm"), as: "swarm.Swarm")
@@ -38,7 +38,7 @@ enum SwarmCA {
       for name in ["ca-cert", "ca-key", "cert-expiry", "external-ca"] where flags.isSet(name) {
         throw CLIError("`--\(name)` flag requires the `--rotate` flag to update the CA")
       }
-      return try show(cluster, in: call.session)
+      return try printRootCertificate(cluster, in: call.session)
     }
     if flags.isSet("external-ca"), !flags.isSet("ca-cert") {
       throw CLIError(
@@ -48,46 +48,46 @@ enum SwarmCA {
     if flags.isSet("ca-cert"), !flags.isSet("ca-key"), !flags.isSet("external-ca") {
       throw CLIError("the --ca-cert flag requires that a --ca-key flag and/or --external-ca flag be provided as well")
     }
-    let certificate = flags.isSet("ca-cert") ? try contents(flags.text("ca-cert"), in: call.session) : ""
-    let key = flags.isSet("ca-key") ? try contents(flags.text("ca-key"), in: call.session) : ""
-    SwarmOptions.applyCA(flags, to: &cluster["Spec"], root: certificate, in: call.session.host)
+    let certificate = flags.isSet("ca-cert") ? try readTextFile(flags.stringValue("ca-cert"), in: call.session) : ""
+    let key = flags.isSet("ca-key") ? try readTextFile(flags.stringValue("ca-key"), in: call.session) : ""
+    SwarmOptions.applyCAFlags(flags, to: &cluster["Spec"], root: certificate, in: call.session.host)
     cluster["Spec"]["CAConfig"]["SigningCACert"] = .string(certificate)
     cluster["Spec"]["CAConfig"]["SigningCAKey"] = .string(key)
     if certificate.isEmpty && key.isEmpty {
       let rotations = cluster["Spec"]["CAConfig"]["ForceRotate"].integer ?? 0
       cluster["Spec"]["CAConfig"]["ForceRotate"] = .uint(UInt64(rotations) + 1)
     }
-    try SwarmUpdate.send(cluster, to: engine)
+    try SwarmUpdateCommand.sendSwarmUpdate(cluster, to: engine)
     if flags.isOn("detach") { return }
     try waitForRotation(in: call.session, isQuiet: flags.isOn("quiet"))
     if flags.isOn("quiet") { return }
-    try show(GoValue(try engine.get("/swarm"), as: "swarm.Swarm"), in: call.session)
+    try printRootCertificate(GoValue(try engine.get("/swarm"), as: "swarm.Swarm"), in: call.session)
   }
 
-  private static func show(_ cluster: GoValue, in session: Session) throws(CLIError) {
+  private static func printRootCertificate(_ cluster: GoValue, in session: CLISession) throws(CLIError) {
     let root = cluster["TLSInfo"]["TrustRoot"].string ?? ""
     if root.isEmpty { throw CLIError("No CA information available") }
     session.print(root.trimmed())
   }
 
-  private static func contents(_ path: String, in session: Session) throws(CLIError) -> String {
+  private static func readTextFile(_ path: String, in session: CLISession) throws(CLIError) -> String {
     String(decoding: try session.host.contents(of: path), as: UTF8.self)
   }
 
-  private static func waitForRotation(in session: Session, isQuiet: Bool) throws(CLIError) {
+  private static func waitForRotation(in session: CLISession, isQuiet: Bool) throws(CLIError) {
     let engine = session.engine()
     var progress = ProgressPrinter(session: session, isQuiet: isQuiet)
     let digest = "desired root digest"
     let tls = "  rotated TLS certificates"
     let ca = "  rotated CA certificates"
-    for id in [digest, tls, ca] { progress.show(id, id == ca ? " " : "") }
+    for id in [digest, tls, ca] { progress.showStatus(id, id == ca ? " " : "") }
     var isDone = false
     while !session.host.isInterrupted {
       let cluster = GoValue(try engine.get("/swarm"), as: "swarm.Swarm")
       if isDone { return }
       let nodes = try engine.get("/nodes").array ?? []
       let root = cluster["TLSInfo"]["TrustRoot"].string ?? ""
-      progress.show(digest, "sha256:" + SHA256.hex(root))
+      progress.showStatus(digest, "sha256:" + SHA256.hex(root))
       let issuer = cluster["TLSInfo"]["CertIssuerPublicKey"]
       let subject = cluster["TLSInfo"]["CertIssuerSubject"]
       let issued = nodes.count {
@@ -96,10 +96,10 @@ enum SwarmCA {
           && trust["CertIssuerSubject"].string == subject.json.string
       }
       let trusting = nodes.count { $0["Description"]["TLSInfo"]["TrustRoot"].string == root }
-      progress.show(tls, "", current: issued, total: nodes.count, units: "nodes")
+      progress.showStatus(tls, "", current: issued, total: nodes.count, units: "nodes")
       // Nodes switch their trust root only after all of them have certificates from the new CA.
       let isIssued = issued == nodes.count && !cluster["RootRotationInProgress"].isTrue
-      progress.show(ca, " ", current: isIssued ? trusting : 0, total: nodes.count, units: "nodes")
+      progress.showStatus(ca, " ", current: isIssued ? trusting : 0, total: nodes.count, units: "nodes")
       isDone = isIssued && trusting == nodes.count
       engine.sleep(.milliseconds(200))
     }

@@ -1,8 +1,8 @@
-extension CommandTree {
-  static let swarm = Command.group(
+extension DockerCommandTree {
+  static let swarm = CLICommand.group(
     "swarm", "Manage Swarm",
     [
-      SwarmCA.command, SwarmInit.command, SwarmJoin.command, SwarmJoinToken.command, SwarmLeave.command,
-      SwarmUnlock.command, SwarmUnlockKey.command, SwarmUpdate.command,
+      SwarmCACommand.command, SwarmInitCommand.command, SwarmJoinCommand.command, SwarmJoinTokenCommand.command, SwarmLeaveCommand.command,
+      SwarmUnlockCommand.command, SwarmUnlockKeyCommand.command, SwarmUpdateCommand.command,
     ])
 }

@@ -4,8 +4,8 @@ import SimBase
 /// `docker swarm init`: the node becomes the first manager of a new swarm.
 ///
 /// Source: docker/cli `cli/command/swarm/init.go`.
-enum SwarmInit {
-  static let command = Command(
+enum SwarmInitCommand {
+  static let command = CLICommand(
     use: "init [OPTIONS]", short: "Initialize a swarm",
     options: SwarmOptions.spec + [
       SwarmOptions.listenAddress, SwarmOptions.advertiseAddress, SwarmOptions.dataPathAddress,
@@ -19,26 +19,26 @@ enum SwarmInit {
       Option(
         "default-addr-pool", nil,
         .custom("ipNetSlice", .many) { (text, _) throws(FlagError) in
-          for pool in text.split(separator: ",") { try checkPool(String(pool)) }
+          for pool in text.split(separator: ",") { try checkAddressPool(String(pool)) }
         }, shows: "[]", "default address pool in CIDR format"),
       Option("default-addr-pool-mask-length", nil, .uint32, default: "24", "default address pool subnet mask length"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
     let engine = call.session.engine()
-    let pools = flags.list("default-addr-pool").flatMap { $0.split(separator: ",").map(String.init) }
+    let pools = flags.allValues("default-addr-pool").flatMap { $0.split(separator: ",").map(String.init) }
     var request = GoValue.zero("swarm.InitRequest")
-    request["ListenAddr"] = .string(SwarmOptions.listenAddress(flags))
-    request["AdvertiseAddr"] = .string(flags.text("advertise-addr"))
-    request["DataPathAddr"] = .string(flags.text("data-path-addr"))
-    request["DataPathPort"] = .uint(flags.uint("data-path-port"))
-    request["DefaultAddrPool"] = .strings(pools.map(network))
+    request["ListenAddr"] = .string(SwarmOptions.parseListenAddress(flags))
+    request["AdvertiseAddr"] = .string(flags.stringValue("advertise-addr"))
+    request["DataPathAddr"] = .string(flags.stringValue("data-path-addr"))
+    request["DataPathPort"] = .uint(flags.uintValue("data-path-port"))
+    request["DefaultAddrPool"] = .strings(pools.map(normalizeAddressPool))
     request["ForceNewCluster"] = .bool(flags.isOn("force-new-cluster"))
     request["AutoLockManagers"] = .bool(flags.isOn("autolock"))
-    request["SubnetSize"] = .uint(flags.uint("default-addr-pool-mask-length"))
-    request["Availability"] = .string(try SwarmOptions.availability(flags))
-    SwarmOptions.apply(flags, to: &request["Spec"], in: call.session.host)
+    request["SubnetSize"] = .uint(flags.uintValue("default-addr-pool-mask-length"))
+    request["Availability"] = .string(try SwarmOptions.parseAvailability(flags))
+    SwarmOptions.applyFlags(flags, to: &request["Spec"], in: call.session.host)
     request["Spec"]["EncryptionConfig"]["AutoLockManagers"] = .bool(flags.isOn("autolock"))
     let node: String
     do throws(CLIError) {
@@ -50,21 +50,21 @@ enum SwarmInit {
       throw isAboutAddress ? CLIError(error.message + " - specify one with --advertise-addr") : error
     }
     call.session.print("Swarm initialized: current node (\(node)) is now a manager.\n")
-    try JoinInstructions.print(node: node, roles: [.worker], in: call.session)
+    try JoinInstructionsPrinter.print(node: node, roles: [.worker], in: call.session)
     call.session.print(
       "To add a manager to this swarm, run 'docker swarm join-token manager' and follow the instructions.")
     if flags.isOn("autolock") {
       let key = try engine.get("/swarm/unlockkey")["UnlockKey"].string ?? ""
-      UnlockKeyText.print(key, in: call.session)
+      UnlockKeyPrinter.print(key, in: call.session)
     }
   }
 
-  private static func checkPool(_ text: String) throws(FlagError) {
+  private static func checkAddressPool(_ text: String) throws(FlagError) {
     if IPv4Subnet.parse(text) == nil { throw FlagError("invalid string being converted to CIDR: \(text)") }
   }
 
   /// Returns an address pool without its host bits, as Go prints a network.
-  private static func network(_ pool: String) -> String {
+  private static func normalizeAddressPool(_ pool: String) -> String {
     IPv4Subnet.parse(pool)?.subnet.description ?? pool
   }
 }

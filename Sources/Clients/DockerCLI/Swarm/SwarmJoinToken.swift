@@ -4,15 +4,15 @@ import SimBase
 /// `docker swarm join-token`: shows or rotates the token that nodes use to join.
 ///
 /// Source: docker/cli `cli/command/swarm/join_token.go`.
-enum SwarmJoinToken {
-  static let command = Command(
+enum SwarmJoinTokenCommand {
+  static let command = CLICommand(
     use: "join-token [OPTIONS] (worker|manager)", short: "Manage join tokens", arity: .exactly(1),
     options: [
       Option("rotate", nil, .bool, "Rotate join token"), Option("quiet", "q", .bool, "Only display token"),
     ], need: .manager, run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
-    guard let role = JoinInstructions.Role(rawValue: call.arguments[0]) else {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
+    guard let role = JoinInstructionsPrinter.Role(rawValue: call.arguments[0]) else {
       throw CLIError("unknown role \(call.arguments[0])")
     }
     let engine = call.session.engine()
@@ -31,16 +31,16 @@ enum SwarmJoinToken {
     let cluster = try engine.get("/swarm")
     if isQuiet { return call.session.print(cluster["JoinTokens"][role == .worker ? "Worker" : "Manager"].string ?? "") }
     let node = try engine.get("/info")["Swarm"]["NodeID"].string ?? ""
-    try JoinInstructions.print(node: node, roles: [role], in: call.session)
+    try JoinInstructionsPrinter.print(node: node, roles: [role], in: call.session)
   }
 }
 
 /// Prints the `docker swarm join` instructions.
-enum JoinInstructions {
+enum JoinInstructionsPrinter {
   enum Role: String { case worker, manager }
 
   /// Prints the join command for each role. `node` is the ID of the manager whose address it shows.
-  static func print(node: String, roles: [Role], in session: Session) throws(CLIError) {
+  static func print(node: String, roles: [Role], in session: CLISession) throws(CLIError) {
     let engine = session.engine()
     let address = try engine.get("/nodes/\(node)")["ManagerStatus"]["Addr"].string
     let cluster = try engine.get("/swarm")

@@ -1,11 +1,11 @@
 import EngineTypes
 
 /// `docker swarm leave`: makes the node leave its swarm.
-enum SwarmLeave {
-  static let command = Command(
+enum SwarmLeaveCommand {
+  static let command = CLICommand(
     use: "leave [OPTIONS]", short: "Leave the swarm",
     options: [Option("force", "f", .bool, "Force this node to leave the swarm, ignoring warnings")], need: .member,
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       try call.session.engine().post("/swarm/leave", call.flags.isOn("force") ? ["force": "1"] : [:])
       call.session.print("Node left the swarm.")
     })

@@ -9,7 +9,7 @@ enum SwarmOptions {
     "cert-expiry", nil, .duration, default: "2160h0m0s", "Validity period for node certificates (ns|us|ms|s|m|h)")
   static let externalCA = Option(
     "external-ca", nil,
-    .custom("external-ca", .many) { (text, host) throws(FlagError) in _ = try parsedExternalCA(text, host) },
+    .custom("external-ca", .many) { (text, host) throws(FlagError) in _ = try parseExternalCA(text, host) },
     "Specifications of one or more certificate signing endpoints")
 
   static let spec: [Option] = [
@@ -22,7 +22,7 @@ enum SwarmOptions {
   ]
 
   static let listenAddress = Option(
-    "listen-addr", nil, .custom("node-addr", .once) { (text, _) throws(FlagError) in _ = try bindAddress(text) },
+    "listen-addr", nil, .custom("node-addr", .once) { (text, _) throws(FlagError) in _ = try parseBindAddress(text) },
     default: "0.0.0.0:2377", "Listen address (format: \"<ip|interface>[:port]\")")
   static let advertiseAddress = Option(
     "advertise-addr", nil, "Advertised address (format: \"<ip|interface>[:port]\")")
@@ -32,45 +32,45 @@ enum SwarmOptions {
     "availability", nil, default: "active", "Availability of the node (\"active\", \"pause\", \"drain\")")
 
   /// Applies the flags to a `swarm.Spec`. An external CA without `cacert` gets `root` as its certificate.
-  static func apply(_ flags: Flags, to spec: inout GoValue, root: String = "", in host: any CLIHost) {
+  static func applyFlags(_ flags: ParsedFlags, to spec: inout GoValue, root: String = "", in host: any CLIHost) {
     if flags.isSet("task-history-limit") {
-      spec["Orchestration"]["TaskHistoryRetentionLimit"] = .int(flags.int("task-history-limit"))
+      spec["Orchestration"]["TaskHistoryRetentionLimit"] = .int(flags.intValue("task-history-limit"))
     }
     if flags.isSet("dispatcher-heartbeat") {
-      spec["Dispatcher"]["HeartbeatPeriod"] = .duration(flags.duration("dispatcher-heartbeat"))
+      spec["Dispatcher"]["HeartbeatPeriod"] = .duration(flags.durationValue("dispatcher-heartbeat"))
     }
-    applyCA(flags, to: &spec, root: root, in: host)
-    if flags.isSet("snapshot-interval") { spec["Raft"]["SnapshotInterval"] = .uint(flags.uint("snapshot-interval")) }
-    if flags.isSet("max-snapshots") { spec["Raft"]["KeepOldSnapshots"] = .uint(flags.uint("max-snapshots")) }
+    applyCAFlags(flags, to: &spec, root: root, in: host)
+    if flags.isSet("snapshot-interval") { spec["Raft"]["SnapshotInterval"] = .uint(flags.uintValue("snapshot-interval")) }
+    if flags.isSet("max-snapshots") { spec["Raft"]["KeepOldSnapshots"] = .uint(flags.uintValue("max-snapshots")) }
   }
 
   /// Applies `--cert-expiry` and `--external-ca`, which `swarm ca` also has.
-  static func applyCA(_ flags: Flags, to spec: inout GoValue, root: String, in host: any CLIHost) {
-    if flags.isSet("cert-expiry") { spec["CAConfig"]["NodeCertExpiry"] = .duration(flags.duration("cert-expiry")) }
+  static func applyCAFlags(_ flags: ParsedFlags, to spec: inout GoValue, root: String, in host: any CLIHost) {
+    if flags.isSet("cert-expiry") { spec["CAConfig"]["NodeCertExpiry"] = .duration(flags.durationValue("cert-expiry")) }
     if flags.isSet("external-ca") {
       let type = GoType.pointer(.structure(engineStructs["swarm.ExternalCA"]))
-      let authorities = flags.list("external-ca").compactMap { try? parsedExternalCA($0, root: root, host) }
+      let authorities = flags.allValues("external-ca").compactMap { try? parseExternalCA($0, root: root, host) }
       spec["CAConfig"]["ExternalCAs"] = .slice(type, authorities)
     }
   }
 
   /// Returns the validated, lower-cased `--availability`, or an empty string if it is not set.
-  static func availability(_ flags: Flags) throws(CLIError) -> String {
-    guard let given = flags.given("availability") else { return "" }
+  static func parseAvailability(_ flags: ParsedFlags) throws(CLIError) -> String {
+    guard let given = flags.valueIfGiven("availability") else { return "" }
     let word = given.lowercased()
     if ["active", "pause", "drain"].contains(word) { return word }
     throw CLIError("invalid availability \(given.goQuoted), only active, pause and drain are supported")
   }
 
   /// Returns `--listen-addr` as `host:port`, defaulting to all interfaces and port 2377.
-  static func listenAddress(_ flags: Flags) -> String {
-    (try? bindAddress(flags.text("listen-addr"))) ?? "0.0.0.0:2377"
+  static func parseListenAddress(_ flags: ParsedFlags) -> String {
+    (try? parseBindAddress(flags.stringValue("listen-addr"))) ?? "0.0.0.0:2377"
   }
 
   /// Parses a listen address into `host:port`, defaulting to `0.0.0.0` and port 2377.
   ///
   /// Source: docker/cli `opts/hosts.go` (`ParseTCPAddr`).
-  private static func bindAddress(_ text: String) throws(FlagError) -> String {
+  private static func parseBindAddress(_ text: String) throws(FlagError) -> String {
     let address = text.hasPrefix("tcp://") ? String(text.dropFirst(6)) : text
     if address.isEmpty { return "0.0.0.0:2377" }
     if address.includes("://") { throw FlagError("invalid proto, expected tcp: \(text)") }
@@ -84,7 +84,7 @@ enum SwarmOptions {
     return "\(parts[0].isEmpty ? "0.0.0.0" : parts[0]):\(port)"
   }
 
-  private static func parsedExternalCA(
+  private static func parseExternalCA(
     _ text: String, root: String = "", _ host: any CLIHost
   ) throws(FlagError) -> GoValue {
     var authority = GoValue.zero("swarm.ExternalCA")
@@ -92,8 +92,8 @@ enum SwarmOptions {
     var options = SortedMap<String, String>()
     var hasProtocol = false
     var hasURL = false
-    for field in try csvFields(text) {
-      guard let (key, value) = field.cut("=") else {
+    for field in try parseCSVFields(text) {
+      guard let (key, value) = field.splitOnce("=") else {
         throw FlagError("invalid field '\(field)' must be a key=value pair")
       }
       switch key.trimmed().lowercased() {

@@ -4,10 +4,10 @@ import SimBase
 /// `docker swarm unlock`: sends the unlock key to a locked manager.
 ///
 /// Source: docker/cli `cli/command/swarm/unlock.go`.
-enum SwarmUnlock {
-  static let command = Command(use: "unlock", short: "Unlock swarm", need: .manager, run: run)
+enum SwarmUnlockCommand {
+  static let command = CLICommand(use: "unlock", short: "Unlock swarm", need: .manager, run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     switch try engine.get("/info")["Swarm"]["LocalNodeState"].string {
     case "inactive": throw CLIError("Error: This node is not part of a swarm")

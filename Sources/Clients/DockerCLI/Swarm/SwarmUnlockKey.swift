@@ -4,14 +4,14 @@ import SimBase
 /// `docker swarm unlock-key`: shows or rotates the key that unlocks managers.
 ///
 /// Source: docker/cli `cli/command/swarm/unlock_key.go`.
-enum SwarmUnlockKey {
-  static let command = Command(
+enum SwarmUnlockKeyCommand {
+  static let command = CLICommand(
     use: "unlock-key [OPTIONS]", short: "Manage the unlock key",
     options: [
       Option("rotate", nil, .bool, "Rotate unlock key"), Option("quiet", "q", .bool, "Only display token"),
     ], need: .manager, run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     let isQuiet = call.flags.isOn("quiet")
     if call.flags.isOn("rotate") {
@@ -19,7 +19,7 @@ enum SwarmUnlockKey {
       guard cluster["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue else {
         throw CLIError("cannot rotate because autolock is not turned on")
       }
-      try SwarmUpdate.send(cluster, to: engine, rotatingUnlockKey: true)
+      try SwarmUpdateCommand.sendSwarmUpdate(cluster, to: engine, rotatingUnlockKey: true)
       if !isQuiet { call.session.print("Successfully rotated manager unlock key.") }
     }
     let key: String
@@ -29,13 +29,13 @@ enum SwarmUnlockKey {
       throw CLIError("could not fetch unlock key: \(error.message)")
     }
     if key.isEmpty { throw CLIError("no unlock key is set") }
-    if isQuiet { call.session.print(key) } else { UnlockKeyText.print(key, in: call.session) }
+    if isQuiet { call.session.print(key) } else { UnlockKeyPrinter.print(key, in: call.session) }
   }
 }
 
 /// Prints an unlock key with instructions for using it.
-enum UnlockKeyText {
-  static func print(_ key: String, in session: Session) {
+enum UnlockKeyPrinter {
+  static func print(_ key: String, in session: CLISession) {
     if key.isEmpty { return }
     session.print(
       """

@@ -2,12 +2,12 @@ import Crypto
 import EngineTypes
 import SimBase
 
-extension CommandTree {
-  static let context = Command.group(
+extension DockerCommandTree {
+  static let context = CLICommand.group(
     "context", "Manage contexts",
     [
-      ContextCommands.create, ContextTransfer.export, ContextTransfer.import, ContextCommands.inspect,
-      ContextCommands.list, ContextCommands.remove, ContextCommands.show, ContextTransfer.update, ContextCommands.use,
+      ContextCommands.create, ContextUpdateAndTransferCommands.export, ContextUpdateAndTransferCommands.import, ContextCommands.inspect,
+      ContextCommands.list, ContextCommands.remove, ContextCommands.show, ContextUpdateAndTransferCommands.update, ContextCommands.use,
     ])
 }
 
@@ -15,21 +15,21 @@ extension CommandTree {
 ///
 /// Source: docker/cli `cli/command/context`. **Differs from Docker:** no TLS material.
 enum ContextCommands {
-  static let show = Command(
+  static let show = CLICommand(
     use: "show", short: "Print the name of the current context",
-    run: { (call: Invocation) throws(CLIError) in call.session.print(call.session.contextName) })
+    run: { (call: CommandInvocation) throws(CLIError) in call.session.print(call.session.contextName) })
 
-  static let list = Command(
+  static let list = CLICommand(
     use: "ls [OPTIONS]", short: "List contexts", aliases: ["docker context ls", "docker context list"],
     otherNames: ["list"],
     options: [
       SharedOptions.tableFormat, Option("quiet", "q", .bool, "Only show context names"),
     ], run: runList)
 
-  static let use = Command(
+  static let use = CLICommand(
     use: "use CONTEXT", short: "Set the current docker context", arity: .any, run: runUse)
 
-  static let create = Command(
+  static let create = CLICommand(
     use: "create [OPTIONS] CONTEXT", short: "Create a context",
     long: longHelp("Create a context", verb: "create"),
     arity: .exactly(1),
@@ -41,14 +41,14 @@ enum ContextCommands {
       Option("from", nil, "create context from a named context"),
     ], run: runCreate)
 
-  static let remove = Command(
+  static let remove = CLICommand(
     use: "rm CONTEXT [CONTEXT...]", short: "Remove one or more contexts",
     aliases: ["docker context rm", "docker context remove"], otherNames: ["remove"], arity: .atLeast(1),
     options: [Option("force", "f", .bool, "Force the removal of a context in use")], run: runRemove)
 
-  static let inspect = Command(
+  static let inspect = CLICommand(
     use: "inspect [OPTIONS] [CONTEXT] [CONTEXT...]", short: "Display detailed information on one or more contexts",
-    arity: .any, options: [Inspector.formatOption], run: runInspect)
+    arity: .any, options: [InspectOutputPrinter.formatOption], run: runInspect)
 
   /// Returns the long help of a command that takes a `--docker` endpoint.
   static func longHelp(_ short: String, verb: String) -> String {
@@ -74,17 +74,17 @@ enum ContextCommands {
 
   private static let defaultDescription = "Current DOCKER_HOST based configuration"
 
-  private static func runList(_ call: Invocation) throws(CLIError) {
+  private static func runList(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
-    let store = ContextStore(session: session)
+    let store = DockerContextStore(session: session)
     let current = session.contextName
-    var rows = [row("default", defaultDescription, session.defaultAddress, current == "default")]
+    var rows = [makeTableRow("default", defaultDescription, session.defaultAddress, current == "default")]
     for record in store.records {
       let name = record["Name"].string ?? ""
       let host = record["Endpoints"]["docker"]["Host"].string ?? ""
-      rows.append(row(name, record["Metadata"]["Description"].string ?? "", host, current == name))
+      rows.append(makeTableRow(name, record["Metadata"]["Description"].string ?? "", host, current == name))
     }
-    let listing = Listing(
+    let listing = ListFormatter(
       headers: [
         ("Name", "NAME"), ("Current", ""), ("Description", "DESCRIPTION"), ("DockerEndpoint", "DOCKER ENDPOINT"),
         ("Error", "ERROR"),
@@ -92,15 +92,15 @@ enum ContextCommands {
       table: "{{.Name}}{{if .Current}} *{{end}}\t{{.Description}}\t{{.DockerEndpoint}}\t{{.Error}}", quiet: "{{.Name}}")
     let sorted = rows.sorted(naturallyBy: { $0.member("Name", [])?.string ?? "" })
     session.write(
-      try listing.text(sorted, format: call.flags.text("format"), quiet: call.flags.isOn("quiet")))
-    if session.host.environment("DOCKER_HOST")?.isEmpty == false, session.globals.context == nil {
+      try listing.formatRows(sorted, format: call.flags.stringValue("format"), quiet: call.flags.isOn("quiet")))
+    if session.host.environmentVariable("DOCKER_HOST")?.isEmpty == false, session.globals.context == nil {
       session.warn(
         "Warning: DOCKER_HOST environment variable overrides the active context. To use a context, either set the"
           + " global --context flag, or unset DOCKER_HOST environment variable.")
     }
   }
 
-  private static func row(_ name: String, _ description: String, _ host: String, _ isCurrent: Bool) -> TableRow {
+  private static func makeTableRow(_ name: String, _ description: String, _ host: String, _ isCurrent: Bool) -> TableRow {
     TableRow(
       "formatter.clientContextContext",
       [
@@ -109,17 +109,17 @@ enum ContextCommands {
       ])
   }
 
-  private static func runUse(_ call: Invocation) throws(CLIError) {
+  private static func runUse(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     // This is the only command that reports a wrong argument count in cobra's own wording.
     guard call.arguments.count == 1, let name = call.arguments.first else {
       throw CLIError("accepts 1 arg(s), received \(call.arguments.count)")
     }
-    if name != "default" { _ = try existingContext(name, session) }
-    try ContextStore(session: session).setCurrentContext(name)
+    if name != "default" { _ = try loadExistingContext(name, session) }
+    try DockerContextStore(session: session).setCurrentContext(name)
     session.print(name)
     session.warn("Current context is now \(name.goQuoted)")
-    if name != "default", session.host.environment("DOCKER_HOST")?.isEmpty == false {
+    if name != "default", session.host.environmentVariable("DOCKER_HOST")?.isEmpty == false {
       session.warn(
         "Warning: DOCKER_HOST environment variable overrides the active context. To use \(name.goQuoted), either set"
           + " the global --context flag, or unset DOCKER_HOST environment variable.")
@@ -127,26 +127,26 @@ enum ContextCommands {
   }
 
   /// Returns a context's metadata. Throws if the context does not exist.
-  static func existingContext(_ name: String, _ session: Session) throws(CLIError) -> JSON {
-    let store = ContextStore(session: session)
-    if let record = store.record(of: name) { return record }
+  static func loadExistingContext(_ name: String, _ session: CLISession) throws(CLIError) -> JSON {
+    let store = DockerContextStore(session: session)
+    if let record = store.loadMetadata(of: name) { return record }
     throw CLIError(
-      "context \(name.goQuoted): context not found: open \(store.path(of: name)): no such file or directory")
+      "context \(name.goQuoted): context not found: open \(store.metadataPath(of: name)): no such file or directory")
   }
 
-  private static func runCreate(_ call: Invocation) throws(CLIError) {
+  private static func runCreate(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let name = call.arguments[0]
     try checkNameIsAvailable(name, session)
-    var copy = record(of: name, host: host(of: call))
+    var copy = makeContextMetadata(of: name, host: engineAddress(of: call))
     if call.flags.isSet("docker") {
       if call.flags.isSet("from") { throw CLIError("cannot use --docker flag when --from is set") }
-    } else if case let source = call.flags.given("from") ?? session.contextName, source != "default" {
-      copy = try existingContext(source, session)
+    } else if case let source = call.flags.valueIfGiven("from") ?? session.contextName, source != "default" {
+      copy = try loadExistingContext(source, session)
     } else {
       copy[field: "Metadata"] = ["Description": .string(defaultDescription)]
     }
-    try write(copy, as: name, description: call.flags.text("description"), in: session)
+    try writeContextMetadata(copy, as: name, description: call.flags.stringValue("description"), in: session)
     session.print(name)
     session.warn("Successfully created context \(name.goQuoted)")
   }
@@ -154,8 +154,8 @@ enum ContextCommands {
   /// Throws if `name` is not a valid context name.
   static func checkName(_ name: String) throws(CLIError) {
     if name == "default" { throw CLIError("\"default\" is a reserved context name") }
-    func isWord(_ c: Character) -> Bool { c.isASCII && (c.isLetter || c.isNumber) }
-    guard name.count > 1, let first = name.first, isWord(first), name.allSatisfy({ isWord($0) || "_.+-".contains($0) })
+    func isAlphanumeric(_ c: Character) -> Bool { c.isASCII && (c.isLetter || c.isNumber) }
+    guard name.count > 1, let first = name.first, isAlphanumeric(first), name.allSatisfy({ isAlphanumeric($0) || "_.+-".contains($0) })
     else {
       throw CLIError(
         "context name \(name.goQuoted) is invalid, names are validated against regexp"
@@ -165,20 +165,20 @@ enum ContextCommands {
   }
 
   /// Throws if `name` is not a valid context name or is already in use.
-  static func checkNameIsAvailable(_ name: String, _ session: Session) throws(CLIError) {
+  static func checkNameIsAvailable(_ name: String, _ session: CLISession) throws(CLIError) {
     try checkName(name)
-    if ContextStore(session: session).record(of: name) != nil {
+    if DockerContextStore(session: session).loadMetadata(of: name) != nil {
       throw CLIError("context \(name.goQuoted) already exists")
     }
   }
 
   /// Returns the engine address from `--docker`, or the default address.
-  static func host(of call: Invocation) -> String {
-    keyValues(call.flags.text("docker").split(separator: ",").map(String.init))["host"] ?? call.session.defaultAddress
+  static func engineAddress(of call: CommandInvocation) -> String {
+    parseKeyValuePairs(call.flags.stringValue("docker").split(separator: ",").map(String.init))["host"] ?? call.session.defaultAddress
   }
 
   /// Returns the `meta.json` contents for a new context.
-  static func record(of name: String, host: String) -> JSON {
+  static func makeContextMetadata(of name: String, host: String) -> JSON {
     [
       "Name": .string(name), "Metadata": [:],
       "Endpoints": ["docker": ["Host": .string(host), "SkipTLSVerify": false]],
@@ -187,41 +187,41 @@ enum ContextCommands {
 
   /// Writes a context's `meta.json`, replacing its description if one is given. Other fields are preserved, because the
   /// user's real Docker CLI may have written them.
-  static func write(_ record: JSON, as name: String, description: String = "", in session: Session) throws(CLIError) {
+  static func writeContextMetadata(_ record: JSON, as name: String, description: String = "", in session: CLISession) throws(CLIError) {
     var (record, metadata) = (record, JSON.object(record["Metadata"].fields ?? []))
     if !description.isEmpty { metadata[field: "Description"] = .string(description) }
     record[field: "Name"] = .string(name)
     record[field: "Metadata"] = metadata
     do throws(HostFileError) {
-      try session.host.replaceFile(ContextStore(session: session).path(of: name), Array(record.text.utf8))
+      try session.host.replaceFile(DockerContextStore(session: session).metadataPath(of: name), Array(record.text.utf8))
     } catch {
       throw CLIError(error.reason)
     }
   }
 
-  private static func runRemove(_ call: Invocation) throws(CLIError) {
-    let store = ContextStore(session: call.session)
+  private static func runRemove(_ call: CommandInvocation) throws(CLIError) {
+    let store = DockerContextStore(session: call.session)
     try call.forEachArgument { (name: String) throws(CLIError) in
       if name == "default" { throw CLIError("context \"default\" cannot be removed") }
       let isForced = call.flags.isOn("force")
       if name == call.session.contextName, !isForced {
         throw CLIError("context \(name.goQuoted) is in use, set -f flag to force remove")
       }
-      if !isForced, store.record(of: name) == nil { throw CLIError("context \(name.goQuoted) does not exist") }
+      if !isForced, store.loadMetadata(of: name) == nil { throw CLIError("context \(name.goQuoted) does not exist") }
       try store.remove(name)
       call.session.print(name)
     }
   }
 
-  private static func runInspect(_ call: Invocation) throws(CLIError) {
+  private static func runInspect(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let names = call.arguments.isEmpty ? [session.contextName] : call.arguments
-    try Inspector.run(names, format: call.flags.text("format"), in: session) { (name: String) throws(CLIError) in
+    try InspectOutputPrinter.printObjects(names, format: call.flags.stringValue("format"), in: session) { (name: String) throws(CLIError) in
       let isDefault = name == "default"
       let record: JSON =
         isDefault
         ? ["Endpoints": ["docker": ["Host": .string(session.defaultAddress), "SkipTLSVerify": false]]]
-        : try existingContext(name, session)
+        : try loadExistingContext(name, session)
       let folder = isDefault ? "<IN MEMORY>" : session.configFolder + "/contexts"
       let id = SHA256.hex(name)
       let document: JSON = [
@@ -232,7 +232,7 @@ enum ContextCommands {
           "TLSPath": .string(isDefault ? folder : "\(folder)/tls/\(id)"),
         ],
       ]
-      return Inspector.Element(typed: InspectDocument.value(document, named: "context.contextWithTLSListing"), raw: nil)
+      return InspectOutputPrinter.InspectedObject(typed: InspectResponseConverter.makeGoValue(document, named: "context.contextWithTLSListing"), raw: nil)
     }
   }
 }

@@ -5,29 +5,29 @@ import SimBase
 /// The contexts that `docker context` stores under the CLI's config directory.
 ///
 /// Source: docker/cli `cli/context/store`: `contexts/meta/<SHA-256 of the name>/meta.json`.
-struct ContextStore {
-  let session: Session
+struct DockerContextStore {
+  let session: CLISession
 
   /// The current context from `DOCKER_CONTEXT` or `config.json`; nil for the default context.
   var currentContext: String? {
-    if let name = session.host.environment("DOCKER_CONTEXT"), !name.isEmpty { return name == "default" ? nil : name }
+    if let name = session.host.environmentVariable("DOCKER_CONTEXT"), !name.isEmpty { return name == "default" ? nil : name }
     guard let name = session.settings["currentContext"].string, !name.isEmpty, name != "default" else { return nil }
     return name
   }
 
   /// Returns the path of a context's `meta.json`.
-  func path(of name: String) -> String { session.configFolder + "/contexts/meta/\(SHA256.hex(name))/meta.json" }
+  func metadataPath(of name: String) -> String { session.configFolder + "/contexts/meta/\(SHA256.hex(name))/meta.json" }
 
   /// Returns a context's metadata, or nil if the context does not exist.
-  func record(of name: String) -> JSON? {
-    guard let bytes = try? session.host.readFile(path(of: name)) else { return nil }
+  func loadMetadata(of name: String) -> JSON? {
+    guard let bytes = try? session.host.readFile(metadataPath(of: name)) else { return nil }
     return try? JSON.parse(bytes)
   }
 
   /// The metadata of all contexts, not sorted by name.
   var records: [JSON] {
     let folder = session.configFolder + "/contexts/meta"
-    return session.host.list(folder).compactMap { id in
+    return session.host.listDirectory(folder).compactMap { id in
       (try? session.host.readFile("\(folder)/\(id)/meta.json")).flatMap { try? JSON.parse($0) }
     }
   }
@@ -52,5 +52,5 @@ struct ContextStore {
   }
 
   /// Returns a context's engine address.
-  func endpoint(of name: String) -> String? { record(of: name)?["Endpoints"]["docker"]["Host"].string }
+  func engineAddress(of name: String) -> String? { loadMetadata(of: name)?["Endpoints"]["docker"]["Host"].string }
 }

@@ -5,8 +5,8 @@ import SimBase
 /// `docker context update`, `export` and `import`: change a context, or move it as a tar archive.
 ///
 /// Source: docker/cli `cli/command/context` (`update.go`, `export.go`, `import.go`), `cli/context/store/store.go`.
-enum ContextTransfer {
-  static let update = Command(
+enum ContextUpdateAndTransferCommands {
+  static let update = CLICommand(
     use: "update [OPTIONS] CONTEXT", short: "Update a context",
     long: ContextCommands.longHelp("Update a context", verb: "update"), arity: .exactly(1),
     options: [
@@ -14,36 +14,36 @@ enum ContextTransfer {
       Option("docker", nil, .pairs, shows: "[]", "set the docker endpoint"),
     ], run: runUpdate)
 
-  static let export = Command(
+  static let export = CLICommand(
     use: "export [OPTIONS] CONTEXT [FILE|-]",
     short: "Export a context to a tar archive FILE or a tar stream on STDOUT.", arity: .between(1, 2), run: runExport)
 
-  static let `import` = Command(
+  static let `import` = CLICommand(
     use: "import CONTEXT FILE|-", short: "Import a context from a tar or zip file", arity: .exactly(2), run: runImport)
 
-  private static func runUpdate(_ call: Invocation) throws(CLIError) {
+  private static func runUpdate(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let name = call.arguments[0]
     try ContextCommands.checkName(name)
-    var record = try ContextCommands.existingContext(name, session)
+    var record = try ContextCommands.loadExistingContext(name, session)
     if call.flags.isSet("docker") {
-      let endpoints = ContextCommands.record(of: name, host: ContextCommands.host(of: call))["Endpoints"]
+      let endpoints = ContextCommands.makeContextMetadata(of: name, host: ContextCommands.engineAddress(of: call))["Endpoints"]
       record[field: "Endpoints"]?[field: "docker"] = endpoints["docker"]
     }
-    try ContextCommands.write(record, as: name, description: call.flags.text("description"), in: session)
+    try ContextCommands.writeContextMetadata(record, as: name, description: call.flags.stringValue("description"), in: session)
     session.print(name)
     session.warn("Successfully updated context \(name.goQuoted)")
   }
 
-  private static func runExport(_ call: Invocation) throws(CLIError) {
+  private static func runExport(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let name = call.arguments[0]
     if name != "default" { try ContextCommands.checkName(name) }
     let target = call.arguments.count > 1 ? call.arguments[1] : name + ".dockercontext"
     let record =
       name == "default"
-      ? ContextCommands.record(of: "default", host: session.defaultAddress)
-      : try ContextCommands.existingContext(name, session)
+      ? ContextCommands.makeContextMetadata(of: "default", host: session.defaultAddress)
+      : try ContextCommands.loadExistingContext(name, session)
     var archive = TarArchive()
     archive.add(.init(path: "meta.json", kind: .file(Array(record.text.utf8)), mode: 0o644))
     archive.add(.init(path: "tls", kind: .directory, mode: 0o700))
@@ -63,7 +63,7 @@ enum ContextTransfer {
     session.warn("Written file \(target.goQuoted)")
   }
 
-  private static func runImport(_ call: Invocation) throws(CLIError) {
+  private static func runImport(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let name = call.arguments[0]
     let source = call.arguments[1]
@@ -75,7 +75,7 @@ enum ContextTransfer {
       if case .file(let text) = item.kind { record = try? JSON.parse(text) }
     }
     guard let record, record.fields != nil else { throw CLIError("invalid context: no metadata found") }
-    try ContextCommands.write(record, as: name, in: session)
+    try ContextCommands.writeContextMetadata(record, as: name, in: session)
     session.print(name)
     session.warn("Successfully imported context \(name.goQuoted)")
   }

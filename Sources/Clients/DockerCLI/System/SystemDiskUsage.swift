@@ -4,43 +4,43 @@ import SimBase
 /// `docker system df`: shows the disk usage of images, containers, volumes and the build cache.
 ///
 /// Source: docker/cli `cli/command/system/df.go`, `cli/command/formatter/disk_usage.go`.
-enum SystemDiskUsage {
-  static let command = Command(
+enum SystemDiskUsageCommand {
+  static let command = CLICommand(
     use: "df [OPTIONS]", short: "Show docker disk usage",
     options: [
       Option("verbose", "v", .bool, "Show detailed information on space usage"), SharedOptions.tableFormat,
     ], run: run)
 
-  private static let listing = Listing(
+  private static let listing = ListFormatter(
     headers: [
       ("Type", "TYPE"), ("TotalCount", "TOTAL"), ("Active", "ACTIVE"), ("Size", "SIZE"),
       ("Reclaimable", "RECLAIMABLE"),
     ],
     table: "{{.Type}}\t{{.TotalCount}}\t{{.Active}}\t{{.Size}}\t{{.Reclaimable}}")
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let usage = try call.session.engine().get("/system/df")
-    let format = call.flags.text("format")
+    let format = call.flags.stringValue("format")
     if call.flags.isOn("verbose") {
       let isJSON = format == "json" || format == "{{json .}}"
       return try isJSON ? printJSON(usage, call.session) : printVerbose(usage, call.session)
     }
-    let rows = [images(usage), containers(usage), volumes(usage), buildCache(usage)]
-    call.session.write(try listing.text(rows, format: format, quiet: false))
+    let rows = [imageUsageRow(usage), containerUsageRow(usage), volumeUsageRow(usage), buildCacheUsageRow(usage)]
+    call.session.write(try listing.formatRows(rows, format: format, quiet: false))
   }
 
-  private static func row(_ type: String, _ total: Int, _ active: Int, _ size: Int64, _ free: Int64) -> TableRow {
+  private static func makeUsageRow(_ type: String, _ total: Int, _ active: Int, _ size: Int64, _ free: Int64) -> TableRow {
     let share = size > 0 ? " (\(free * 100 / size)%)" : ""
     return TableRow(
       "formatter.diskUsage\(type.split(separator: " ").joined())Context",
       [
         ("Type", .string(type)), ("TotalCount", .string(String(total))), ("Active", .string(String(active))),
-        ("Size", .string(humanSize(Double(size)))),
-        ("Reclaimable", .string(humanSize(Double(free)) + (type == "Build Cache" ? "" : share))),
+        ("Size", .string(formatDecimalSize(Double(size)))),
+        ("Reclaimable", .string(formatDecimalSize(Double(free)) + (type == "Build Cache" ? "" : share))),
       ])
   }
 
-  private static func images(_ usage: JSON) -> TableRow {
+  private static func imageUsageRow(_ usage: JSON) -> TableRow {
     let images = usage["Images"].array ?? []
     let size = usage["LayersSize"].int ?? 0
     var used: Int64 = 0
@@ -50,10 +50,10 @@ enum SystemDiskUsage {
       if whole == -1 || shared == -1 { continue }
       used += whole - shared
     }
-    return row("Images", images.count, images.count { ($0["Containers"].int ?? 0) > 0 }, size, size - used)
+    return makeUsageRow("Images", images.count, images.count { ($0["Containers"].int ?? 0) > 0 }, size, size - used)
   }
 
-  private static func containers(_ usage: JSON) -> TableRow {
+  private static func containerUsageRow(_ usage: JSON) -> TableRow {
     let containers = usage["Containers"].array ?? []
     let live = ["running", "paused", "restarting"]
     var (size, free): (Int64, Int64) = (0, 0)
@@ -61,11 +61,11 @@ enum SystemDiskUsage {
       size += container["SizeRw"].int ?? 0
       if !live.contains(container["State"].string ?? "") { free += container["SizeRw"].int ?? 0 }
     }
-    return row(
+    return makeUsageRow(
       "Containers", containers.count, containers.count { live.contains($0["State"].string ?? "") }, size, free)
   }
 
-  private static func volumes(_ usage: JSON) -> TableRow {
+  private static func volumeUsageRow(_ usage: JSON) -> TableRow {
     let volumes = usage["Volumes"].array ?? []
     var (size, free): (Int64, Int64) = (0, 0)
     for volume in volumes {
@@ -75,42 +75,42 @@ enum SystemDiskUsage {
       size += own
       if links == 0 { free += own }
     }
-    return row(
+    return makeUsageRow(
       "Local Volumes", volumes.count, volumes.count { ($0["UsageData"]["RefCount"].int ?? 0) > 0 }, size, free)
   }
 
-  private static func buildCache(_ usage: JSON) -> TableRow {
+  private static func buildCacheUsageRow(_ usage: JSON) -> TableRow {
     let records = usage["BuildCache"].array ?? []
     var (size, used): (Int64, Int64) = (0, 0)
     for record in records {
       if record["Shared"].bool != true { size += record["Size"].int ?? 0 }
       if record["InUse"].bool == true, record["Shared"].bool != true { used += record["Size"].int ?? 0 }
     }
-    return row("Build Cache", records.count, records.count { $0["InUse"].bool == true }, size, size - used)
+    return makeUsageRow("Build Cache", records.count, records.count { $0["InUse"].bool == true }, size, size - used)
   }
 
   /// Prints the verbose usage as one JSON object, without truncation.
-  private static func printJSON(_ usage: JSON, _ session: Session) throws(CLIError) {
+  private static func printJSON(_ usage: JSON, _ session: CLISession) throws(CLIError) {
     let now = session.now
-    func list(_ name: String, _ rows: [TableRow]) throws(CLIError) -> String {
-      let listing = Listing(headers: [], table: "")
-      let lines = try listing.text(rows, format: "json", quiet: false).split(separator: "\n")
+    func formatJSONList(_ name: String, _ rows: [TableRow]) throws(CLIError) -> String {
+      let listing = ListFormatter(headers: [], table: "")
+      let lines = try listing.formatRows(rows, format: "json", quiet: false).split(separator: "\n")
       return "\"\(name)\":[\(lines.joined(separator: ","))]"
     }
-    let images = (usage["Images"].array ?? []).flatMap { rows($0, isTruncated: false, now) }
+    let images = (usage["Images"].array ?? []).flatMap { makeImageRows($0, isTruncated: false, now) }
     let containers = (usage["Containers"].array ?? []).map {
-      ContainerList.row($0, isTruncated: false, now: now).truncating("Size", from: "(")
+      ContainerListCommand.makeTableRow($0, isTruncated: false, now: now).truncatingField("Size", from: "(")
     }
     let lists = [
-      try list("Images", images), try list("Containers", containers),
-      try list("Volumes", (usage["Volumes"].array ?? []).map(VolumeList.row)), try list("BuildCache", []),
+      try formatJSONList("Images", images), try formatJSONList("Containers", containers),
+      try formatJSONList("Volumes", (usage["Volumes"].array ?? []).map(VolumeListCommand.makeTableRow)), try formatJSONList("BuildCache", []),
     ]
     session.print("{\(lists.joined(separator: ","))}")
   }
 
   /// Returns an image's rows without digests. An untagged image shows `<none>` as its repository.
-  private static func rows(_ image: JSON, isTruncated: Bool, _ now: Timestamp) -> [TableRow] {
-    ImageList.rows(image, isTruncated: isTruncated, showsDigest: false, now: now).map { row in
+  private static func makeImageRows(_ image: JSON, isTruncated: Bool, _ now: Timestamp) -> [TableRow] {
+    ImageListCommand.makeTableRows(image, isTruncated: isTruncated, showsDigest: false, now: now).map { row in
       var row = row
       let isTagged = row.member("Tag", [])?.string != "<none>"
       for place in row.fields.indices {
@@ -121,38 +121,38 @@ enum SystemDiskUsage {
     }
   }
 
-  private static func printVerbose(_ usage: JSON, _ session: Session) throws(CLIError) {
+  private static func printVerbose(_ usage: JSON, _ session: CLISession) throws(CLIError) {
     let now = session.now
-    func section(
-      _ title: String, _ listing: Listing, _ table: String, _ rows: [TableRow]
+    func formatSection(
+      _ title: String, _ listing: ListFormatter, _ table: String, _ rows: [TableRow]
     ) throws(CLIError) -> String {
       var listing = listing
       listing.table = table
-      return "\(title)\n\n" + (try listing.text(rows, format: "", quiet: false))
+      return "\(title)\n\n" + (try listing.formatRows(rows, format: "", quiet: false))
     }
     // An image shows under its first name only.
-    let images = (usage["Images"].array ?? []).compactMap { rows($0, isTruncated: true, now).first }
+    let images = (usage["Images"].array ?? []).compactMap { makeImageRows($0, isTruncated: true, now).first }
     let containers = (usage["Containers"].array ?? []).map {
-      ContainerList.row($0, isTruncated: true, now: now)
+      ContainerListCommand.makeTableRow($0, isTruncated: true, now: now)
     }
-    let cache = Listing(
+    let cache = ListFormatter(
       headers: [
         ("ID", "CACHE ID"), ("CacheType", "CACHE TYPE"), ("Size", "SIZE"), ("CreatedSince", "CREATED"),
         ("LastUsedSince", "LAST USED"), ("UsageCount", "USAGE"), ("Shared", "SHARED"),
       ], table: "")
     let sections = [
-      try section(
-        "Images space usage:", ImageList.listing,
+      try formatSection(
+        "Images space usage:", ImageListCommand.listing,
         "{{.Repository}}\t{{.Tag}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}\t{{.SharedSize}}\t{{.UniqueSize}}\t"
           + "{{.Containers}}", images),
-      try section(
-        "Containers space usage:", ContainerList.listing,
+      try formatSection(
+        "Containers space usage:", ContainerListCommand.listing,
         "{{.ID}}\t{{.Image}}\t{{.Command}}\t{{.LocalVolumes}}\t{{.Size}}\t{{.RunningFor}}\t{{.Status}}\t{{.Names}}",
-        containers.map { $0.truncating("Size", from: "(") }),
-      try section(
-        "Local Volumes space usage:", VolumeList.listing, "{{.Name}}\t{{.Links}}\t{{.Size}}",
-        (usage["Volumes"].array ?? []).map(VolumeList.row)),
-      try section(
+        containers.map { $0.truncatingField("Size", from: "(") }),
+      try formatSection(
+        "Local Volumes space usage:", VolumeListCommand.listing, "{{.Name}}\t{{.Links}}\t{{.Size}}",
+        (usage["Volumes"].array ?? []).map(VolumeListCommand.makeTableRow)),
+      try formatSection(
         "Build cache usage: 0B", cache,
         "{{.ID}}\t{{.CacheType}}\t{{.Size}}\t{{.CreatedSince}}\t{{.LastUsedSince}}\t{{.UsageCount}}\t{{.Shared}}", []),
     ]
@@ -162,7 +162,7 @@ enum SystemDiskUsage {
 
 extension TableRow {
   /// Returns the row with a field truncated at `mark`: `0B (virtual 2MB)` becomes `0B`.
-  fileprivate func truncating(_ name: String, from mark: Character) -> TableRow {
+  fileprivate func truncatingField(_ name: String, from mark: Character) -> TableRow {
     var row = self
     for place in row.fields.indices where row.fields[place].name == name {
       let text = row.fields[place].value.string ?? ""

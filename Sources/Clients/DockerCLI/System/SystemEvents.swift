@@ -4,26 +4,26 @@ import SimBase
 /// `docker events`: streams the engine's events.
 ///
 /// Source: docker/cli `cli/command/system/events.go`.
-enum SystemEvents {
-  static let command = Command(
+enum SystemEventsCommand {
+  static let command = CLICommand(
     use: "events [OPTIONS]", short: "Get real time events from the server",
     aliases: ["docker system events", "docker events"],
     options: [
       Option("since", nil, "Show all events created since timestamp"),
       Option("until", nil, "Stream events until this timestamp"), SharedOptions.filter,
-      Option("format", nil, Inspector.formatOption.usage),
+      Option("format", nil, InspectOutputPrinter.formatOption.usage),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     var query = call.flags.filters().query
     for name in ["since", "until"] {
-      guard let text = call.flags.given(name), !text.isEmpty else { continue }
-      guard let date = try? engineDate(text, now: call.session.now, of: name) else {
+      guard let text = call.flags.valueIfGiven(name), !text.isEmpty else { continue }
+      guard let date = try? parseTimeFlag(text, now: call.session.now, of: name) else {
         throw CLIError("failed to parse value as time or duration: \(text.goQuoted)")
       }
       query[name] = date
     }
-    let format = call.flags.text("format")
+    let format = call.flags.stringValue("format")
     var template: Template?
     let type = GoType.structure(engineStructs["events.Message"])
     if !format.isEmpty {
@@ -43,12 +43,12 @@ enum SystemEvents {
       while let end = pending.firstIndex(of: UInt8(ascii: "\n")) {
         let line = Array(pending[..<end])
         pending.removeSubrange(...end)
-        if let event = try? JSON.parse(line) { call.session.print(try text(event, template)) }
+        if let event = try? JSON.parse(line) { call.session.print(try formatEvent(event, template)) }
       }
     }
   }
 
-  private static func text(_ event: JSON, _ template: Template?) throws(CLIError) -> String {
+  private static func formatEvent(_ event: JSON, _ template: Template?) throws(CLIError) -> String {
     if let template {
       do throws(TemplateError) {
         return try template.run(on: GoValue(event, as: "events.Message"))
@@ -58,7 +58,7 @@ enum SystemEvents {
     }
     let nanoseconds = event["timeNano"].int ?? (event["time"].int ?? 0) * 1_000_000_000
     let actor = event["Actor"]
-    let attributes = labelTable(actor["Attributes"]).map { "\($0.key)=\($0.value)" }
+    let attributes = parseLabelMap(actor["Attributes"]).map { "\($0.key)=\($0.value)" }
     let date = Timestamp(unixNanoseconds: nanoseconds).rfc3339Nano
     let words = [date, event["Type"].string ?? "", event["Action"].string ?? "", actor["ID"].string ?? ""]
     return words.joined(separator: " ") + (attributes.isEmpty ? "" : " (\(attributes.joined(separator: ", ")))")

@@ -1,4 +1,4 @@
-extension CommandTree {
-  static let system = Command.group(
-    "system", "Manage Docker", [SystemDiskUsage.command, SystemEvents.command, SystemInfo.command, SystemPrune.command])
+extension DockerCommandTree {
+  static let system = CLICommand.group(
+    "system", "Manage Docker", [SystemDiskUsageCommand.command, SystemEventsCommand.command, SystemInfoCommand.command, SystemPruneCommand.command])
 }

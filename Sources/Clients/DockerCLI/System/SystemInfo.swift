@@ -4,17 +4,17 @@ import SimBase
 /// `docker info`: prints system-wide information about the engine.
 ///
 /// Source: docker/cli `cli/command/system/info.go`.
-enum SystemInfo {
-  static let command = Command(
+enum SystemInfoCommand {
+  static let command = CLICommand(
     use: "info [OPTIONS]", short: "Display system-wide information",
-    aliases: ["docker system info", "docker info"], options: [Inspector.formatOption], run: run)
+    aliases: ["docker system info", "docker info"], options: [InspectOutputPrinter.formatOption], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
-    let format = call.flags.text("format")
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
+    let format = call.flags.stringValue("format")
     var info = JSON.object([])
     var failure: CLIError?
     do throws(CLIError) { info = try call.session.engine().get("/info") } catch { failure = error }
-    if !format.isEmpty { return try print(info, format, failure, call.session) }
+    if !format.isEmpty { return try printFormattedInfo(info, format, failure, call.session) }
     var text = ServerInfoFormatter(info: info)
     call.session.write("Client:\n Version:    \(DockerCommandLine.version)\n Context:    \(call.session.contextName)\n")
     call.session.write(" Debug Mode: \(call.session.globals.isDebug)\n")
@@ -24,12 +24,12 @@ enum SystemInfo {
     }
     call.session.write("\nServer:\n")
     if let failure { throw failure }
-    call.session.write(text.server() + "\n")
+    call.session.write(text.formatServerSection() + "\n")
     for warning in info["Warnings"].array ?? [] { call.session.warn(warning.string ?? "") }
   }
 
-  private static func print(
-    _ info: JSON, _ format: String, _ failure: CLIError?, _ session: Session
+  private static func printFormattedInfo(
+    _ info: JSON, _ format: String, _ failure: CLIError?, _ session: CLISession
   ) throws(CLIError) {
     var fields = info.fields ?? []
     if let failure { fields.append(.init("ServerErrors", [.string(failure.message)])) }
@@ -51,7 +51,7 @@ enum SystemInfo {
     var text = ""
     var failure: CLIError?
     do throws(TemplateError) {
-      var info = InspectDocument.value(.object(fields), named: "system.dockerInfo")
+      var info = InspectResponseConverter.makeGoValue(.object(fields), named: "system.dockerInfo")
       if let swarm = fields.first(where: { $0.key == "Swarm" }) {
         info["Swarm"] = GoValue(swarm.value, as: "swarm.Info")
       }
@@ -85,9 +85,9 @@ private struct ServerInfoFormatter {
     }
   }
 
-  private func strings(_ value: JSON) -> [String] { (value.array ?? []).compactMap(\.string) }
+  private func stringList(_ value: JSON) -> [String] { (value.array ?? []).compactMap(\.string) }
 
-  mutating func server() -> String {
+  mutating func formatServerSection() -> String {
     appendField("Containers", "Containers")
     appendLine("  Running: \(scalarText(info["ContainersRunning"]))")
     appendLine("  Paused: \(scalarText(info["ContainersPaused"]))")
@@ -101,13 +101,13 @@ private struct ServerInfoFormatter {
     appendField("Cgroup Version", "CgroupVersion")
     appendLine(" Plugins:")
     let plugins = info["Plugins"]
-    appendLine("  Volume: \(strings(plugins["Volume"]).joined(separator: " "))")
-    appendLine("  Network: \(strings(plugins["Network"]).joined(separator: " "))")
-    if !strings(plugins["Authorization"]).isEmpty {
-      appendLine("  Authorization: \(strings(plugins["Authorization"]).joined(separator: " "))")
+    appendLine("  Volume: \(stringList(plugins["Volume"]).joined(separator: " "))")
+    appendLine("  Network: \(stringList(plugins["Network"]).joined(separator: " "))")
+    if !stringList(plugins["Authorization"]).isEmpty {
+      appendLine("  Authorization: \(stringList(plugins["Authorization"]).joined(separator: " "))")
     }
-    appendLine("  Log: \(strings(plugins["Log"]).joined(separator: " "))")
-    let folders = strings(info["CDISpecDirs"])
+    appendLine("  Log: \(stringList(plugins["Log"]).joined(separator: " "))")
+    let folders = stringList(info["CDISpecDirs"])
     if !folders.isEmpty {
       appendLine(" CDI spec directories:")
       for folder in folders { appendLine("  \(folder)") }
@@ -142,7 +142,7 @@ private struct ServerInfoFormatter {
     appendLine("  ClusterID: \(scalarText(cluster["ID"]))")
     appendLine("  Managers: \(scalarText(swarm["Managers"]))")
     appendLine("  Nodes: \(scalarText(swarm["Nodes"]))")
-    let pools = strings(cluster["DefaultAddrPool"])
+    let pools = stringList(cluster["DefaultAddrPool"])
     if !pools.isEmpty {
       appendLine("  Default Address Pool: " + pools.map { $0 + "  " }.joined())
       appendLine("  SubnetSize: \(scalarText(cluster["SubnetSize"]))")
@@ -187,12 +187,12 @@ private struct ServerInfoFormatter {
     for (title, key) in [("containerd", "ContainerdCommit"), ("runc", "RuncCommit"), ("init", "InitCommit")] {
       appendLine(" \(title) version: \(scalarText(info[key]["ID"]))")
     }
-    let options = strings(info["SecurityOptions"])
+    let options = stringList(info["SecurityOptions"])
     if options.isEmpty { return }
     appendLine(" Security Options:")
     for option in options {
       for pair in option.split(separator: ",").map(String.init) {
-        guard let (key, value) = pair.cut("=") else { continue }
+        guard let (key, value) = pair.splitOnce("=") else { continue }
         if key == "name" {
           appendLine("  \(value)")
         } else {
@@ -208,7 +208,7 @@ private struct ServerInfoFormatter {
     appendField("OSType", "OSType")
     appendField("Architecture", "Architecture")
     appendField("CPUs", "NCPU")
-    appendLine(" Total Memory: \(bytesSize(Double(info["MemTotal"].int ?? 0)))")
+    appendLine(" Total Memory: \(formatBinarySize(Double(info["MemTotal"].int ?? 0)))")
     appendField("Name", "Name")
     appendField("ID", "ID")
     appendField("Docker Root Dir", "DockerRootDir")
@@ -221,7 +221,7 @@ private struct ServerInfoFormatter {
     }
     for (title, key) in [("HTTP Proxy", "HttpProxy"), ("HTTPS Proxy", "HttpsProxy"), ("No Proxy", "NoProxy")]
     where info[key].string?.isEmpty == false { appendField(title, key) }
-    let labels = strings(info["Labels"])
+    let labels = stringList(info["Labels"])
     if !labels.isEmpty {
       appendLine(" Labels:")
       for label in labels { appendLine("  \(label)") }
@@ -238,12 +238,12 @@ private struct ServerInfoFormatter {
   private mutating func appendRegistries() {
     let registry = info["RegistryConfig"]
     let insecure = (registry["IndexConfigs"].fields ?? []).filter { $0.value["Secure"].bool == false }.map(\.key)
-    let ranges = strings(registry["InsecureRegistryCIDRs"])
+    let ranges = stringList(registry["InsecureRegistryCIDRs"])
     if !insecure.isEmpty || !ranges.isEmpty {
       appendLine(" Insecure Registries:")
       for name in insecure + ranges { appendLine("  \(name)") }
     }
-    let mirrors = strings(registry["Mirrors"])
+    let mirrors = stringList(registry["Mirrors"])
     if !mirrors.isEmpty {
       appendLine(" Registry Mirrors:")
       for mirror in mirrors { appendLine("  \(mirror)") }

@@ -4,8 +4,8 @@ import SimBase
 /// `docker system prune`: removes unused containers, networks, images, build cache and optionally volumes.
 ///
 /// Source: docker/cli `cli/command/system/prune.go`.
-enum SystemPrune {
-  static let command = Command(
+enum SystemPruneCommand {
+  static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove unused data",
     options: [
       SharedOptions.force, Option("all", "a", .bool, "Remove all unused images not just dangling ones"),
@@ -13,7 +13,7 @@ enum SystemPrune {
       Option("filter", nil, .filter, "Provide filter values (e.g. \"label=<key>=<value>\")"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     let filters = call.flags.filters()
     let takesAll = call.flags.isOn("all")
@@ -21,26 +21,26 @@ enum SystemPrune {
     if takesVolumes, filters.contains("until") {
       throw CLIError("ERROR: The \"until\" filter is not supported with \"--volumes\"")
     }
-    if !call.flags.isOn("force"), !call.session.confirms(warning(takesAll, takesVolumes, filters)) { return }
+    if !call.flags.isOn("force"), !call.session.askForConfirmation(confirmationPrompt(takesAll, takesVolumes, filters)) { return }
     var space: Int64 = 0
-    func prune(_ kind: String, _ title: String, _ key: String, _ query: Query) throws(CLIError) {
+    func pruneResources(_ kind: String, _ title: String, _ key: String, _ query: URLQueryParameters) throws(CLIError) {
       let answer = try engine.post("/\(kind)/prune", query)
-      call.session.write(PruneReport.list(title, answer[key]))
+      call.session.write(PruneReportFormatter.formatDeletedList(title, answer[key]))
       space += answer["SpaceReclaimed"].int ?? 0
     }
-    try prune("containers", "Deleted Containers:", "ContainersDeleted", filters.query)
-    try prune("networks", "Deleted Networks:", "NetworksDeleted", filters.query)
-    if takesVolumes { try prune("volumes", "Deleted Volumes:", "VolumesDeleted", filters.query) }
-    let images = try ImagePrune.prune(filters, all: takesAll, engine)
+    try pruneResources("containers", "Deleted Containers:", "ContainersDeleted", filters.query)
+    try pruneResources("networks", "Deleted Networks:", "NetworksDeleted", filters.query)
+    if takesVolumes { try pruneResources("volumes", "Deleted Volumes:", "VolumesDeleted", filters.query) }
+    let images = try ImagePruneCommand.pruneImages(filters, all: takesAll, engine)
     call.session.write(images.text)
     space += images.space
-    var query: Query = ["filters": filters.isEmpty ? "" : filters.text]
+    var query: URLQueryParameters = ["filters": filters.isEmpty ? "" : filters.text]
     if takesAll { query["all"] = "1" }
-    try prune("build", "Deleted build cache objects:", "CachesDeleted", query)
-    call.session.print(PruneReport.total(space))
+    try pruneResources("build", "Deleted build cache objects:", "CachesDeleted", query)
+    call.session.print(PruneReportFormatter.formatReclaimedSpace(space))
   }
 
-  private static func warning(_ takesAll: Bool, _ takesVolumes: Bool, _ filters: Filters) -> String {
+  private static func confirmationPrompt(_ takesAll: Bool, _ takesVolumes: Bool, _ filters: APIListFilters) -> String {
     var lines = ["all stopped containers", "all networks not used by at least one container"]
     if takesVolumes { lines.append("all anonymous volumes not used by at least one container") }
     lines.append(takesAll ? "all images without at least one container associated to them" : "all dangling images")

@@ -4,29 +4,29 @@ import SimBase
 /// `docker version`: prints the client's and the server's versions.
 ///
 /// Source: docker/cli `cli/command/system/version.go`.
-enum SystemVersion {
-  static let command = Command(
-    use: "version [OPTIONS]", short: "Show the Docker version information", options: [Inspector.formatOption], run: run)
+enum SystemVersionCommand {
+  static let command = CLICommand(
+    use: "version [OPTIONS]", short: "Show the Docker version information", options: [InspectOutputPrinter.formatOption], run: run)
 
   private static let goVersion = "go1.24.9"
   private static let commit = "ecc6942"
   private static let built = "Wed Nov  5 14:43:33 2025"
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     var server: JSON?
     var failure: CLIError?
     do throws(CLIError) { server = try engine.get("/version") } catch { failure = error }
-    let format = call.flags.text("format")
+    let format = call.flags.stringValue("format")
     if format.isEmpty {
-      call.session.write(TabWriter(minimum: 20, padding: 1).aligned(clientText(call.session)))
-      if let server { call.session.write(TabWriter(minimum: 20, padding: 1).aligned(serverText(server))) }
+      call.session.write(TabWriter(minimum: 20, padding: 1).alignColumns(formatClientSection(call.session)))
+      if let server { call.session.write(TabWriter(minimum: 20, padding: 1).alignColumns(formatServerSection(server))) }
     } else {
       let document = JSON.object([
-        .init("Client", client(call.session)), .init("Server", server.map(withReadableDates) ?? .null),
+        .init("Client", clientVersionJSON(call.session)), .init("Server", server.map(withReadableDates) ?? .null),
       ])
       do throws(CLIError) {
-        call.session.write(try text(format, InspectDocument.value(document, named: "system.versionInfo"), document))
+        call.session.write(try renderFormat(format, InspectResponseConverter.makeGoValue(document, named: "system.versionInfo"), document))
       } catch {
         call.session.print("")
         throw error
@@ -35,7 +35,7 @@ enum SystemVersion {
     if let failure { throw failure }
   }
 
-  private static func text(_ format: String, _ value: GoValue, _ document: JSON) throws(CLIError) -> String {
+  private static func renderFormat(_ format: String, _ value: GoValue, _ document: JSON) throws(CLIError) -> String {
     if format == "json" { return document.text + "\n" }
     let template: Template
     do throws(TemplateError) { template = try Template(format, name: "version") } catch {
@@ -44,7 +44,7 @@ enum SystemVersion {
     do throws(TemplateError) { return try template.run(on: value) + "\n" } catch { throw CLIError(error.message) }
   }
 
-  private static func client(_ session: Session) -> JSON {
+  private static func clientVersionJSON(_ session: CLISession) -> JSON {
     [
       "Version": .string(DockerCommandLine.version), "ApiVersion": .string(session.engine().version),
       "DefaultAPIVersion": .string(DaemonClient.newestVersion), "GitCommit": .string(commit),
@@ -53,7 +53,7 @@ enum SystemVersion {
     ]
   }
 
-  private static func clientText(_ session: Session) -> String {
+  private static func formatClientSection(_ session: CLISession) -> String {
     let version = session.engine().version
     let note = version == DaemonClient.newestVersion ? "" : " (downgraded from \(DaemonClient.newestVersion))"
     return
@@ -61,45 +61,45 @@ enum SystemVersion {
       + " Git commit:\t\(commit)\n Built:\t\(built)\n OS/Arch:\tlinux/amd64\n Context:\t\(session.contextName)\n"
   }
 
-  private static func serverText(_ server: JSON) -> String {
+  private static func formatServerSection(_ server: JSON) -> String {
     let platform = server["Platform"]["Name"].string ?? ""
     var out = "\nServer:\(platform.isEmpty ? "" : " " + platform)\n"
     for component in server["Components"].array ?? [] {
       let details = component["Details"]
       out += " \(component["Name"].string ?? ""):\n  Version:\t\(component["Version"].string ?? "")\n"
-      func line(_ title: String, _ value: String) { out += "  \(title):\t\(value)\n" }
+      func appendLine(_ title: String, _ value: String) { out += "  \(title):\t\(value)\n" }
       guard component["Name"].string == "Engine" else {
-        for detail in details.fields ?? [] { line(detail.key, detail.value.string ?? "") }
+        for detail in details.fields ?? [] { appendLine(detail.key, detail.value.string ?? "") }
         continue
       }
-      func text(_ key: String) -> String { details[key].string ?? "" }
-      line("API version", "\(text("ApiVersion")) (minimum version \(text("MinAPIVersion")))")
-      line("Go version", text("GoVersion"))
-      line("Git commit", text("GitCommit"))
-      line("Built", readableDate(text("BuildTime")))
-      line("OS/Arch", "\(text("Os"))/\(text("Arch"))")
-      line("Experimental", text("Experimental"))
+      func detailValue(_ key: String) -> String { details[key].string ?? "" }
+      appendLine("API version", "\(detailValue("ApiVersion")) (minimum version \(detailValue("MinAPIVersion")))")
+      appendLine("Go version", detailValue("GoVersion"))
+      appendLine("Git commit", detailValue("GitCommit"))
+      appendLine("Built", formatBuildDate(detailValue("BuildTime")))
+      appendLine("OS/Arch", "\(detailValue("Os"))/\(detailValue("Arch"))")
+      appendLine("Experimental", detailValue("Experimental"))
     }
     return out
   }
 
   /// Reformats each component's `BuildTime` for display. The older top-level `BuildTime` is left unchanged.
   private static func withReadableDates(_ server: JSON) -> JSON {
-    func change(_ json: JSON, _ key: String, _ body: (JSON) -> JSON) -> JSON {
+    func transformField(_ json: JSON, _ key: String, _ body: (JSON) -> JSON) -> JSON {
       .object((json.fields ?? []).map { $0.key == key ? .init(key, body($0.value)) : $0 })
     }
-    return change(server, "Components") { components in
+    return transformField(server, "Components") { components in
       .array(
         (components.array ?? []).map { component in
-          change(component, "Details") { details in
-            change(details, "BuildTime") { .string(readableDate($0.string ?? "")) }
+          transformField(component, "Details") { details in
+            transformField(details, "BuildTime") { .string(formatBuildDate($0.string ?? "")) }
           }
         })
     }
   }
 
   /// Formats `2025-09-15T11:02:57.000000000+00:00` as `Mon Sep 15 11:02:57 2025`.
-  static func readableDate(_ text: String) -> String {
+  static func formatBuildDate(_ text: String) -> String {
     guard let date = Timestamp(rfc3339: text) else { return text }
     let c = date.calendar
     let days = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"]

@@ -4,14 +4,14 @@ import SimBase
 /// The table of tasks that `service ps`, `node ps` and `stack ps` print.
 ///
 /// Source: docker/cli `cli/command/task/print.go`, `formatter.go`.
-struct TaskListing {
+struct TaskTablePrinter {
   static let options: [Option] = [
     Option("no-trunc", nil, .bool, "Do not truncate output"),
     Option("no-resolve", nil, .bool, "Do not map IDs to Names"),
     Option("filter", "f", .filter, "Filter output based on conditions provided"),
   ]
 
-  private static let listing = Listing(
+  private static let listing = ListFormatter(
     headers: [
       ("ID", "ID"), ("Name", "NAME"), ("Image", "IMAGE"), ("Node", "NODE"), ("DesiredState", "DESIRED STATE"),
       ("CurrentState", "CURRENT STATE"), ("Error", "ERROR"), ("Ports", "PORTS"),
@@ -21,25 +21,25 @@ struct TaskListing {
     raw: "id: {{.ID}}\nname: {{.Name}}\nimage: {{.Image}}\nnode: {{.Node}}\ndesired_state: {{.DesiredState}}\n"
       + "current_state: {{.CurrentState}}\nerror: {{.Error}}\nports: {{.Ports}}\n")
 
-  let session: Session
-  var resolver: NameResolver
+  let session: CLISession
+  var resolver: SwarmObjectNameResolver
   var isTruncated: Bool
   var isQuiet: Bool
   var format: String
 
-  init(_ call: Invocation, isTruncated: Bool) {
+  init(_ call: CommandInvocation, isTruncated: Bool) {
     session = call.session
-    resolver = NameResolver(engine: call.session.engine(), isOff: call.flags.isOn("no-resolve"))
+    resolver = SwarmObjectNameResolver(engine: call.session.engine(), isOff: call.flags.isOn("no-resolve"))
     self.isTruncated = isTruncated
     isQuiet = call.flags.isOn("quiet")
-    format = call.flags.text("format")
+    format = call.flags.stringValue("format")
     if format.isEmpty, !isQuiet { format = call.session.settings["tasksFormat"].string ?? "" }
   }
 
   /// Prints the tasks: by name, newest first.
   func print(_ tasks: [JSON]) throws(CLIError) {
     var named: [(name: String, task: JSON)] = []
-    for task in tasks { named.append((try name(of: task), task)) }
+    for task in tasks { named.append((try taskDisplayName(of: task), task)) }
     named = named.sorted { a, b in
       if a.name != b.name { return naturallyPrecedes(a.name, b.name) }
       return (parseGoTime(a.task["CreatedAt"].string ?? "") ?? .distantPast)
@@ -55,23 +55,23 @@ struct TaskListing {
       previous = name
     }
     var rows: [TableRow] = []
-    for (name, task) in named { rows.append(try row(task, name: names[task["ID"].string ?? ""] ?? name)) }
-    session.write(try Self.listing.text(rows, format: format, quiet: isQuiet))
+    for (name, task) in named { rows.append(try makeTableRow(task, name: names[task["ID"].string ?? ""] ?? name)) }
+    session.write(try Self.listing.formatRows(rows, format: format, quiet: isQuiet))
   }
 
   /// Returns a task's name: `web.1`, or `agent.<node>` for a task without a slot.
-  private func name(of task: JSON) throws(CLIError) -> String {
-    let service = try resolver.service(task["ServiceID"].string ?? "")
+  private func taskDisplayName(of task: JSON) throws(CLIError) -> String {
+    let service = try resolver.resolveServiceName(task["ServiceID"].string ?? "")
     let slot = task["Slot"].int ?? 0
     return "\(service).\(slot != 0 ? String(slot) : task["NodeID"].string ?? "")"
   }
 
-  private func row(_ task: JSON, name: String) throws(CLIError) -> TableRow {
+  private func makeTableRow(_ task: JSON, name: String) throws(CLIError) -> TableRow {
     let id = task["ID"].string ?? ""
     let status = task["Status"]
-    let age = humanAge(parseGoTime(status["Timestamp"].string ?? ""), now: session.now).lowercased()
+    let age = formatAgeSince(parseGoTime(status["Timestamp"].string ?? ""), now: session.now).lowercased()
     var error = status["Err"].string ?? ""
-    if isTruncated { error = ellipsis(error, 30) }
+    if isTruncated { error = truncateWithEllipsis(error, 30) }
     let ports = (status["PortStatus"]["Ports"].array ?? []).map { port in
       "*:\(port["PublishedPort"].int ?? 0)->\(port["TargetPort"].int ?? 0)/\(port["Protocol"].string ?? "")"
     }
@@ -79,15 +79,15 @@ struct TaskListing {
       "task.taskContext",
       [
         ("ID", .string(isTruncated ? truncatedID(id) : id)), ("Name", .string(name)),
-        ("Image", .string(image(task["Spec"]["ContainerSpec"]["Image"].string ?? ""))),
-        ("Node", .string(try resolver.node(task["NodeID"].string ?? ""))),
+        ("Image", .string(formatImageName(task["Spec"]["ContainerSpec"]["Image"].string ?? ""))),
+        ("Node", .string(try resolver.resolveNodeName(task["NodeID"].string ?? ""))),
         ("DesiredState", .string(capitalizedWord(task["DesiredState"].string ?? ""))),
         ("CurrentState", .string("\(capitalizedWord(status["State"].string ?? "")) \(age) ago")),
         ("Error", .string(error.isEmpty ? "" : "\"\(error)\"")), ("Ports", .string(ports.joined(separator: ","))),
       ])
   }
 
-  private func image(_ image: String) -> String {
+  private func formatImageName(_ image: String) -> String {
     guard isTruncated, let reference = try? ImageReference(image), let tag = reference.tag else { return image }
     return reference.familiarName + ":" + tag
   }
@@ -101,7 +101,7 @@ extension Timestamp {
 /// Resolves node and service IDs to names, and caches the results.
 ///
 /// Source: docker/cli `cli/command/idresolver/idresolver.go`.
-final class NameResolver {
+final class SwarmObjectNameResolver {
   private let engine: DaemonClient
   private let isOff: Bool
   private var names: [String: String] = [:]
@@ -112,21 +112,21 @@ final class NameResolver {
   }
 
   /// Returns a service's name, or its ID if the name cannot be found.
-  func service(_ id: String) throws(CLIError) -> String {
-    try resolve(id) { (engine: DaemonClient) throws(CLIError) -> String in
+  func resolveServiceName(_ id: String) throws(CLIError) -> String {
+    try resolveCachedName(id) { (engine: DaemonClient) throws(CLIError) -> String in
       try engine.get("/services/\(pathEscaped(id))", ["insertDefaults": "false"])["Spec"]["Name"].string ?? ""
     }
   }
 
   /// Returns a node's name or hostname, or its ID if neither can be found.
-  func node(_ id: String) throws(CLIError) -> String {
-    try resolve(id) { (engine: DaemonClient) throws(CLIError) -> String in
+  func resolveNodeName(_ id: String) throws(CLIError) -> String {
+    try resolveCachedName(id) { (engine: DaemonClient) throws(CLIError) -> String in
       let node = try engine.get("/nodes/\(pathEscaped(id))")
       return node["Spec"]["Name"].string ?? node["Description"]["Hostname"].string ?? ""
     }
   }
 
-  private func resolve(_ id: String, _ ask: (DaemonClient) throws(CLIError) -> String) throws(CLIError) -> String {
+  private func resolveCachedName(_ id: String, _ ask: (DaemonClient) throws(CLIError) -> String) throws(CLIError) -> String {
     if isOff || id.isEmpty { return id }
     if let known = names[id] { return known }
     var name = id

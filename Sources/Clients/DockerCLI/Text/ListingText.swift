@@ -3,7 +3,7 @@ import SimBase
 
 extension String {
   /// Splits the string at each `separator`, keeping empty parts.
-  package func pieces(separatedBy separator: String) -> [String] {
+  package func splitKeepingEmpty(separatedBy separator: String) -> [String] {
     var parts: [String] = []
     var rest = self[...]
     while let hit = rest.firstRange(of: separator) {
@@ -14,7 +14,7 @@ extension String {
   }
 
   /// Splits the string at the first `separator`, like Go's `strings.Cut`. Returns nil if there is none.
-  package func cut(_ separator: Character) -> (before: String, after: String)? {
+  package func splitOnce(_ separator: Character) -> (before: String, after: String)? {
     guard let index = firstIndex(of: separator) else { return nil }
     return (String(self[..<index]), String(self[self.index(after: index)...]))
   }
@@ -22,7 +22,7 @@ extension String {
 
 /// Returns an ID as listings show it: its first twelve characters, without an algorithm prefix.
 package func truncatedID(_ id: String) -> String {
-  let bare = id.cut(":")?.after ?? id
+  let bare = id.splitOnce(":")?.after ?? id
   return String(bare.prefix(12))
 }
 
@@ -30,11 +30,11 @@ package func truncatedID(_ id: String) -> String {
 package func capitalizedWord(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst().lowercased() }
 
 /// Formats a date as `inspect --pretty` does: `2026-11-21 03:05:54.384870186 +0000 utc`.
-package func prettyDate(_ date: Timestamp?) -> String { goTime(date).lowercased() }
+package func formatPrettyDate(_ date: Timestamp?) -> String { goTime(date).lowercased() }
 
 /// Converts `key=value` strings to a map. A string without `=` has an empty value.
-package func keyValues(_ words: [String]) -> SortedMap<String, String> {
-  SortedMap(words.map { word in word.cut("=").map { ($0.before, $0.after) } ?? (word, "") })
+package func parseKeyValuePairs(_ words: [String]) -> SortedMap<String, String> {
+  SortedMap(words.map { word in word.splitOnce("=").map { ($0.before, $0.after) } ?? (word, "") })
 }
 
 /// Percent-encodes the characters of `text` that a URL path cannot contain.
@@ -92,7 +92,7 @@ package func decodedBase64(_ text: String) -> [UInt8] {
 /// which Compose turns off. Throws shlex's error messages.
 ///
 /// Source: google/shlex as docker/cli uses it (`--entrypoint`, `--args`).
-package func shellWords(_ text: String, hasComments: Bool = true) throws(FlagError) -> [String] {
+package func splitShellWords(_ text: String, hasComments: Bool = true) throws(FlagError) -> [String] {
   var words: [String] = []
   var word = ""
   var isInWord = false
@@ -127,7 +127,7 @@ package func shellWords(_ text: String, hasComments: Bool = true) throws(FlagErr
 /// Parses one line of CSV into fields. Quotes protect commas, and a doubled quote is a literal quote.
 ///
 /// Source: Go `encoding/csv`.
-package func csvFields(_ text: String) throws(FlagError) -> [String] {
+package func parseCSVFields(_ text: String) throws(FlagError) -> [String] {
   if text.isEmpty { throw FlagError("EOF") }
   var fields: [String] = []
   var field = ""

@@ -14,7 +14,7 @@ package struct TabWriter {
   }
 
   /// Returns the text with its tabs replaced by padding spaces.
-  package func aligned(_ text: String) -> String {
+  package func alignColumns(_ text: String) -> String {
     var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
       line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
     }
@@ -63,7 +63,7 @@ private func displayWidth(_ scalar: Unicode.Scalar) -> Int {
 }
 
 /// Truncates `text` to `columns` terminal columns, ending in `…` if anything was removed.
-package func ellipsis(_ text: String, _ columns: Int) -> String {
+package func truncateWithEllipsis(_ text: String, _ columns: Int) -> String {
   if displayWidth(text) <= columns { return text }
   if columns <= 1 { return String(text.prefix(columns)) }
   var result = String.UnicodeScalarView()

@@ -5,22 +5,22 @@ import SimBase
 // Source: docker/go-units `duration.go`, `size.go`.
 
 /// Returns the time since `date` in Docker's wording, such as `5 minutes`. Nil is Go's zero time, centuries ago.
-package func humanAge(_ date: Timestamp?, now: Timestamp) -> String {
+package func formatAgeSince(_ date: Timestamp?, now: Timestamp) -> String {
   // The time since year 1 overflows a Go `Duration`, which saturates at its maximum.
   (date.map { now - $0 } ?? .nanoseconds(.max)).humanText
 }
 
 /// Formats a size in decimal units, such as `2.06MB`, with `digits` significant digits.
-package func humanSize(_ bytes: Double, digits: Int = 4) -> String {
-  scaled(bytes, 1000, ["B", "kB", "MB", "GB", "TB", "PB", "EB", "ZB", "YB"], digits)
+package func formatDecimalSize(_ bytes: Double, digits: Int = 4) -> String {
+  formatWithUnit(bytes, 1000, ["B", "kB", "MB", "GB", "TB", "PB", "EB", "ZB", "YB"], digits)
 }
 
 /// Formats a size in binary units, such as `23.54GiB`.
-package func bytesSize(_ bytes: Double) -> String {
-  scaled(bytes, 1024, ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB", "ZiB", "YiB"], 4)
+package func formatBinarySize(_ bytes: Double) -> String {
+  formatWithUnit(bytes, 1024, ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB", "ZiB", "YiB"], 4)
 }
 
-private func scaled(_ value: Double, _ base: Double, _ units: [String], _ digits: Int) -> String {
+private func formatWithUnit(_ value: Double, _ base: Double, _ units: [String], _ digits: Int) -> String {
   var rest = value
   var unit = 0
   while rest >= base, unit < units.count - 1 {
@@ -55,12 +55,12 @@ package func formatSignificantDigits(_ value: Double, _ digits: Int) -> String {
     for _ in 0..<abs(exponent) { scale *= 10 }
     let mantissa = fixed(exponent < 0 ? value.magnitude * scale : value.magnitude / scale, digits - 1)
     let power = abs(exponent)
-    return "\(sign)\(withoutZeros(mantissa))e\(exponent < 0 ? "-" : "+")\(power < 10 ? "0" : "")\(power)"
+    return "\(sign)\(trimmingTrailingZeros(mantissa))e\(exponent < 0 ? "-" : "+")\(power < 10 ? "0" : "")\(power)"
   }
-  return sign + withoutZeros(text)
+  return sign + trimmingTrailingZeros(text)
 }
 
-private func withoutZeros(_ text: String) -> String {
+private func trimmingTrailingZeros(_ text: String) -> String {
   guard text.contains(".") else { return text }
   var result = text
   while result.hasSuffix("0") { result.removeLast() }
@@ -69,7 +69,7 @@ private func withoutZeros(_ text: String) -> String {
 }
 
 /// Parses a size in binary units, such as `64M`, `1.5gib` or `10 kb`. Throws Docker's error messages.
-package func parsedSize(_ text: String) throws(FlagError) -> Int64 {
+package func parseByteSize(_ text: String) throws(FlagError) -> Int64 {
   let bytes = Array(text.utf8)
   guard let last = bytes.lastIndex(where: { "0123456789. ".utf8.contains($0) }) else {
     throw FlagError("invalid size: '\(text)'")

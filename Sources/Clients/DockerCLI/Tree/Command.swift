@@ -1,5 +1,5 @@
 /// A CLI command, or a group of subcommands.
-package struct Command: Sendable {
+package struct CLICommand: Sendable {
   /// How many arguments a command takes.
   package enum Arity: Sendable {
     case none
@@ -10,7 +10,7 @@ package struct Command: Sendable {
     case any
   }
 
-  package typealias Run = @Sendable (Invocation) throws(CLIError) -> Void
+  package typealias Run = @Sendable (CommandInvocation) throws(CLIError) -> Void
 
   /// The usage line, starting with the command's name: `create [OPTIONS] IMAGE [COMMAND] [ARG...]`.
   package var use: String
@@ -31,15 +31,15 @@ package struct Command: Sendable {
   /// Whether the command requires an engine with experimental features, which no simulated engine has.
   package var needsExperimentalEngine = false
   /// The swarm role that the engine must have for the help to show the command.
-  package var need: EngineSwarmStatus.Requirement?
-  package var children: [Command] = []
+  package var need: EngineSwarmStatus.RoleRequirement?
+  package var children: [CLICommand] = []
   package var run: Run?
 
   package init(
     use: String, short: String, long: String? = nil, aliases: [String] = [], otherNames: [String] = [],
     arity: Arity = .none, options: [Option] = [], endsFlagsAtArgument: Bool = false, isHidden: Bool = false,
-    isExperimental: Bool = false, needsExperimentalEngine: Bool = false, need: EngineSwarmStatus.Requirement? = nil,
-    children: [Command] = [], run: Run? = nil
+    isExperimental: Bool = false, needsExperimentalEngine: Bool = false, need: EngineSwarmStatus.RoleRequirement? = nil,
+    children: [CLICommand] = [], run: Run? = nil
   ) {
     self.use = use
     self.short = short
@@ -57,50 +57,50 @@ package struct Command: Sendable {
     self.run = run
   }
 
-  package var name: String { use.cut(" ")?.before ?? use }
+  package var name: String { use.splitOnce(" ")?.before ?? use }
 
   /// Returns the subcommand with this name or alternative name.
-  package func child(_ name: String) -> Command? { children.first { $0.name == name || $0.otherNames.contains(name) } }
+  package func subcommand(_ name: String) -> CLICommand? { children.first { $0.name == name || $0.otherNames.contains(name) } }
 
   /// Returns the subcommand that the arguments select, and the remaining arguments. The subcommand inherits the group's
   /// flags, which, like `--help`, may precede its name.
-  func child(calledBy words: [String]) -> (command: Command, words: [String])? {
+  func subcommand(calledBy words: [String]) -> (command: CLICommand, words: [String])? {
     var place = 0
     while place < words.count, words[place].hasPrefix("-") {
       let word = words[place]
-      let own = options.first { "--" + $0.name == word.cut("=")?.before ?? word }
+      let own = options.first { "--" + $0.name == word.splitOnce("=")?.before ?? word }
       guard own != nil || ["--help", "-h", "--help=true"].contains(word) else { return nil }
       place += own?.typeName.isEmpty == false && !word.contains("=") ? 2 : 1
     }
-    guard place < words.count, var child = child(words[place]) else { return nil }
+    guard place < words.count, var child = subcommand(words[place]) else { return nil }
     child.options += options
     return (child, words[..<place].map { $0 == "-h" ? "--help" : $0 } + words[(place + 1)...])
   }
 
   /// Returns whether the help shows the command for an engine with this swarm status, which is nil if unknown.
-  package func isShown(to standing: EngineSwarmStatus?) -> Bool {
+  package func isShownInHelp(to standing: EngineSwarmStatus?) -> Bool {
     guard !isHidden, let need, let standing else { return !isHidden }
     return standing.meets(need)
   }
 
   /// Returns the usage line for the command's full `path`, as help and errors show it.
-  package func useLine(_ path: String) -> String {
-    let rest = use.cut(" ").map { " " + $0.after } ?? ""
+  package func usageLine(_ path: String) -> String {
+    let rest = use.splitOnce(" ").map { " " + $0.after } ?? ""
     return path + rest
   }
 }
 
 /// One invocation of a command, with its session, flags and arguments.
-package struct Invocation {
-  package var session: Session
-  package var flags: Flags
+package struct CommandInvocation {
+  package var session: CLISession
+  package var flags: ParsedFlags
   package var arguments: [String]
   /// The command's full name: `docker service create`.
   package var path: String
   /// The command being run, for errors that show its usage.
-  package var command: Command
+  package var command: CLICommand
 
-  package init(session: Session, flags: Flags, arguments: [String], path: String, command: Command) {
+  package init(session: CLISession, flags: ParsedFlags, arguments: [String], path: String, command: CLICommand) {
     self.session = session
     self.flags = flags
     self.arguments = arguments
@@ -109,12 +109,12 @@ package struct Invocation {
   }
 }
 
-extension Command {
+extension CLICommand {
   /// Creates a command group with the given subcommands.
   package static func group(
-    _ name: String, _ short: String, otherNames: [String] = [], needs need: EngineSwarmStatus.Requirement? = nil,
-    _ children: [Command]
-  ) -> Command {
-    Command(use: name + " COMMAND", short: short, otherNames: otherNames, need: need, children: children)
+    _ name: String, _ short: String, otherNames: [String] = [], needs need: EngineSwarmStatus.RoleRequirement? = nil,
+    _ children: [CLICommand]
+  ) -> CLICommand {
+    CLICommand(use: name + " COMMAND", short: short, otherNames: otherNames, need: need, children: children)
   }
 }

@@ -5,8 +5,8 @@ import SimBase
 /// Source: spf13/pflag `flag.go` (`parseArgs`, `parseLongArg`, `parseSingleShortArg`) for order and error messages.
 package struct CommandParser {
   /// The result of parsing a command line.
-  package enum Outcome {
-    case parsed(Flags, arguments: [String])
+  package enum ParseResult {
+    case parsed(ParsedFlags, arguments: [String])
     /// Help was requested, possibly with the deprecated `-h`.
     case help(byShorthand: Bool, arguments: [String])
   }
@@ -20,11 +20,11 @@ package struct CommandParser {
     (self.options, self.endsAtArgument, self.host) = (options, endsAtArgument, host)
   }
 
-  package func parse(_ words: [String]) throws(FlagError) -> Outcome {
-    var flags = Flags(options)
+  package func parse(_ words: [String]) throws(FlagError) -> ParseResult {
+    var flags = ParsedFlags(options)
     var arguments: [String] = []
     var rest = words[...]
-    var help: Help?
+    var help: HelpFlagForm?
     while let word = rest.popFirst() {
       if word == "--" {
         arguments += rest
@@ -47,17 +47,17 @@ package struct CommandParser {
     return .parsed(flags, arguments: arguments)
   }
 
-  private enum Help { case byName, byShorthand }
+  private enum HelpFlagForm { case byName, byShorthand }
 
   /// Parses `--name`, `--name=value` or `--name value`. Returns the value of `--help`, or nil for any other flag.
-  private func parseLongFlag(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout Flags) throws(FlagError)
+  private func parseLongFlag(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout ParsedFlags) throws(FlagError)
     -> Bool?
   {
     if text.isEmpty || text.hasPrefix("-") || text.hasPrefix("=") { throw FlagError("bad flag syntax: --\(text)") }
-    let (name, value) = text.cut("=").map { ($0.before, Optional($0.after)) } ?? (text, nil)
+    let (name, value) = text.splitOnce("=").map { ($0.before, Optional($0.after)) } ?? (text, nil)
     if name == "help" {
       do throws(FlagError) {
-        return try goBool(value ?? "true")
+        return try parseGoBool(value ?? "true")
       } catch {
         throw FlagError("invalid argument \((value ?? "").goQuoted) for \"--help\" flag: \(error.reason)")
       }
@@ -66,11 +66,11 @@ package struct CommandParser {
       throw FlagError("unknown flag: --\(name)")
     }
     if let value {
-      try set(option, value, &flags)
+      try validateAndSetFlag(option, value, &flags)
     } else if case .bool = option.kind {
-      try set(option, "true", &flags)
+      try validateAndSetFlag(option, "true", &flags)
     } else if let next = rest.popFirst() {
-      try set(option, next, &flags)
+      try validateAndSetFlag(option, next, &flags)
     } else {
       throw FlagError("flag needs an argument: --\(name)")
     }
@@ -79,7 +79,7 @@ package struct CommandParser {
 
   /// Parses `-f value`, `-fvalue`, `-f=value` or `-qf value`. Returns true if `-h` requests help.
   private func parseShortFlags(
-    _ cluster: Substring, _ rest: inout ArraySlice<String>, _ flags: inout Flags
+    _ cluster: Substring, _ rest: inout ArraySlice<String>, _ flags: inout ParsedFlags
   ) throws(FlagError) -> Bool {
     var letters = cluster
     var asksForHelp = false
@@ -92,17 +92,17 @@ package struct CommandParser {
         throw FlagError("unknown shorthand flag: '\(letter)' in -\(String(letter) + letters)")
       }
       if letters.first == "=", letters.count > 1 {
-        try set(option, String(letters.dropFirst()), &flags)
+        try validateAndSetFlag(option, String(letters.dropFirst()), &flags)
         return asksForHelp
       }
       if case .bool = option.kind {
-        try set(option, "true", &flags)
+        try validateAndSetFlag(option, "true", &flags)
         continue
       }
       if !letters.isEmpty {
-        try set(option, String(letters), &flags)
+        try validateAndSetFlag(option, String(letters), &flags)
       } else if let next = rest.popFirst() {
-        try set(option, next, &flags)
+        try validateAndSetFlag(option, next, &flags)
       } else {
         throw FlagError("flag needs an argument: '\(letter)' in -\(letter)")
       }
@@ -111,9 +111,9 @@ package struct CommandParser {
     return asksForHelp
   }
 
-  private func set(_ option: Option, _ value: String, _ flags: inout Flags) throws(FlagError) {
+  private func validateAndSetFlag(_ option: Option, _ value: String, _ flags: inout ParsedFlags) throws(FlagError) {
     do {
-      try option.check(value, in: host)
+      try option.validateValue(value, in: host)
     } catch {
       throw FlagError("invalid argument \(value.goQuoted) for \"\(option.title)\" flag: \(error.reason)")
     }
@@ -121,19 +121,19 @@ package struct CommandParser {
   }
 }
 
-extension Command.Arity {
+extension CLICommand.Arity {
   /// Returns the error for a wrong argument count and the first word of its `--help` hint, or nil if it is valid.
   ///
   /// Source: docker/cli `cli/required.go`, which has the inconsistent `See` and `SRun`.
-  package func countError(_ count: Int) -> (text: String, hint: String)? {
-    func arguments(_ n: Int) -> String { n == 1 ? "1 argument" : "\(n) arguments" }
+  package func argumentCountError(_ count: Int) -> (text: String, hint: String)? {
+    func pluralizeArguments(_ n: Int) -> String { n == 1 ? "1 argument" : "\(n) arguments" }
     switch self {
     case .none: return count == 0 ? nil : ("accepts no arguments", "Run")
-    case .exactly(let n): return count == n ? nil : ("requires \(arguments(n))", "Run")
-    case .atLeast(let n): return count >= n ? nil : ("requires at least \(arguments(n))", "See")
-    case .atMost(let n): return count <= n ? nil : ("requires at most \(arguments(n))", "SRun")
+    case .exactly(let n): return count == n ? nil : ("requires \(pluralizeArguments(n))", "Run")
+    case .atLeast(let n): return count >= n ? nil : ("requires at least \(pluralizeArguments(n))", "See")
+    case .atMost(let n): return count <= n ? nil : ("requires at most \(pluralizeArguments(n))", "SRun")
     case .between(let low, let high):
-      return (low...high).contains(count) ? nil : ("requires at least \(low) and at most \(arguments(high))", "Run")
+      return (low...high).contains(count) ? nil : ("requires at least \(low) and at most \(pluralizeArguments(high))", "Run")
     case .any: return nil
     }
   }

@@ -1,15 +1,15 @@
 import SimBase
 
 /// The shell completions for a partial `docker` command line, derived from the command tree and usage lines.
-package enum Completion: Equatable {
+package enum DockerShellCompletion: Equatable {
   /// Commands or flags.
   case words([String])
   /// The names of objects of a type from a usage line, such as `SERVICE`, `NODE` or `FILE`.
   case names(of: String)
 
   /// Computes the completions for the arguments typed after `docker`. `plugins` are additional commands.
-  package init(after words: [String], wantsFlag: Bool, plugins: [Command]) {
-    var command = CommandTree.root
+  package init(after words: [String], wantsFlag: Bool, plugins: [CLICommand]) {
+    var command = DockerCommandTree.root
     command.children += plugins
     var rest = words[...]
     var arguments = 0
@@ -21,7 +21,7 @@ package enum Completion: Equatable {
         let parts = option.name.split(separator: "-").filter { $0 != "add" && $0 != "rm" }
         self = .names(of: parts.last?.uppercased() ?? "")
         return
-      } else if arguments == 0, let child = command.child(word) {
+      } else if arguments == 0, let child = command.subcommand(word) {
         command = child
       } else {
         arguments += 1

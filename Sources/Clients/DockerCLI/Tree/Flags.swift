@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 
 /// The parsed flags of a command line. A flag that was not given has its declared default.
-package struct Flags: Sendable {
+package struct ParsedFlags: Sendable {
   private let options: [Option]
   private var given: [String: [String]] = [:]
 
@@ -15,7 +15,7 @@ package struct Flags: Sendable {
   }
 
   /// Whether the flag was given, whatever its value.
-  package func isSet(_ name: String) -> Bool { given[declared(name).name] != nil }
+  package func isSet(_ name: String) -> Bool { given[declaredOption(name).name] != nil }
 
   /// Returns whether any of the named flags was given.
   package func isAnySet(_ names: String...) -> Bool { names.contains { isSet($0) } }
@@ -24,51 +24,51 @@ package struct Flags: Sendable {
   package var names: [String] { given.keys.sorted() }
 
   /// Returns a flag's last value as a string, or its default.
-  package func text(_ name: String) -> String { given[name]?.last ?? declared(name).initial }
+  package func stringValue(_ name: String) -> String { given[name]?.last ?? declaredOption(name).initial }
 
   /// Returns a flag's last value as a string, or nil if the flag was not given.
-  package func given(_ name: String) -> String? { given[declared(name).name]?.last }
+  package func valueIfGiven(_ name: String) -> String? { given[declaredOption(name).name]?.last }
 
   /// Returns the value of a boolean flag.
-  package func isOn(_ name: String) -> Bool { (try? goBool(text(name))) ?? false }
+  package func isOn(_ name: String) -> Bool { (try? parseGoBool(stringValue(name))) ?? false }
 
   /// Returns a flag's value as an integer, or zero if it has none.
-  package func int(_ name: String) -> Int64 { (try? goInteger(text(name))) ?? 0 }
+  package func intValue(_ name: String) -> Int64 { (try? parseGoInt(stringValue(name))) ?? 0 }
 
   /// Returns a flag's value as an unsigned integer, or zero if it has none.
-  package func uint(_ name: String) -> UInt64 { (try? goUnsigned(text(name), bits: 64)) ?? 0 }
+  package func uintValue(_ name: String) -> UInt64 { (try? parseGoUint(stringValue(name), bits: 64)) ?? 0 }
 
   /// Returns a flag's value as a floating-point number, or zero if it has none.
-  package func float(_ name: String) -> Double { Double(text(name)) ?? 0 }
+  package func doubleValue(_ name: String) -> Double { Double(stringValue(name)) ?? 0 }
 
   /// Returns a flag's value as a duration, or zero if it has none.
-  package func duration(_ name: String) -> Duration { Duration(go: text(name)) ?? .zero }
+  package func durationValue(_ name: String) -> Duration { Duration(go: stringValue(name)) ?? .zero }
 
   /// Returns a flag's value as a size in bytes.
-  package func size(_ name: String) -> Int64 { (try? parsedSize(text(name))) ?? 0 }
+  package func byteSizeValue(_ name: String) -> Int64 { (try? parseByteSize(stringValue(name))) ?? 0 }
 
   /// Returns all values of a repeatable flag in order. The values of a `.strings` flag are split at commas.
-  package func list(_ name: String) -> [String] {
-    let option = declared(name)
+  package func allValues(_ name: String) -> [String] {
+    let option = declaredOption(name)
     guard let values = given[name] else { return option.initial.isEmpty ? [] : [option.initial] }
-    if case .strings = option.kind { return values.flatMap { (try? csvFields($0)) ?? [] } }
+    if case .strings = option.kind { return values.flatMap { (try? parseCSVFields($0)) ?? [] } }
     return values
   }
 
   /// Returns a flag's `key=value` pairs as a map. A later value for a key replaces an earlier one.
-  package func map(_ name: String) -> SortedMap<String, String> { keyValues(list(name)) }
+  package func keyValueMap(_ name: String) -> SortedMap<String, String> { parseKeyValuePairs(allValues(name)) }
 
   /// Returns the `--filter` values as filters for an API request.
-  package func filters(_ name: String = "filter") -> Filters {
-    var filters = Filters()
-    for text in list(name) {
-      guard let (key, value) = text.cut("=") else { continue }
+  package func filters(_ name: String = "filter") -> APIListFilters {
+    var filters = APIListFilters()
+    for text in allValues(name) {
+      guard let (key, value) = text.splitOnce("=") else { continue }
       filters.add(key.lowercased().trimmed(), value.trimmed())
     }
     return filters
   }
 
-  private func declared(_ name: String) -> Option {
+  private func declaredOption(_ name: String) -> Option {
     guard let option = options.first(where: { $0.name == name }) else { preconditionFailure("no flag --\(name)") }
     return option
   }

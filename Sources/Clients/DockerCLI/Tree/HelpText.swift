@@ -3,37 +3,37 @@ import SimBase
 /// Formats the `--help` text of a command.
 ///
 /// Source: docker/cli `cli/cobra.go` (the template); spf13/pflag `flag.go` (`FlagUsagesWrapped`, `wrap`).
-package struct HelpText {
+package struct HelpTextFormatter {
   /// The command's full name: `docker service create`.
   package let path: String
-  package let command: Command
+  package let command: CLICommand
   /// The engine's swarm status, or nil if it is unknown.
   package var standing: EngineSwarmStatus?
   /// The column at which flag descriptions wrap.
   package var width = 79
 
   package var text: String {
-    var sections = ["Usage:  " + command.useLine(path), command.long ?? command.short]
-    if command.isExperimental { sections.append(Self.experimental(path)) }
+    var sections = ["Usage:  " + command.usageLine(path), command.long ?? command.short]
+    if command.isExperimental { sections.append(Self.experimentalNotice(path)) }
     if !command.aliases.isEmpty { sections.append("Aliases:\n  " + command.aliases.joined(separator: ", ")) }
-    let options = command.options.filter { $0.isShown(to: standing) }
-    if !options.isEmpty { sections.append("Options:\n" + Self.list(options, width: width)) }
-    let children = command.children.filter { $0.isShown(to: standing) }
+    let options = command.options.filter { $0.isShownInHelp(to: standing) }
+    if !options.isEmpty { sections.append("Options:\n" + Self.formatOptionList(options, width: width)) }
+    let children = command.children.filter { $0.isShownInHelp(to: standing) }
     if !children.isEmpty {
       let column = max(11, children.map { $0.name.count }.max() ?? 0)
-      func section(_ title: String, _ commands: [Command]) {
+      func appendCommandSection(_ title: String, _ commands: [CLICommand]) {
         if commands.isEmpty { return }
         let lines = commands.sorted { $0.name < $1.name }.map { "  \($0.name.padded(to: column)) \($0.short)" }
         sections.append("\(title):\n" + lines.joined(separator: "\n"))
       }
-      section("Management Commands", children.filter { !$0.children.isEmpty })
-      section("Commands", children.filter { $0.children.isEmpty })
+      appendCommandSection("Management Commands", children.filter { !$0.children.isEmpty })
+      appendCommandSection("Commands", children.filter { $0.children.isEmpty })
       sections.append("Run '\(path) COMMAND --help' for more information on a command.")
     }
     return sections.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
   }
 
-  private static func experimental(_ path: String) -> String {
+  private static func experimentalNotice(_ path: String) -> String {
     """
     EXPERIMENTAL:
       \(path) is an experimental feature.
@@ -45,7 +45,7 @@ package struct HelpText {
   }
 
   /// Formats the list of flags and their descriptions, without a trailing newline.
-  package static func list(_ options: [Option], width: Int) -> String {
+  package static func formatOptionList(_ options: [Option], width: Int) -> String {
     let sorted = options.sorted { $0.name < $1.name }
     let heads = sorted.map { option in
       let word = option.typeName.isEmpty ? "" : " " + option.typeName
@@ -53,13 +53,13 @@ package struct HelpText {
     }
     let column = (heads.map(\.count).max() ?? 0) + 3
     let lines = zip(heads, sorted).map { head, option in
-      head.padded(to: column) + wrapped(option.usage + option.defaultNote, column: column, width: width)
+      head.padded(to: column) + wrapText(option.usage + option.defaultNote, column: column, width: width)
     }
     return lines.joined(separator: "\n")
   }
 
   /// Wraps text to `width`, indenting continuation lines to `column`.
-  private static func wrapped(_ text: String, column: Int, width: Int) -> String {
+  private static func wrapText(_ text: String, column: Int, width: Int) -> String {
     var column = column
     var room = width - column
     var result = ""
@@ -71,17 +71,17 @@ package struct HelpText {
     }
     if room < 24 { return text.replacing("\n", with: result) }
     let indent = "\n" + String(repeating: " ", count: column)
-    var (line, rest) = split(text, room: room - 5, slop: 5)
+    var (line, rest) = splitFirstLine(text, room: room - 5, slop: 5)
     result += line.replacing("\n", with: indent)
     while !rest.isEmpty {
-      (line, rest) = split(rest, room: room - 5, slop: 5)
+      (line, rest) = splitFirstLine(rest, room: room - 5, slop: 5)
       result += indent + line.replacing("\n", with: indent)
     }
     return result
   }
 
   /// Splits text into one line and the rest. The line may exceed `room` by `slop` if all of the text then fits.
-  private static func split(_ text: String, room: Int, slop: Int) -> (String, String) {
+  private static func splitFirstLine(_ text: String, room: Int, slop: Int) -> (String, String) {
     if room + slop > text.count { return (text, "") }
     let window = text.prefix(room)
     guard let blank = window.lastIndex(where: { " \t\n".contains($0) }), blank > text.startIndex else {

@@ -4,7 +4,7 @@ import SimBase
 /// The declaration of a command-line flag, used for help, parsing and reading its value.
 package struct Option: Sendable {
   /// The type of a flag's value, which determines its name in the help and its validation.
-  package enum Kind: Sendable {
+  package enum ValueKind: Sendable {
     case bool
     case string
     case int
@@ -20,14 +20,14 @@ package struct Option: Sendable {
     /// A flag that may be repeated; each value is also split at commas.
     case strings
     /// A value with its own syntax and type name for the help. `check` may read files that the value names.
-    case custom(String, Repeats, check: @Sendable (String, any CLIHost) throws(FlagError) -> Void)
+    case custom(String, Repeatability, check: @Sendable (String, any CLIHost) throws(FlagError) -> Void)
 
-    package enum Repeats: Sendable { case once, many }
+    package enum Repeatability: Sendable { case once, many }
   }
 
   package var name: String
   package var short: Character?
-  package var kind: Kind
+  package var kind: ValueKind
   package var usage: String
   /// The default value, used when the flag is not given.
   package var initial: String
@@ -37,12 +37,12 @@ package struct Option: Sendable {
   /// The name of the flag that this flag is an alias for.
   package var target: String?
   /// The swarm role that the engine must have for the help to show the flag.
-  package var need: EngineSwarmStatus.Requirement?
+  package var need: EngineSwarmStatus.RoleRequirement?
   /// The deprecation notice to print whenever the flag is given.
   package var deprecation: String?
 
   package init(
-    _ name: String, _ short: Character?, _ kind: Kind, default initial: String = "",
+    _ name: String, _ short: Character?, _ kind: ValueKind, default initial: String = "",
     shows shownDefault: String? = nil, hidden isHidden: Bool = false, _ usage: String
   ) {
     self.name = name
@@ -69,21 +69,21 @@ package struct Option: Sendable {
   }
 
   /// Returns the flag marked as deprecated, with `advice` in its notice.
-  func deprecated(_ advice: String) -> Option {
+  func markingDeprecated(_ advice: String) -> Option {
     var option = self
     option.deprecation = "Flag --\(name) has been deprecated, \(advice)"
     return option
   }
 
   /// Returns the flag, shown in the help only if the engine has the required swarm role.
-  package func needing(_ need: EngineSwarmStatus.Requirement) -> Option {
+  package func requiringRole(_ need: EngineSwarmStatus.RoleRequirement) -> Option {
     var option = self
     option.need = need
     return option
   }
 
   /// Returns whether the help shows the flag for an engine with this swarm status, which is nil if unknown.
-  package func isShown(to standing: EngineSwarmStatus?) -> Bool {
+  package func isShownInHelp(to standing: EngineSwarmStatus?) -> Bool {
     guard !isHidden, let need, let standing else { return !isHidden }
     return standing.meets(need)
   }
@@ -125,48 +125,48 @@ package struct Option: Sendable {
   }
 
   /// Validates a value of the flag. Throws Go's error message if it is invalid.
-  package func check(_ text: String, in host: any CLIHost) throws(FlagError) {
+  package func validateValue(_ text: String, in host: any CLIHost) throws(FlagError) {
     switch kind {
-    case .bool: _ = try goBool(text)
-    case .int: _ = try goInteger(text)
-    case .uint: _ = try goUnsigned(text, bits: 64)
-    case .uint16: _ = try goUnsigned(text, bits: 16)
-    case .uint32: _ = try goUnsigned(text, bits: 32)
+    case .bool: _ = try parseGoBool(text)
+    case .int: _ = try parseGoInt(text)
+    case .uint: _ = try parseGoUint(text, bits: 64)
+    case .uint16: _ = try parseGoUint(text, bits: 16)
+    case .uint32: _ = try parseGoUint(text, bits: 32)
     case .float:
       guard Double(text) != nil else {
         throw FlagError("strconv.ParseFloat: parsing \(text.goQuoted): invalid syntax")
       }
-    case .duration: _ = try goDuration(text)
+    case .duration: _ = try parseGoDuration(text)
     case .positiveDuration:
-      if try goDuration(text) < .zero { throw FlagError("duration cannot be negative") }
+      if try parseGoDuration(text) < .zero { throw FlagError("duration cannot be negative") }
     case .string, .list: break
-    case .strings: if !text.isEmpty { _ = try csvFields(text) }
+    case .strings: if !text.isEmpty { _ = try parseCSVFields(text) }
     case .custom(_, _, let check): try check(text, host)
     }
   }
 }
 
-extension Option.Kind {
+extension Option.ValueKind {
   /// `name=value` filters of a listing.
-  package static let filter = Option.Kind.custom("filter", .many) { (text, _) throws(FlagError) in
+  package static let filter = Option.ValueKind.custom("filter", .many) { (text, _) throws(FlagError) in
     guard text.contains("=") || text.isEmpty else { throw FlagError("bad format of filter (expected name=value)") }
   }
   /// `key=value` pairs, later ones of a key replacing earlier ones.
-  package static let map = Option.Kind.custom("map", .many) { (_, _) throws(FlagError) in }
+  package static let map = Option.ValueKind.custom("map", .many) { (_, _) throws(FlagError) in }
   /// `key=value` pairs in one value, separated by commas.
-  package static let pairs = Option.Kind.custom("stringToString", .once) { (text, _) throws(FlagError) in
-    for field in try csvFields(text) where !field.contains("=") {
+  package static let pairs = Option.ValueKind.custom("stringToString", .once) { (text, _) throws(FlagError) in
+    for field in try parseCSVFields(text) where !field.contains("=") {
       throw FlagError("\(field) must be formatted as key=value")
     }
   }
   /// A size in bytes with a unit.
-  package static let bytes = Option.Kind.custom("bytes", .once) { (text, _) throws(FlagError) in
-    _ = try parsedSize(text)
+  package static let bytes = Option.ValueKind.custom("bytes", .once) { (text, _) throws(FlagError) in
+    _ = try parseByteSize(text)
   }
 }
 
 /// Parses a boolean as Go's `strconv.ParseBool` does.
-package func goBool(_ text: String) throws(FlagError) -> Bool {
+package func parseGoBool(_ text: String) throws(FlagError) -> Bool {
   switch text {
   case "1", "t", "T", "true", "TRUE", "True": return true
   case "0", "f", "F", "false", "FALSE", "False": return false
@@ -175,29 +175,29 @@ package func goBool(_ text: String) throws(FlagError) -> Bool {
 }
 
 /// Parses a signed integer as Go's `strconv.ParseInt` does with base 0.
-package func goInteger(_ text: String) throws(FlagError) -> Int64 {
+package func parseGoInt(_ text: String) throws(FlagError) -> Int64 {
   if let value = Int64(text), text.first != "+" || text.count > 1 { return value }
   if text.hasPrefix("0x"), let value = Int64(text.dropFirst(2), radix: 16) { return value }
-  throw FlagError("strconv.ParseInt: parsing \(text.goQuoted): \(rangeOrSyntax(text, signed: true))")
+  throw FlagError("strconv.ParseInt: parsing \(text.goQuoted): \(integerParseErrorReason(text, signed: true))")
 }
 
 /// Parses an unsigned integer as Go's `strconv.ParseUint` does with base 0.
-package func goUnsigned(_ text: String, bits: Int) throws(FlagError) -> UInt64 {
+package func parseGoUint(_ text: String, bits: Int) throws(FlagError) -> UInt64 {
   let isPlain = text.first != "+" && text.first != "-"
   let value = text.hasPrefix("0x") ? UInt64(text.dropFirst(2), radix: 16) : UInt64(text)
   if isPlain, let value, bits == 64 || value < 1 << bits { return value }
-  let reason = isPlain && value != nil ? "value out of range" : rangeOrSyntax(text, signed: false)
+  let reason = isPlain && value != nil ? "value out of range" : integerParseErrorReason(text, signed: false)
   throw FlagError("strconv.ParseUint: parsing \(text.goQuoted): \(reason)")
 }
 
-private func rangeOrSyntax(_ text: String, signed: Bool) -> String {
+private func integerParseErrorReason(_ text: String, signed: Bool) -> String {
   let digits = signed && text.hasPrefix("-") ? text.dropFirst() : text[...]
   let isNumber = !digits.isEmpty && digits.utf8.allSatisfy { (48...57).contains($0) }
   return isNumber ? "value out of range" : "invalid syntax"
 }
 
 /// Parses a duration as Go's `time.ParseDuration` does.
-package func goDuration(_ text: String) throws(FlagError) -> Duration {
+package func parseGoDuration(_ text: String) throws(FlagError) -> Duration {
   if let duration = Duration(go: text) { return duration }
   throw FlagError(Duration.goParseErrorMessage(of: text))
 }

@@ -23,7 +23,7 @@ package struct GlobalOptions: Sendable {
 }
 
 /// The state of one run of the CLI: its host, engine connection, configuration and output.
-package final class Session {
+package final class CLISession {
   package let host: any CLIHost
   package let globals: GlobalOptions
   /// Additional commands, such as `compose`.
@@ -39,13 +39,13 @@ package final class Session {
   }
 
   /// Parses the arguments and runs a built-in `docker` command, so that tools such as Compose can reuse it.
-  package func run(_ command: Command, path: String, _ words: [String]) throws(CLIError) {
+  package func runCommand(_ command: CLICommand, path: String, _ words: [String]) throws(CLIError) {
     let parser = CommandParser(options: command.options, endsAtArgument: command.endsFlagsAtArgument, host: host)
-    let outcome: CommandParser.Outcome
+    let outcome: CommandParser.ParseResult
     do throws(FlagError) { outcome = try parser.parse(words) } catch { throw error.failure }
     guard case .parsed(let flags, let arguments) = outcome else { return }
     try command.run?(
-      Invocation(session: self, flags: flags, arguments: arguments, path: path, command: command))
+      CommandInvocation(session: self, flags: flags, arguments: arguments, path: path, command: command))
   }
 
   /// Writes text to standard output without adding a newline.
@@ -60,7 +60,7 @@ package final class Session {
   /// Source: sirupsen/logrus `text_formatter.go`.
   package func logWarning(_ text: String) {
     // Files can be read without an engine, so the time comes from the client's clock without sending a request.
-    let now = (try? host.client(for: engineAddress))?.now ?? Timestamp(unixNanoseconds: 0)
+    let now = (try? host.makeEngineClient(for: engineAddress))?.now ?? Timestamp(unixNanoseconds: 0)
     guard host.isTerminal(.error) else {
       return warn("time=\"\(now.dateAndTime("T"))Z\" level=warning msg=\(text.goQuoted)")
     }
@@ -73,28 +73,28 @@ package final class Session {
   /// Returns the client for the session's engine. The first call pings the engine.
   package func engine() -> DaemonClient {
     if let connected { return connected }
-    let engine = DaemonClient(address: engineAddress, host: host, usesTLS: credentials != nil, client: client)
+    let engine = DaemonClient(address: engineAddress, host: host, usesTLS: credentials != nil, client: makeTransportClient)
     connected = engine
     return engine
   }
 
   /// Returns a transport client for the engine, using TLS if that is enabled.
-  private func client() throws(EngineUnreachableError) -> any EngineClient {
-    guard let credentials else { return try host.client(for: engineAddress) }
-    return try host.client(for: engineAddress, credentials, verifying: globals.tls?.isVerifying == true)
+  private func makeTransportClient() throws(EngineUnreachableError) -> any EngineClient {
+    guard let credentials else { return try host.makeEngineClient(for: engineAddress) }
+    return try host.makeEngineClient(for: engineAddress, credentials, verifying: globals.tls?.isVerifying == true)
   }
 
   /// The unparsed engine address from `-H`, a non-default context or `DOCKER_HOST`; nil if none is set.
   private var configuredAddress: String? {
     if let address = globals.host { return address }
     let name = contextName
-    if name != "default" { return ContextStore(session: self).endpoint(of: name) }
-    return host.environment("DOCKER_HOST").flatMap { $0.isEmpty ? nil : $0 }
+    if name != "default" { return DockerContextStore(session: self).engineAddress(of: name) }
+    return host.environmentVariable("DOCKER_HOST").flatMap { $0.isEmpty ? nil : $0 }
   }
 
   /// The engine's address. Nil means the default Unix socket; with TLS the default is a TCP address.
   package var engineAddress: String? {
-    if let written = configuredAddress, !written.trimmed().isEmpty { return try? EngineAddress.parsed(written) }
+    if let written = configuredAddress, !written.trimmed().isEmpty { return try? EngineAddress.parseAddress(written) }
     return usesTLS ? EngineAddress.standardTLS : nil
   }
 
@@ -105,20 +105,20 @@ package final class Session {
   package var helpWidth: Int { host.isTerminal(.input) ? (host.terminalSize?.columns ?? 80) - 1 : 79 }
 
   /// Returns a command's `--help` text, omitting what the engine does not support.
-  package func help(on command: Command, path: String) -> String {
-    HelpText(path: path, command: command, standing: engine().swarmStatus, width: helpWidth).text
+  package func helpText(on command: CLICommand, path: String) -> String {
+    HelpTextFormatter(path: path, command: command, standing: engine().swarmStatus, width: helpWidth).text
   }
 
   /// Validates the engine address and loads the TLS certificates. Throws if either is invalid or missing.
   package func checkEndpoint() throws(CLIError) {
     do throws(FlagError) {
-      if let written = configuredAddress { _ = try EngineAddress.parsed(written) }
+      if let written = configuredAddress { _ = try EngineAddress.parseAddress(written) }
     } catch {
       throw CLIError("Failed to initialize: \(error.reason)")
     }
     guard usesTLS, let tls = globals.tls else { return }
-    credentials = try tls.credentials(in: host)
-    do throws(EngineUnreachableError) { _ = try client() } catch {
+    credentials = try tls.loadCredentials(in: host)
+    do throws(EngineUnreachableError) { _ = try makeTransportClient() } catch {
       throw CLIError("Failed to initialize: \(error.reason)")
     }
   }
@@ -126,21 +126,21 @@ package final class Session {
   /// The name of the context in use.
   package var contextName: String {
     if let name = globals.context, !name.isEmpty { return name }
-    if globals.host != nil || host.environment("DOCKER_HOST")?.isEmpty == false { return "default" }
-    return ContextStore(session: self).currentContext ?? "default"
+    if globals.host != nil || host.environmentVariable("DOCKER_HOST")?.isEmpty == false { return "default" }
+    return DockerContextStore(session: self).currentContext ?? "default"
   }
 
   /// The name of the context in use if that context does not exist; otherwise nil.
   package var missingContext: String? {
     let name = contextName
     if name == "default" || globals.host != nil { return nil }
-    return ContextStore(session: self).record(of: name) == nil ? name : nil
+    return DockerContextStore(session: self).loadMetadata(of: name) == nil ? name : nil
   }
 
   /// The engine address of the default context.
   package var defaultAddress: String {
-    let written = globals.host ?? host.environment("DOCKER_HOST") ?? ""
-    return (try? EngineAddress.parsed(written)) ?? written
+    let written = globals.host ?? host.environmentVariable("DOCKER_HOST") ?? ""
+    return (try? EngineAddress.parseAddress(written)) ?? written
   }
 
   /// The current time on the engine's clock, from which ages are computed.
@@ -149,8 +149,8 @@ package final class Session {
   /// The CLI's config directory, by default `~/.docker`.
   package var configFolder: String {
     if let folder = globals.configFolder { return folder }
-    if let folder = host.environment("DOCKER_CONFIG"), !folder.isEmpty { return folder }
-    return (host.environment("HOME") ?? "/root") + "/.docker"
+    if let folder = host.environmentVariable("DOCKER_CONFIG"), !folder.isEmpty { return folder }
+    return (host.environmentVariable("HOME") ?? "/root") + "/.docker"
   }
 
   /// The contents of `config.json`, or an empty object if it is missing or invalid.
@@ -161,8 +161,8 @@ package final class Session {
 
   /// Writes `config.json`. The file keeps its permissions, and stays a symbolic link if it is one.
   func save(settings: JSON) throws(HostFileError) {
-    let path = host.resolved(configFolder + "/config.json")
-    let mode = host.mode(path)
+    let path = host.resolvingSymlinks(configFolder + "/config.json")
+    let mode = host.fileMode(path)
     try host.replaceFile(path, Array(indentedJSON(Array(settings.text.utf8), by: "\t").utf8))
     if let mode { try host.setMode(path, mode) }
     self.settings = settings
@@ -184,7 +184,7 @@ package final class Session {
   }
 
   /// Prompts the user and returns true only if the answer is `y` or `Y`.
-  package func confirms(_ question: String) -> Bool {
+  package func askForConfirmation(_ question: String) -> Bool {
     write(question + " [y/N] ")
     let answer = readLine().trimmed().lowercased()
     return answer == "y"

@@ -22,10 +22,10 @@ package enum SharedOptions {
   package static let force = Option("force", "f", .bool, "Do not prompt for confirmation")
 }
 
-extension Invocation {
+extension CommandInvocation {
   /// Returns a listing's format: `--format`, or else (without `--quiet`) the key `setting` of `config.json`.
-  package func listFormat(setting: String) -> String {
-    let given = flags.text("format")
+  package func listOutputFormat(setting: String) -> String {
+    let given = flags.stringValue("format")
     if !given.isEmpty || flags.isOn("quiet") { return given }
     return session.settings[setting].string ?? ""
   }

@@ -41,7 +41,7 @@ package struct TableRow: GoObject {
 /// Formats the rows of a list command, with its column headers and the layouts that `--format` selects.
 ///
 /// Source: docker/cli `cli/command/formatter/formatter.go`.
-package struct Listing {
+package struct ListFormatter {
   /// Headers by field, for `table` layouts.
   package var headers: [(field: String, header: String)]
   /// The row template for `--format table`, which is also used when no format is given.
@@ -65,7 +65,7 @@ package struct Listing {
   }
 
   /// Returns the formatted listing. `format` is the value of `--format`; empty means the default table.
-  package func text(_ rows: [TableRow], format: String, quiet isQuiet: Bool) throws(CLIError) -> String {
+  package func formatRows(_ rows: [TableRow], format: String, quiet isQuiet: Bool) throws(CLIError) -> String {
     var layout = format.isEmpty ? "table" : format
     switch layout {
     case "table": layout = isQuiet ? quiet : "table " + table
@@ -76,7 +76,7 @@ package struct Listing {
     }
     let showsHeader = layout.hasPrefix("table")
     var format = showsHeader ? String(layout.dropFirst(5)) : layout
-    format = trimmedBlanks(format).replacing("\\t", with: "\t").replacing("\\n", with: "\n")
+    format = trimmingSpaces(format).replacing("\\t", with: "\t").replacing("\\n", with: "\n")
     do {
       let template = try Template(format)
       var body = ""
@@ -84,7 +84,7 @@ package struct Listing {
       if !showsHeader { return body }
       var header = TableRow("formatter.SubHeaderContext", headers.map { ($0.field, .string($0.header)) })
       header.isHeader = true
-      return TabWriter().aligned(template.header(on: .object(header)) + "\n" + body)
+      return TabWriter().alignColumns(template.renderHeader(on: .object(header)) + "\n" + body)
     } catch {
       throw CLIError("template parsing error: \(error.message)")
     }
@@ -92,7 +92,7 @@ package struct Listing {
 }
 
 /// Returns the text without leading and trailing spaces. Tabs are kept.
-private func trimmedBlanks(_ text: String) -> String {
+private func trimmingSpaces(_ text: String) -> String {
   var rest = text[...]
   while rest.first == " " { rest.removeFirst() }
   while rest.last == " " { rest.removeLast() }

@@ -1,8 +1,8 @@
 import EngineTypes
 import SimBase
 
-extension CommandTree {
-  static let manifest = Command(
+extension DockerCommandTree {
+  static let manifest = CLICommand(
     use: "manifest COMMAND", short: "Manage Docker image manifests and manifest lists",
     long: """
       The **docker manifest** command has subcommands for managing image manifests and
@@ -55,12 +55,12 @@ enum ManifestCommands {
   static let remove = makeCommand(
     "rm MANIFEST_LIST [MANIFEST_LIST...]", "Delete one or more manifest lists from local storage", .atLeast(1), [])
 
-  private static func makeCommand(_ use: String, _ short: String, _ arity: Command.Arity, _ options: [Option])
-    -> Command
+  private static func makeCommand(_ use: String, _ short: String, _ arity: CLICommand.Arity, _ options: [Option])
+    -> CLICommand
   {
-    Command(
+    CLICommand(
       use: use, short: short, arity: arity, options: options, isExperimental: true,
-      run: { (call: Invocation) throws(CLIError) in
+      run: { (call: CommandInvocation) throws(CLIError) in
         var reference = try ImageReference(argument: call.arguments.last ?? "")
         reference = reference.withDefaultTag
         throw CLIError("no such manifest: \(reference.canonical)")

@@ -1,7 +1,7 @@
 import SimBase
 
-extension CommandTree {
-  static let trust = Command.group(
+extension DockerCommandTree {
+  static let trust = CLICommand.group(
     "trust", "Manage trust on Docker images",
     [
       .group("key", "Manage keys for signing Docker images", [TrustCommands.generateKey, TrustCommands.loadKey]),
@@ -17,10 +17,10 @@ extension CommandTree {
 /// **Differs from Docker:** there is no Notary server, so no image is signed or can be signed.
 /// Source: docker/cli `cli/command/trust`.
 enum TrustCommands {
-  static let inspect = Command(
+  static let inspect = CLICommand(
     use: "inspect IMAGE[:TAG] [IMAGE[:TAG]...]", short: "Return low-level information about keys and signatures",
     arity: .atLeast(1), options: [SharedOptions.pretty],
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       let isPretty = call.flags.isOn("pretty")
       if !isPretty { call.session.print("[]") }
       let names = isPretty ? Array(call.arguments.prefix(1)) : call.arguments
@@ -45,12 +45,12 @@ enum TrustCommands {
     "remove [OPTIONS] NAME REPOSITORY [REPOSITORY...]", "Remove a signer", .atLeast(2),
     [Option("force", "f", .bool, "Do not prompt for confirmation before removing the most recent signer")])
 
-  private static func unsupportedCommand(_ use: String, _ short: String, _ arity: Command.Arity, _ options: [Option])
-    -> Command
+  private static func unsupportedCommand(_ use: String, _ short: String, _ arity: CLICommand.Arity, _ options: [Option])
+    -> CLICommand
   {
-    Command(
+    CLICommand(
       use: use, short: short, arity: arity, options: options,
-      run: { (call: Invocation) throws(CLIError) in
+      run: { (call: CommandInvocation) throws(CLIError) in
         throw CLIError("\(call.path): the lab has no notary server, so images cannot be signed")
       })
   }

@@ -4,42 +4,42 @@ import SimBase
 /// Reads a container's environment variables from `--env-file` and `--env`.
 ///
 /// Source: docker/cli `opts/env.go`, `pkg/kvfile/kvfile.go`, `opts/parse.go`.
-package enum Environment {
+package enum EnvVariableReader {
   /// Returns the variables from the files and then the flags, in order. A name without a value inherits the caller's.
-  package static func variables(files: [String], flags: [String], in host: any CLIHost) throws(CLIError) -> [String] {
+  package static func collectVariables(files: [String], flags: [String], in host: any CLIHost) throws(CLIError) -> [String] {
     var result: [String] = []
-    for path in files { result += try read(path, in: host) }
+    for path in files { result += try readEnvFile(path, in: host) }
     for text in flags {
       if text.contains("=") {
         result.append(text)
       } else {
-        result.append(host.environment(text).map { text + "=" + $0 } ?? text)
+        result.append(host.environmentVariable(text).map { text + "=" + $0 } ?? text)
       }
     }
     return result
   }
 
   /// Reads a file of `K=V` lines and `#` comments. A bare `K` takes the caller's value if `inherits` (not for labels).
-  package static func read(_ path: String, in host: any CLIHost, inherits: Bool = true) throws(CLIError) -> [String] {
-    func refusal(_ reason: String) -> CLIError { CLIError("invalid env file (\(path)): \(reason)") }
-    if host.isFolder(host.absolute(path)) { throw refusal("read \(path): is a directory") }
+  package static func readEnvFile(_ path: String, in host: any CLIHost, inherits: Bool = true) throws(CLIError) -> [String] {
+    func invalidFileError(_ reason: String) -> CLIError { CLIError("invalid env file (\(path)): \(reason)") }
+    if host.isFolder(host.absolute(path)) { throw invalidFileError("read \(path): is a directory") }
     let bytes = try host.contents(of: path)
     let saved = SavedText(bytes)
     if let number = saved.encoding.isUTF16 ? 1 : saved.firstGuessedLine {
       let line =
         saved.encoding.isUTF16 ? Array(bytes.prefix { $0 != UInt8(ascii: "\n") }) : saved.lines[number - 1].bytes
-      throw refusal("invalid utf8 bytes at line \(number): [\(line.map { String($0) }.joined(separator: " "))]")
+      throw invalidFileError("invalid utf8 bytes at line \(number): [\(line.map { String($0) }.joined(separator: " "))]")
     }
     var result: [String] = []
     for line in saved.lines {
       let text = String(line.text.drop { $0.isWhitespace })
       if text.isEmpty || text.hasPrefix("#") { continue }
-      let name = text.cut("=")?.before ?? text
-      if name.isEmpty { throw refusal("no variable name on line '\(text)'") }
-      if name.contains(" ") || name.contains("\t") { throw refusal("variable '\(name)' contains whitespaces") }
+      let name = text.splitOnce("=")?.before ?? text
+      if name.isEmpty { throw invalidFileError("no variable name on line '\(text)'") }
+      if name.contains(" ") || name.contains("\t") { throw invalidFileError("variable '\(name)' contains whitespaces") }
       if name != text {
         result.append(text)
-      } else if inherits, let own = host.environment(name) {
+      } else if inherits, let own = host.environmentVariable(name) {
         result.append(name + "=" + own)
       }
     }

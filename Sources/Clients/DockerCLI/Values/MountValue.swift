@@ -4,8 +4,8 @@ import SimBase
 /// Parses `--mount` values, such as `type=volume,source=data,target=/data,readonly`.
 ///
 /// Source: docker/cli `opts/mount.go`.
-enum MountValue {
-  static let kind = Option.Kind.custom("mount", .many) { (text, host) throws(FlagError) in _ = try parse(text, host) }
+enum MountFlagParser {
+  static let kind = Option.ValueKind.custom("mount", .many) { (text, host) throws(FlagError) in _ = try parse(text, host) }
 
   /// Parses a value into a `mount.Mount`. A source that begins with `.` is made absolute.
   static func parse(_ text: String, _ host: any CLIHost) throws(FlagError) -> GoValue {
@@ -14,14 +14,14 @@ enum MountValue {
     // Any `volume-*` option also adds an empty driver config.
     if text.lowercased().includes("volume-") { mount["VolumeOptions"]["DriverConfig"] = .zero("swarm.Driver") }
     var families = Set<String>()
-    for field in try csvFields(text) {
-      let (rawKey, given) = field.cut("=").map { ($0.before, Optional($0.after)) } ?? (field, nil)
+    for field in try parseCSVFields(text) {
+      let (rawKey, given) = field.splitOnce("=").map { ($0.before, Optional($0.after)) } ?? (field, nil)
       let key = rawKey.lowercased()
       guard let value = given ?? (Self.switches.contains(key) ? "true" : nil) else {
         throw FlagError("invalid field '\(field)' must be a key=value pair")
       }
       for family in ["bind", "volume", "image", "tmpfs"] where key.hasPrefix(family + "-") { families.insert(family) }
-      try set(key, value, field, &mount, host)
+      try applyMountOption(key, value, field, &mount, host)
     }
     let type = mount["Type"].string ?? ""
     if type.isEmpty { throw FlagError("type is required") }
@@ -35,7 +35,7 @@ enum MountValue {
 
   private static let switches: Set<String> = ["readonly", "ro", "volume-nocopy", "bind-nonrecursive"]
 
-  private static func set(
+  private static func applyMountOption(
     _ key: String, _ value: String, _ field: String, _ mount: inout GoValue, _ host: any CLIHost
   ) throws(FlagError) {
     switch key {
@@ -62,18 +62,18 @@ enum MountValue {
     case "volume-nocopy": mount["VolumeOptions"]["NoCopy"] = .bool(try parseBool(value, key, of: "volume-nocopy"))
     case "volume-label":
       var labels = mount["VolumeOptions"]["Labels"].textMap
-      let (name, text) = value.cut("=") ?? (value, "")
+      let (name, text) = value.splitOnce("=") ?? (value, "")
       labels[name] = text
       mount["VolumeOptions"]["Labels"] = .strings(labels)
     case "volume-driver": mount["VolumeOptions"]["DriverConfig"]["Name"] = .string(value)
     case "volume-opt":
       var options = mount["VolumeOptions"]["DriverConfig"]["Options"].textMap
-      let (name, text) = value.cut("=") ?? (value, "")
+      let (name, text) = value.splitOnce("=") ?? (value, "")
       options[name] = text
       mount["VolumeOptions"]["DriverConfig"]["Options"] = .strings(options)
     case "image-subpath": mount["ImageOptions"]["Subpath"] = .string(value)
     case "tmpfs-size":
-      guard let size = try? parsedSize(value) else { throw FlagError("invalid value for \(key): \(value)") }
+      guard let size = try? parseByteSize(value) else { throw FlagError("invalid value for \(key): \(value)") }
       mount["TmpfsOptions"]["SizeBytes"] = .int(size)
     case "tmpfs-mode":
       guard let mode = UInt64(value, radix: 8) else { throw FlagError("invalid value for \(key): \(value)") }
@@ -83,7 +83,7 @@ enum MountValue {
   }
 
   private static func parseBool(_ text: String, _ key: String, of name: String = "") throws(FlagError) -> Bool {
-    guard let truth = try? goBool(text) else {
+    guard let truth = try? parseGoBool(text) else {
       throw FlagError("invalid value for \(name.isEmpty ? key : name): \(text)")
     }
     return truth

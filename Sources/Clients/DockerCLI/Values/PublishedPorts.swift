@@ -4,20 +4,20 @@ import SimBase
 /// Parses `--publish` values: `8080:80`, `8000-8002:80-82/udp`, `target=80,published=8080,mode=host`.
 ///
 /// Source: docker/cli `opts/swarmopts/port.go`; docker/go-connections `nat/nat.go`.
-enum PublishedPorts {
-  static let kind = Option.Kind.custom("port", .many) { (text, _) throws(FlagError) in _ = try parse(text) }
+enum PublishFlagParser {
+  static let kind = Option.ValueKind.custom("port", .many) { (text, _) throws(FlagError) in _ = try parse(text) }
 
   /// Parses one `--publish` value into its port configurations.
   static func parse(_ text: String) throws(FlagError) -> [GoValue] {
     let isLong = text.firstIndex(of: "=").map { place in
       let before = text[..<place].last
       let after = text[text.index(after: place)...].first
-      return isWord(before) && isWord(after)
+      return isWordCharacter(before) && isWordCharacter(after)
     }
     return isLong == true ? [try parseLongSyntax(text)] : try parseShortSyntax(text)
   }
 
-  static func config(target: UInt64, published: UInt64, transport: String, mode: String) -> GoValue {
+  static func makePortConfig(target: UInt64, published: UInt64, transport: String, mode: String) -> GoValue {
     var port = GoValue.zero("swarm.PortConfig")
     port["Protocol"] = .string(transport)
     port["TargetPort"] = .uint(target)
@@ -26,7 +26,7 @@ enum PublishedPorts {
     return port
   }
 
-  private static func isWord(_ character: Character?) -> Bool {
+  private static func isWordCharacter(_ character: Character?) -> Bool {
     character.map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") } ?? false
   }
 
@@ -34,8 +34,8 @@ enum PublishedPorts {
     var (target, published): (UInt64, UInt64) = (0, 0)
     var transport = "tcp"
     var mode = "ingress"
-    for field in try csvFields(text) {
-      guard let (key, value) = field.lowercased().cut("="), !key.isEmpty else {
+    for field in try parseCSVFields(text) {
+      guard let (key, value) = field.lowercased().splitOnce("="), !key.isEmpty else {
         throw FlagError("invalid field: \(field)")
       }
       switch key {
@@ -47,21 +47,21 @@ enum PublishedPorts {
           throw FlagError("invalid publish mode value (\(value)): must be either 'ingress' or 'host'")
         }
         mode = value
-      case "target": target = try number(value, "target")
-      case "published": published = try number(value, "published")
+      case "target": target = try parsePortNumber(value, "target")
+      case "published": published = try parsePortNumber(value, "published")
       default: throw FlagError("invalid field key: \(key)")
       }
     }
     if target == 0 { throw FlagError("missing mandatory field 'target'") }
-    return config(target: target, published: published, transport: transport, mode: mode)
+    return makePortConfig(target: target, published: published, transport: transport, mode: mode)
   }
 
-  private static func number(_ text: String, _ name: String) throws(FlagError) -> UInt64 {
+  private static func parsePortNumber(_ text: String, _ name: String) throws(FlagError) -> UInt64 {
     do throws(FlagError) {
-      return try goUnsigned(text, bits: 16)
+      return try parseGoUint(text, bits: 16)
     } catch {
       let reason =
-        error.reason.cut(":").map { _ in error.reason.hasSuffix("out of range") } == true
+        error.reason.splitOnce(":").map { _ in error.reason.hasSuffix("out of range") } == true
         ? "value out of range" : "invalid syntax"
       throw FlagError("invalid \(name) port (\(text)): value must be an integer: \(reason)")
     }
@@ -72,7 +72,7 @@ enum PublishedPorts {
     let mapping = try PortMapping(text)
     if !mapping.address.isEmpty { throw FlagError("hostip is not supported") }
     return mapping.pairs.map { target, published in
-      config(target: UInt64(target), published: UInt64(published), transport: mapping.transport, mode: "ingress")
+      makePortConfig(target: UInt64(target), published: UInt64(published), transport: mapping.transport, mode: "ingress")
     }
   }
 }
@@ -96,16 +96,16 @@ package struct PortMapping {
       if address.hasPrefix("["), address.hasSuffix("]") { address = String(address.dropFirst().dropLast()) }
       if !address.isEmpty, NetworkAddress(address) == nil { throw FlagError("invalid IP address: \(address)") }
     }
-    let (port, suffix) = container.cut("/").map { ($0.before, $0.after) } ?? (container, "tcp")
+    let (port, suffix) = container.splitOnce("/").map { ($0.before, $0.after) } ?? (container, "tcp")
     transport = suffix.isEmpty ? "tcp" : suffix.lowercased()
     if port.isEmpty { throw FlagError("no port specified: \(text)<empty>") }
-    guard let targets = Self.range(port) else { throw FlagError("invalid containerPort: \(port)") }
+    guard let targets = Self.parsePortRange(port) else { throw FlagError("invalid containerPort: \(port)") }
     if targets.count > InputLimits.publishedPorts {
       throw FlagError("too many published ports: a lab's limit is \(InputLimits.publishedPorts)")
     }
     self.targets = targets
     if !host.isEmpty {
-      guard let range = Self.range(host) else { throw FlagError("invalid hostPort: \(host)") }
+      guard let range = Self.parsePortRange(host) else { throw FlagError("invalid hostPort: \(host)") }
       published = range
       if range.count != targets.count, targets.count > 1 {
         throw FlagError("invalid ranges specified for container and host Ports: \(port) and \(host)")
@@ -121,8 +121,8 @@ package struct PortMapping {
     return zip(targets, published).map { ($0, $1) }
   }
 
-  private static func range(_ text: String) -> ClosedRange<Int>? {
-    let (low, high) = text.cut("-").map { ($0.before, $0.after) } ?? (text, text)
+  private static func parsePortRange(_ text: String) -> ClosedRange<Int>? {
+    let (low, high) = text.splitOnce("-").map { ($0.before, $0.after) } ?? (text, text)
     guard let low = UInt16(low), let high = UInt16(high), low <= high else { return nil }
     return Int(low)...Int(high)
   }

@@ -6,12 +6,12 @@ import SimBase
 /// A parsed `--network` value: a name, or `name=N,alias=A,driver-opt=k=v`.
 ///
 /// Source: docker/cli `opts/network.go`.
-struct NetworkValue {
+struct NetworkFlagValue {
   var name: String
   var aliases: [String] = []
   var driverOptions = SortedMap<String, String>()
 
-  static let kind = Option.Kind.custom("network", .many) { (text, _) throws(FlagError) in _ = try NetworkValue(text) }
+  static let kind = Option.ValueKind.custom("network", .many) { (text, _) throws(FlagError) in _ = try NetworkFlagValue(text) }
 
   init(_ text: String) throws(FlagError) {
     name = text
@@ -20,15 +20,15 @@ struct NetworkValue {
     }
     guard isLong == true else { return }
     name = ""
-    for field in try csvFields(text) {
-      guard let (key, value) = field.lowercased().cut("=").map({ ($0.before.trimmed(), $0.after.trimmed()) }) else {
+    for field in try parseCSVFields(text) {
+      guard let (key, value) = field.lowercased().splitOnce("=").map({ ($0.before.trimmed(), $0.after.trimmed()) }) else {
         throw FlagError("invalid field \(field)")
       }
       switch key {
       case "name": name = value
       case "alias": aliases.append(value)
       case "driver-opt":
-        guard let (key, value) = value.cut("="), !key.isEmpty else {
+        guard let (key, value) = value.splitOnce("="), !key.isEmpty else {
           throw FlagError("invalid key value pair format in driver options")
         }
         driverOptions[key.trimmed()] = value.trimmed()
@@ -43,7 +43,7 @@ struct NetworkValue {
 /// A parsed `--secret` or `--config` value: a name, or `source=N,target=T,uid=U,gid=G,mode=0440`.
 ///
 /// Source: docker/cli `opts/swarmopts/secret.go`, `config.go`.
-struct FileReferenceValue {
+struct SecretOrConfigFlagValue {
   var source = ""
   var target = ""
   var uid = "0"
@@ -53,22 +53,22 @@ struct FileReferenceValue {
   /// Creates a reference with Docker's default owner and mode.
   init(source: String) { self.source = source }
 
-  static let secret = Option.Kind.custom("secret", .many) { (text, _) throws(FlagError) in
-    _ = try FileReferenceValue(text, kind: "secret")
+  static let secret = Option.ValueKind.custom("secret", .many) { (text, _) throws(FlagError) in
+    _ = try SecretOrConfigFlagValue(text, kind: "secret")
   }
-  static let config = Option.Kind.custom("config", .many) { (text, _) throws(FlagError) in
-    _ = try FileReferenceValue(text, kind: "config")
+  static let config = Option.ValueKind.custom("config", .many) { (text, _) throws(FlagError) in
+    _ = try SecretOrConfigFlagValue(text, kind: "config")
   }
 
   init(_ text: String, kind: String) throws(FlagError) {
-    let fields = try csvFields(text)
+    let fields = try parseCSVFields(text)
     if fields.count == 1, !fields[0].contains("=") {
       source = fields[0]
       target = fields[0]
       return
     }
     for field in fields {
-      guard let (key, value) = field.cut("=") else {
+      guard let (key, value) = field.splitOnce("=") else {
         throw FlagError("invalid field '\(field)' must be a key=value pair")
       }
       switch key.lowercased() {
@@ -91,10 +91,10 @@ struct FileReferenceValue {
   }
 }
 
-extension Option.Kind {
+extension Option.ValueKind {
   /// A placement preference, as in `--placement-pref spread=node.labels.zone`.
-  static let placementPreference = Option.Kind.custom("pref", .many) { (text, _) throws(FlagError) in
-    guard let (strategy, _) = text.cut("=") else {
+  static let placementPreference = Option.ValueKind.custom("pref", .many) { (text, _) throws(FlagError) in
+    guard let (strategy, _) = text.splitOnce("=") else {
       throw FlagError("placement preference must be of the format \"<strategy>=<arg>\"")
     }
     if strategy != "spread" {
@@ -103,39 +103,39 @@ extension Option.Kind {
   }
 
   /// A number of CPUs, such as `0.5` or `1/2`.
-  static let cpus = Option.Kind.custom("decimal", .once) { (text, _) throws(FlagError) in _ = try parsedCPUs(text) }
+  static let cpus = Option.ValueKind.custom("decimal", .once) { (text, _) throws(FlagError) in _ = try parseCPUCount(text) }
 
   /// A ulimit as `name=soft:hard`.
-  static let ulimit = Option.Kind.custom("ulimit", .many) { (text, _) throws(FlagError) in _ = try parsedUlimit(text)
+  static let ulimit = Option.ValueKind.custom("ulimit", .many) { (text, _) throws(FlagError) in _ = try parseUlimit(text)
   }
 
   /// A command line in a single string.
-  static let commandLine = Option.Kind.custom("command", .once) { (text, _) throws(FlagError) in
-    _ = try shellWords(text)
+  static let commandLine = Option.ValueKind.custom("command", .once) { (text, _) throws(FlagError) in
+    _ = try splitShellWords(text)
   }
 
   /// The location of a Windows credential spec.
-  static let credentialSpec = Option.Kind.custom("credential-spec", .once) { (text, _) throws(FlagError) in
+  static let credentialSpec = Option.ValueKind.custom("credential-spec", .once) { (text, _) throws(FlagError) in
     if text.isEmpty || ["config://", "file://", "registry://"].contains(where: text.hasPrefix) { return }
     throw FlagError(
       #"invalid credential spec: value must be prefixed with "config://", "file://", or "registry://""#)
   }
 
   /// Labels: `key` or `key=value`.
-  static let labels = Option.Kind.custom("list", .many) { (text, _) throws(FlagError) in
-    let key = (text.cut("=")?.before ?? text).drop { $0.isWhitespace }
+  static let labels = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
+    let key = (text.splitOnce("=")?.before ?? text).drop { $0.isWhitespace }
     if key.isEmpty { throw FlagError("invalid label '\(text)': empty name") }
     if key.contains(where: \.isWhitespace) { throw FlagError("label '\(key)' contains whitespaces") }
   }
 
   /// An environment variable: `key=value`, or `key` to inherit the caller's value.
-  static let variables = Option.Kind.custom("list", .many) { (text, _) throws(FlagError) in
-    if (text.cut("=")?.before ?? text).isEmpty { throw FlagError("invalid environment variable: \(text)") }
+  static let variables = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
+    if (text.splitOnce("=")?.before ?? text).isEmpty { throw FlagError("invalid environment variable: \(text)") }
   }
 
   /// `host:address` pairs.
-  static let hosts = Option.Kind.custom("list", .many) { (text, _) throws(FlagError) in
-    guard let (name, address) = hostAddress(text), !name.isEmpty else {
+  static let hosts = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
+    guard let (name, address) = parseHostMapping(text), !name.isEmpty else {
       throw FlagError("bad format for add-host: \(text.goQuoted)")
     }
     if address != "host-gateway", NetworkAddress(address) == nil {
@@ -144,13 +144,13 @@ extension Option.Kind {
   }
 
   /// Addresses of name servers.
-  static let addresses = Option.Kind.custom("list", .many) { (text, _) throws(FlagError) in
+  static let addresses = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     if NetworkAddress(text.trimmed()) == nil { throw FlagError("IP address is not correctly formatted: \(text)") }
   }
 
   /// An amount of a generic resource that nodes advertise, such as `gpu=2`.
-  static let genericResources = Option.Kind.custom("list", .many) { (text, _) throws(FlagError) in
-    guard let (kind, amount) = text.cut("="), !kind.isEmpty, !amount.isEmpty else {
+  static let genericResources = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
+    guard let (kind, amount) = text.splitOnce("="), !kind.isEmpty, !amount.isEmpty else {
       throw FlagError("invalid generic-resource format `\(text)` expected `name=value`")
     }
   }
@@ -158,26 +158,26 @@ extension Option.Kind {
   /// A DNS search domain; a single dot means none.
   ///
   /// Source: docker/cli `opts/opts.go` (`ValidateDNSSearch`, `validateDomain`).
-  static let searchDomains = Option.Kind.custom("list", .many) { (text, _) throws(FlagError) in
+  static let searchDomains = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     if text.trimmed() == "." { return }
     let name = text.trimmed()
     let labels = (name.hasSuffix(".") ? name.dropLast() : name[...]).split(
       separator: ".", omittingEmptySubsequences: false)
-    func isEdge(_ byte: UInt8?) -> Bool {
+    func isAlphanumeric(_ byte: UInt8?) -> Bool {
       guard let byte else { return false }
       return (48...57).contains(byte) || (65...90).contains(byte) || (97...122).contains(byte)
     }
     let isValid = labels.allSatisfy { label in
-      isEdge(label.utf8.first) && isEdge(label.utf8.last)
-        && label.utf8.allSatisfy { isEdge($0) || $0 == UInt8(ascii: "-") }
+      isAlphanumeric(label.utf8.first) && isAlphanumeric(label.utf8.last)
+        && label.utf8.allSatisfy { isAlphanumeric($0) || $0 == UInt8(ascii: "-") }
     }
-    let hasLetter = name.utf8.contains { isEdge($0) && !(48...57).contains($0) }
+    let hasLetter = name.utf8.contains { isAlphanumeric($0) && !(48...57).contains($0) }
     if !isValid || !hasLetter || name.utf8.count >= 255 { throw FlagError("\(text) is not a valid domain") }
   }
 }
 
 /// Parses `host:address` or `host=address`. The address may contain colons or be enclosed in brackets.
-func hostAddress(_ text: String) -> (name: String, address: String)? {
+func parseHostMapping(_ text: String) -> (name: String, address: String)? {
   guard let place = text.firstIndex(where: { $0 == "=" || $0 == ":" }) else { return nil }
   var address = String(text[text.index(after: place)...])
   if address.hasPrefix("["), address.hasSuffix("]") { address = String(address.dropFirst().dropLast()) }
@@ -185,18 +185,18 @@ func hostAddress(_ text: String) -> (name: String, address: String)? {
 }
 
 /// Parses a number of CPUs into nano-CPUs.
-func parsedCPUs(_ text: String) throws(FlagError) -> Int64 {
+func parseCPUCount(_ text: String) throws(FlagError) -> Int64 {
   let unreadable = FlagError("failed to parse \(text) as a rational number")
   let sign: Int64 = text.hasPrefix("-") ? -1 : 1
   let size = sign < 0 ? String(text.dropFirst()) : text
   /// The largest CPU count whose nano-CPUs fit in an `Int64`.
   let most: UInt64 = 9_000_000_000
-  if let (top, bottom) = size.cut("/") {
+  if let (top, bottom) = size.splitOnce("/") {
     guard let top = Int64(top), let bottom = Int64(bottom), bottom > 0, top.magnitude < most else { throw unreadable }
     if top * 1_000_000_000 % bottom != 0 { throw FlagError("value is too precise") }
     return sign * top * 1_000_000_000 / bottom
   }
-  let (whole, fraction) = size.cut(".") ?? (size, "")
+  let (whole, fraction) = size.splitOnce(".") ?? (size, "")
   let digits = fraction.utf8.reversed().drop { $0 == UInt8(ascii: "0") }.reversed()
   let isNumber = (whole + fraction).utf8.allSatisfy { (48...57).contains($0) } && !(whole + fraction).isEmpty
   guard isNumber, let number = Int64(whole.isEmpty ? "0" : whole), number < most else { throw unreadable }
@@ -208,8 +208,8 @@ func parsedCPUs(_ text: String) throws(FlagError) -> Int64 {
 /// Parses `name=soft[:hard]` into a `units.Ulimit`.
 ///
 /// Source: docker/go-units `ulimit.go`.
-func parsedUlimit(_ text: String) throws(FlagError) -> GoValue {
-  guard let (name, value) = text.cut("=") else { throw FlagError("invalid ulimit argument: \(text)") }
+func parseUlimit(_ text: String) throws(FlagError) -> GoValue {
+  guard let (name, value) = text.splitOnce("=") else { throw FlagError("invalid ulimit argument: \(text)") }
   let known = [
     "core", "cpu", "data", "fsize", "locks", "memlock", "msgqueue", "nice", "nofile", "nproc", "rss", "rtprio",
     "rttime", "sigpending", "stack",
@@ -219,8 +219,8 @@ func parsedUlimit(_ text: String) throws(FlagError) -> GoValue {
   if parts.count > 2 || value.isEmpty {
     throw FlagError("too many limit value arguments - \(value), can only have up to two, `soft[:hard]`")
   }
-  let soft = try goInteger(parts[0])
-  let hard = parts.count > 1 ? try goInteger(parts[1]) : soft
+  let soft = try parseGoInt(parts[0])
+  let hard = parts.count > 1 ? try parseGoInt(parts[1]) : soft
   if hard != -1, soft > hard {
     throw FlagError("ulimit soft limit must be less than or equal to hard limit: \(soft) > \(hard)")
   }

@@ -4,15 +4,15 @@ import SimBase
 /// `docker volume create`: creates a local volume, or a cluster volume if a cluster volume flag is set.
 ///
 /// Source: docker/cli `cli/command/volume/create.go`.
-enum VolumeCreate {
-  static let command = Command(
+enum VolumeCreateCommand {
+  static let command = CLICommand(
     use: "create [OPTIONS] [VOLUME]", short: "Create a volume", arity: .atMost(1),
     options: [
       Option("driver", "d", default: "local", "Specify volume driver name"),
       Option("opt", "o", .map, shows: "map[]", "Set driver specific options"),
       Option("label", nil, .labels, "Set metadata for a volume"),
       Option("name", nil, hidden: true, "Specify volume name"),
-    ] + clusterOptions.map { $0.needing(.manager) }, run: run)
+    ] + clusterOptions.map { $0.requiringRole(.manager) }, run: run)
 
   /// The flags of cluster volumes.
   private static let clusterOptions = [
@@ -31,57 +31,57 @@ enum VolumeCreate {
     Option("topology-preferred", nil, .list, "A topology that the Cluster Volume would be preferred in"),
   ]
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
     if flags.isSet("name"), !call.arguments.isEmpty {
       throw CLIError("conflicting options: cannot specify a volume-name through both --name and as a positional arg")
     }
-    var request: [JSON.Field] = [.init("Driver", .string(flags.text("driver")))]
-    func texts(_ key: String, _ map: SortedMap<String, String>) {
+    var request: [JSON.Field] = [.init("Driver", .string(flags.stringValue("driver")))]
+    func appendMapField(_ key: String, _ map: SortedMap<String, String>) {
       if !map.isEmpty { request.append(.init(key, GoValue.strings(map).json)) }
     }
-    texts("DriverOpts", flags.map("opt"))
-    texts("Labels", flags.map("label"))
-    let name = call.arguments.first ?? flags.text("name")
+    appendMapField("DriverOpts", flags.keyValueMap("opt"))
+    appendMapField("Labels", flags.keyValueMap("label"))
+    let name = call.arguments.first ?? flags.stringValue("name")
     if !name.isEmpty { request.append(.init("Name", .string(name))) }
     // `--secret` and the topology flags alone do not make it a cluster volume.
     let clusterFlags = ["group", "scope", "sharing", "availability", "type", "limit-bytes", "required-bytes"]
-    if clusterFlags.contains(where: flags.isSet) { request.append(.init("ClusterVolumeSpec", clusterSpec(flags))) }
+    if clusterFlags.contains(where: flags.isSet) { request.append(.init("ClusterVolumeSpec", makeClusterVolumeSpec(flags))) }
     let answer = try call.session.engine().post("/volumes/create", body: .object(request))
     call.session.print(answer["Name"].string ?? "")
   }
 
-  private static func clusterSpec(_ flags: Flags) -> JSON {
+  private static func makeClusterVolumeSpec(_ flags: ParsedFlags) -> JSON {
     var mode: [JSON.Field] = [
-      .init("Scope", .string(flags.text("scope"))), .init("Sharing", .string(flags.text("sharing"))),
+      .init("Scope", .string(flags.stringValue("scope"))), .init("Sharing", .string(flags.stringValue("sharing"))),
     ]
-    switch flags.text("type") {
+    switch flags.stringValue("type") {
     case "mount": mode.append(.init("MountVolume", .object([])))
     case "block": mode.append(.init("BlockVolume", .object([])))
     default: break
     }
     var spec: [JSON.Field] = []
-    if !flags.text("group").isEmpty { spec.append(.init("Group", .string(flags.text("group")))) }
+    if !flags.stringValue("group").isEmpty { spec.append(.init("Group", .string(flags.stringValue("group")))) }
     spec.append(.init("AccessMode", .object(mode)))
     spec.append(
       .init(
         "AccessibilityRequirements",
         .object(
-          topology("Requisite", flags.list("topology-required"))
-            + topology("Preferred", flags.list("topology-preferred")))))
-    let least = flags.size("required-bytes")
-    let most = flags.size("limit-bytes")
+          makeTopologyField("Requisite", flags.allValues("topology-required"))
+            + makeTopologyField("Preferred", flags.allValues("topology-preferred")))))
+    let least = flags.byteSizeValue("required-bytes")
+    let most = flags.byteSizeValue("limit-bytes")
     spec.append(.init("CapacityRange", ["RequiredBytes": .int(least), "LimitBytes": .int(most)]))
-    let secrets = flags.map("secret").map { key, secret in
+    let secrets = flags.keyValueMap("secret").map { key, secret in
       JSON.object([.init("Key", .string(key)), .init("Secret", .string(secret))])
     }
     if !secrets.isEmpty { spec.append(.init("Secrets", .array(secrets))) }
-    spec.append(.init("Availability", .string(flags.text("availability"))))
+    spec.append(.init("Availability", .string(flags.stringValue("availability"))))
     return .object(spec)
   }
 
   /// Converts topologies of the form `region=R1,zone=Z1` into a field of the request.
-  private static func topology(_ key: String, _ places: [String]) -> [JSON.Field] {
+  private static func makeTopologyField(_ key: String, _ places: [String]) -> [JSON.Field] {
     if places.isEmpty { return [] }
     let topologies = places.map { place in
       var segments = SortedMap<String, String>()

@@ -1,8 +1,8 @@
-extension CommandTree {
-  static let volume = Command.group(
+extension DockerCommandTree {
+  static let volume = CLICommand.group(
     "volume", "Manage volumes",
     [
-      VolumeCreate.command, VolumeInspect.command, VolumeList.command, VolumePrune.command, VolumeRemove.command,
-      VolumeUpdate.command,
+      VolumeCreateCommand.command, VolumeInspectCommand.command, VolumeListCommand.command, VolumePruneCommand.command, VolumeRemoveCommand.command,
+      VolumeUpdateCommand.command,
     ])
 }

@@ -1,13 +1,13 @@
 /// `docker volume inspect`: prints the details of volumes.
-enum VolumeInspect {
-  static let command = Command(
+enum VolumeInspectCommand {
+  static let command = CLICommand(
     use: "inspect [OPTIONS] VOLUME [VOLUME...]", short: "Display detailed information on one or more volumes",
-    arity: .atLeast(1), options: [Inspector.formatOption],
-    run: { (call: Invocation) throws(CLIError) in
-      try Inspector.run(
-        call.arguments, format: call.flags.text("format"), badFormatStatus: 64, in: call.session
+    arity: .atLeast(1), options: [InspectOutputPrinter.formatOption],
+    run: { (call: CommandInvocation) throws(CLIError) in
+      try InspectOutputPrinter.printObjects(
+        call.arguments, format: call.flags.stringValue("format"), badFormatStatus: 64, in: call.session
       ) { (name: String) throws(CLIError) in
-        try Inspector.Element(
+        try InspectOutputPrinter.InspectedObject(
           document: call.session.engine().getRaw("/volumes/\(pathEscaped(name))"), as: "volume.Volume")
       }
     })

@@ -4,18 +4,18 @@ import SimBase
 /// `docker volume ls`: lists the node's volumes.
 ///
 /// Source: docker/cli `cli/command/volume/list.go`, `cli/command/formatter/volume.go`.
-package enum VolumeList {
-  package static let command = Command(
+package enum VolumeListCommand {
+  package static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List volumes", aliases: ["docker volume ls", "docker volume list"],
     otherNames: ["list"],
     options: [
       Option("quiet", "q", .bool, "Only display volume names"), SharedOptions.tableFormat,
       Option("filter", "f", .filter, "Provide filter values (e.g. \"dangling=true\")"),
       Option("cluster", nil, .bool, "Display only cluster volumes, and use cluster volume list formatting")
-        .needing(.manager),
+        .requiringRole(.manager),
     ], run: run)
 
-  package static let listing = Listing(
+  package static let listing = ListFormatter(
     headers: [
       ("Name", "VOLUME NAME"), ("Driver", "DRIVER"), ("Scope", "SCOPE"), ("Mountpoint", "MOUNTPOINT"),
       ("Labels", "LABELS"), ("Links", "LINKS"), ("Size", "SIZE"), ("Availability", "AVAILABILITY"),
@@ -25,25 +25,25 @@ package enum VolumeList {
 
   private static let clusterTable = "table {{.Name}}\t{{.Group}}\t{{.Driver}}\t{{.Availability}}\t{{.Status}}"
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     let volumes = try call.session.engine().get("/volumes", call.flags.filters().query)["Volumes"].array ?? []
     let isCluster = call.flags.isOn("cluster")
     let shown = isCluster ? volumes.filter { !$0["ClusterVolume"].isNull } : volumes
-    let rows = shown.sorted(naturallyBy: { $0["Name"].string ?? "" }).map(row)
+    let rows = shown.sorted(naturallyBy: { $0["Name"].string ?? "" }).map(makeTableRow)
     let isQuiet = call.flags.isOn("quiet")
     // `--cluster` overrides `--format`.
     let clusterFormat = isQuiet ? "table" : clusterTable
-    let format = isCluster ? clusterFormat : call.listFormat(setting: "volumesFormat")
-    call.session.write(try listing.text(rows, format: format, quiet: isQuiet))
+    let format = isCluster ? clusterFormat : call.listOutputFormat(setting: "volumesFormat")
+    call.session.write(try listing.formatRows(rows, format: format, quiet: isQuiet))
   }
 
   /// Returns the table row for a volume, as shown by `docker volume ls` and `docker system df -v`.
-  package static func row(_ volume: JSON) -> TableRow {
+  package static func makeTableRow(_ volume: JSON) -> TableRow {
     let usage = volume["UsageData"]
-    let labels = labelTable(volume["Labels"])
+    let labels = parseLabelMap(volume["Labels"])
     let unknown = GoValue.string("N/A")
     let cluster = volume["ClusterVolume"]
-    func ofCluster(_ value: String) -> GoValue { cluster.isNull ? unknown : .string(value) }
+    func clusterFieldValue(_ value: String) -> GoValue { cluster.isNull ? unknown : .string(value) }
     return TableRow(
       "formatter.volumeContext",
       [
@@ -51,13 +51,13 @@ package enum VolumeList {
         ("Scope", .string(volume["Scope"].string ?? "")), ("Mountpoint", .string(volume["Mountpoint"].string ?? "")),
         ("Labels", .string(joinedLabels(labels))),
         ("Links", usage["RefCount"].int.map { .string(String($0)) } ?? unknown),
-        ("Size", usage["Size"].int.map { .string(humanSize(Double($0))) } ?? unknown),
-        ("Availability", ofCluster(cluster["Spec"]["Availability"].string ?? "")),
-        ("Group", ofCluster(cluster["Spec"]["Group"].string ?? "")), ("Status", ofCluster(status(cluster))),
+        ("Size", usage["Size"].int.map { .string(formatDecimalSize(Double($0))) } ?? unknown),
+        ("Availability", clusterFieldValue(cluster["Spec"]["Availability"].string ?? "")),
+        ("Group", clusterFieldValue(cluster["Spec"]["Group"].string ?? "")), ("Status", clusterFieldValue(formatClusterStatus(cluster))),
       ], labels: labels)
   }
 
-  private static func status(_ cluster: JSON) -> String {
+  private static func formatClusterStatus(_ cluster: JSON) -> String {
     if (cluster["Info"]["VolumeID"].string ?? "").isEmpty { return "pending creation" }
     let nodes = cluster["PublishStatus"].array?.count ?? 0
     return nodes == 0 ? "created" : "in use (\(nodes) \(nodes == 1 ? "node" : "nodes"))"

@@ -3,15 +3,15 @@ import EngineTypes
 /// `docker volume prune`: removes the volumes that no container uses.
 ///
 /// Source: docker/cli `cli/command/volume/prune.go`.
-enum VolumePrune {
-  static let command = Command(
+enum VolumePruneCommand {
+  static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove unused local volumes",
     options: [
       Option("all", "a", .bool, "Remove all unused volumes, not just anonymous ones"), SharedOptions.force,
       Option("filter", nil, .filter, "Provide filter values (e.g. \"label=<label>\")"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(CLIError) {
+  private static func run(_ call: CommandInvocation) throws(CLIError) {
     var filters = call.flags.filters()
     let takesAll = call.flags.isOn("all")
     if takesAll {
@@ -23,9 +23,9 @@ enum VolumePrune {
     let question =
       "WARNING! This will remove \(takesAll ? "all" : "anonymous") local volumes not used by at least one container.\n"
       + "Are you sure you want to continue?"
-    if !call.flags.isOn("force"), !call.session.confirms(question) { return }
+    if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
     let answer = try call.session.engine().post("/volumes/prune", filters.query)
-    call.session.write(PruneReport.list("Deleted Volumes:", answer["VolumesDeleted"]))
-    call.session.print(PruneReport.total(answer["SpaceReclaimed"].int ?? 0))
+    call.session.write(PruneReportFormatter.formatDeletedList("Deleted Volumes:", answer["VolumesDeleted"]))
+    call.session.print(PruneReportFormatter.formatReclaimedSpace(answer["SpaceReclaimed"].int ?? 0))
   }
 }

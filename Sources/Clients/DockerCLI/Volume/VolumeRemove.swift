@@ -1,13 +1,13 @@
 /// `docker volume rm`: removes volumes and their data.
-enum VolumeRemove {
-  static let command = Command(
+enum VolumeRemoveCommand {
+  static let command = CLICommand(
     use: "rm [OPTIONS] VOLUME [VOLUME...]", short: "Remove one or more volumes",
     long: "Remove one or more volumes. You cannot remove a volume that is in use by a container.",
     aliases: ["docker volume rm", "docker volume remove"], otherNames: ["remove"], arity: .atLeast(1),
     options: [Option("force", "f", .bool, "Force the removal of one or more volumes")],
-    run: { (call: Invocation) throws(CLIError) in
+    run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
-        let query: Query = call.flags.isOn("force") ? ["force": "1"] : [:]
+        let query: URLQueryParameters = call.flags.isOn("force") ? ["force": "1"] : [:]
         try call.session.engine().delete("/volumes/\(pathEscaped(name))", query)
         call.session.print(name)
       }

@@ -7,7 +7,7 @@ import SimBase
 ///
 /// **Differs from Docker:** files are sent as tar archives, so `-d` has no effect; there is no progress meter.
 /// Source: docker/machine v0.16.2 `commands/scp.go`; openssh-portable `scp.c`.
-enum CopyCommand {
+enum MachineSCPCommand {
   static let command = MachineCommand(
     name: "scp", usage: "Copy files between machines",
     description: "Arguments are [[user@]machine:][path] [[user@]machine:][path].",
@@ -26,12 +26,12 @@ enum CopyCommand {
     let source = try parseLocation(call.arguments[0], call)
     let target = try parseLocation(call.arguments[1], call)
     do throws(CLIError) {
-      var archive = try source.pack()
+      var archive = try source.makeArchive()
       guard let first = archive.items.first else { throw CLIError("\(source.path): No such file or directory") }
       if first.isDirectory, !call.flags.isOn("recursive") { throw CLIError("\(source.path): not a regular file") }
       let (folder, name) = try target.destination(of: source.name, isFolder: first.isDirectory)
-      archive = archive.renamed(to: name)
-      try target.unpack(archive, in: folder)
+      archive = archive.renamingRoot(to: name)
+      try target.extractArchive(archive, in: folder)
     } catch {
       // The error is printed as scp's own; docker-machine only adds the exit status.
       call.session.writeError("scp: \(error.message)")
@@ -40,23 +40,23 @@ enum CopyCommand {
   }
 
   private static func parseLocation(_ text: String, _ call: MachineInvocation) throws(CLIError) -> SCPLocation {
-    guard let (owner, path) = text.cut(":") else { return .here(call.session.host, path: text) }
-    let name = owner.cut("@")?.after ?? owner
+    guard let (owner, path) = text.splitOnce(":") else { return .here(call.session.host, path: text) }
+    let name = owner.splitOnce("@")?.after ?? owner
     if name == "localhost" { return .here(call.session.host, path: path) }
     let machine: Machine
-    do throws(CLIError) { machine = try call.inventory.machine(name) } catch {
+    do throws(CLIError) { machine = try call.inventory.requireMachine(name) } catch {
       throw CLIError("Error loading host: Error loading host: \(error.message)")
     }
     if !machine.isRunning { throw CLIError("Host is not running") }
-    let home = MachineHome(machine: machine, inventory: call.inventory)
+    let home = MachineHomeDirectory(machine: machine, inventory: call.inventory)
     try home.createIfMissing()
-    return .there(home, path: MachineHome.absolute(path))
+    return .there(home, path: MachineHomeDirectory.resolvePath(path))
   }
 }
 
 extension TarArchive {
   /// Returns the archive with its root item, which contains all the others, renamed.
-  fileprivate func renamed(to name: String) -> TarArchive {
+  fileprivate func renamingRoot(to name: String) -> TarArchive {
     let first = items.first.map { $0.path == "/" ? "" : $0.path } ?? ""
     var result = TarArchive()
     for var item in items {

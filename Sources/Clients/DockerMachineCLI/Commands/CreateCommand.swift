@@ -6,26 +6,26 @@ import SimBase
 ///
 /// **Differs from Docker:** nothing is downloaded, so the machine is ready at once. Standalone Swarm is not set up.
 /// Source: docker/machine v0.16.2 `commands/create.go`, `libmachine/libmachine.go` (`Create`).
-enum CreateCommand {
+enum MachineCreateCommand {
   static let command = MachineCommand(
     name: "create", usage: "Create a machine",
     description: "Run 'docker-machine create --driver name --help' to include the create flags for that driver in the"
       + " help text.",
-    flags: CreateFlags.shared, takesWordsAsTheyAre: true, run: run)
+    flags: MachineCreateFlags.shared, takesWordsAsTheyAre: true, run: run)
 
   /// Finds `--driver` first, because the other flags depend on it, then parses them and creates the machine.
   private static func run(_ call: MachineInvocation) throws(CLIError) {
-    let name = driverName(in: call.arguments) ?? call.session.host.environment("MACHINE_DRIVER") ?? ""
-    guard let driver = Driver.named(name.isEmpty ? "virtualbox" : name) else {
+    let name = driverName(in: call.arguments) ?? call.session.host.environmentVariable("MACHINE_DRIVER") ?? ""
+    guard let driver = MachineDriver.named(name.isEmpty ? "virtualbox" : name) else {
       throw CLIError(
         "Driver \(name.goQuoted) not found. Do you have the plugin binary \"docker-machine-driver-\(name)\" accessible"
           + " in your PATH?")
     }
     var command = call.command
-    command.flags = CreateFlags.all(for: driver)
+    command.flags = MachineCreateFlags.allFlags(for: driver)
     command.takesWordsAsTheyAre = false
-    command.run = { (call) throws(CLIError) in try create(call, driver) }
-    try MachineCommandLine.run(command, call.arguments, in: call.session)
+    command.run = { (call) throws(CLIError) in try createMachine(call, driver) }
+    try MachineCommandLine.runSubcommand(command, call.arguments, in: call.session)
   }
 
   private static func driverName(in words: [String]) -> String? {
@@ -36,12 +36,12 @@ enum CreateCommand {
     return nil
   }
 
-  private static func create(_ call: MachineInvocation, _ driver: Driver) throws(CLIError) {
+  private static func createMachine(_ call: MachineInvocation, _ driver: MachineDriver) throws(CLIError) {
     let session = call.session
     let store = call.session.store
-    let name = try checkedName(call)
-    if try call.inventory.find(name) != nil { throw CLIError("Docker machine \(name.goQuoted) already exists") }
-    for need in driver.requiredFlags where need.flags.contains(where: { call.flags.text($0).isEmpty }) {
+    let name = try validateMachineName(call)
+    if try call.inventory.findMachine(name) != nil { throw CLIError("Docker machine \(name.goQuoted) already exists") }
+    for need in driver.requiredFlags where need.flags.contains(where: { call.flags.stringValue($0).isEmpty }) {
       throw CLIError("Error setting machine configuration from flags provided: \(need.complaint)")
     }
     if !store.hasAuthority {
@@ -49,14 +49,14 @@ enum CreateCommand {
       session.log("Creating client certificate: \(store.certificates)/cert.pem")
     }
     session.log("Running pre-create checks...")
-    let key = call.flags.text("generic-ssh-key")
+    let key = call.flags.stringValue("generic-ssh-key")
     if !key.isEmpty, !session.host.fileExists(session.host.absolute(key)) {
       throw CLIError("Error with pre-create check: \("SSH key does not exist: \(key.goQuoted)".goQuoted)", status: 3)
     }
     session.log(driver.preCreateMessages, of: name)
     session.log("Creating machine...")
     if driver.name == "none" {
-      try store.save(externalMachine(name, call.flags))
+      try store.save(makeExternalMachine(name, call.flags))
     } else {
       try createAndProvision(name, driver, call)
     }
@@ -65,7 +65,7 @@ enum CreateCommand {
         + " \(session.program) env \(name)")
   }
 
-  private static func checkedName(_ call: MachineInvocation) throws(CLIError) -> String {
+  private static func validateMachineName(_ call: MachineInvocation) throws(CLIError) -> String {
     if call.arguments.count > 1 {
       let extra = call.arguments.dropFirst().joined(separator: " ")
       throw CLIError("Invalid command line. Found extra arguments [\(extra)]")
@@ -77,7 +77,7 @@ enum CreateCommand {
       throw CLIError(
         "Error creating machine: Invalid hostname specified. Allowed hostname chars are: 0-9a-zA-Z . -")
     }
-    let discovery = call.flags.text("swarm-discovery")
+    let discovery = call.flags.stringValue("swarm-discovery")
     if !discovery.isEmpty, !discovery.includes("://") {
       throw CLIError(
         "Error parsing swarm discovery: Swarm Discovery URL was in the wrong format: \(discovery)")
@@ -86,38 +86,38 @@ enum CreateCommand {
   }
 
   /// Returns a machine for an external engine (driver `none`), of which only the URL is recorded.
-  private static func externalMachine(_ name: String, _ flags: MachineFlags) -> Machine {
-    let url = flags.text("url")
+  private static func makeExternalMachine(_ name: String, _ flags: MachineFlags) -> Machine {
+    let url = flags.stringValue("url")
     let place = url.firstRange(of: "://").map { String(url[$0.upperBound...].prefix { $0 != "/" }) } ?? ""
     return Machine(name: name, driver: "none", state: .running, address: place, url: url, flags: flags)
   }
 
-  private static func createAndProvision(_ name: String, _ driver: Driver, _ call: MachineInvocation) throws(CLIError) {
+  private static func createAndProvision(_ name: String, _ driver: MachineDriver, _ call: MachineInvocation) throws(CLIError) {
     let session = call.session
     let inventory = call.inventory
-    func lines(_ texts: [String]) -> [String] {
-      driver.lines(texts, about: name, flags: call.flags, store: session.store)
+    func formatDriverMessages(_ texts: [String]) -> [String] {
+      driver.fillPlaceholders(texts, about: name, flags: call.flags, store: session.store)
     }
     if driver.name == "generic" {
-      let hasKey = !call.flags.text("generic-ssh-key").isEmpty
+      let hasKey = !call.flags.stringValue("generic-ssh-key").isEmpty
       let text =
         hasKey ? "Importing SSH key..." : "No SSH key specified. Assuming an existing key at the default location."
       session.log([text], of: name)
     }
-    session.log(lines(driver.createMessages), of: name)
-    let maker = MachineMaker(name: name, driver: driver, flags: call.flags, inventory: inventory)
+    session.log(formatDriverMessages(driver.createMessages), of: name)
+    let maker = MachineContainerCreator(name: name, driver: driver, flags: call.flags, inventory: inventory)
     do throws(CLIError) {
-      if let notice = try maker.make() { session.log([notice], of: name) }
+      if let notice = try maker.createAndStart() { session.log([notice], of: name) }
     } catch {
       throw CLIError("Error creating machine: Error in driver during machine creation: \(error.message)")
     }
-    session.log(lines(driver.startMessages), of: name)
+    session.log(formatDriverMessages(driver.startMessages), of: name)
     session.log("Waiting for machine to be running, this may take a few minutes...")
     session.log("Detecting operating system of created instance...")
     do throws(CLIError) {
-      let machine = try inventory.machine(name)
-      try ProvisionCommands.provision(machine, in: call, announcing: driver)
-      try session.store.save(try inventory.keys(of: machine), in: session.store.certificates)
+      let machine = try inventory.requireMachine(name)
+      try ProvisionCommands.provisionMachine(machine, in: call, announcing: driver)
+      try session.store.save(try inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
     } catch {
       throw CLIError("Error creating machine: Error running provisioning: \(error.message)")
     }

@@ -1,7 +1,7 @@
 /// The flags of `docker-machine create` that every driver has.
 ///
 /// Source: docker/machine v0.16.2 `commands/create.go` (`SharedCreateFlags`).
-enum CreateFlags {
+enum MachineCreateFlags {
   static let shared: [MachineFlag] = [
     MachineFlag(
       .text, "driver", "d", standard: "virtualbox", variable: "MACHINE_DRIVER", usage: "Driver to create machine with."),
@@ -36,7 +36,7 @@ enum CreateFlags {
   ]
 
   /// Returns the flags of `create` for a driver, in the order that the help lists them.
-  static func all(for driver: Driver) -> [MachineFlag] {
+  static func allFlags(for driver: MachineDriver) -> [MachineFlag] {
     (shared + driver.flags).sorted { $0.helpLine < $1.helpLine }
   }
 }

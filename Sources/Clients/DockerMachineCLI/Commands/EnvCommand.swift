@@ -5,7 +5,7 @@ import SimBase
 ///
 /// Both fetch the machine's certificates again, so that they are valid even if the store or the lab has changed.
 /// Source: docker/machine v0.16.2 `commands/env.go`, `commands/config.go`, `libmachine/check/check.go`.
-enum EnvCommand {
+enum MachineEnvCommand {
   private static let swarm = MachineFlag(
     .bool, "swarm", usage: "Display the Swarm config instead of the Docker daemon")
 
@@ -14,15 +14,15 @@ enum EnvCommand {
     flags: [swarm]
   ) { (call) throws(CLIError) in
     call.session.messages = .error
-    let machine = try call.target()
+    let machine = try call.targetMachine()
     let url: String
     do throws(CLIError) { url = try engineURL(of: machine, in: call) } catch {
       throw CLIError("Error running connection boilerplate: \(error.message)")
     }
-    let folder = call.session.store.folder(of: machine.name)
-    func path(_ file: String) -> String { (folder + "/" + file).goQuoted }
+    let folder = call.session.store.machineFolder(of: machine.name)
+    func quotedPath(_ file: String) -> String { (folder + "/" + file).goQuoted }
     call.session.write(
-      "--tlsverify\n--tlscacert=\(path("ca.pem"))\n--tlscert=\(path("cert.pem"))\n--tlskey=\(path("key.pem"))\n-H=\(url)\n"
+      "--tlsverify\n--tlscacert=\(quotedPath("ca.pem"))\n--tlscert=\(quotedPath("cert.pem"))\n--tlskey=\(quotedPath("key.pem"))\n-H=\(url)\n"
     )
   }
 
@@ -45,24 +45,24 @@ enum EnvCommand {
     let syntax: ShellSyntax
     if call.flags.isOn("unset") {
       if !call.arguments.isEmpty { throw CLIError("Error: Expected no machine name when the -u flag is present") }
-      syntax = try shell(of: call)
+      syntax = try detectShellSyntax(of: call)
       lines = unsetCommands(call, syntax)
     } else {
-      let machine = try call.onlyTarget()
+      let machine = try call.singleTargetMachine()
       let url: String
       do throws(CLIError) { url = try engineURL(of: machine, in: call) } catch {
         throw CLIError("Error checking TLS connection: \(error.message)")
       }
-      syntax = try shell(of: call)
-      let values = ["1", url, call.session.store.folder(of: machine.name), machine.name]
-      lines = zip(names, values).map { syntax.set($0, $1) }
+      syntax = try detectShellSyntax(of: call)
+      let values = ["1", url, call.session.store.machineFolder(of: machine.name), machine.name]
+      lines = zip(names, values).map { syntax.setVariableLine($0, $1) }
       if call.flags.isOn("no-proxy") {
         var (name, value) = noProxyVariable(in: call)
         if !value.includes(machine.address) { value += (value.isEmpty ? "" : ",") + machine.address }
-        lines.append(syntax.set(name, value))
+        lines.append(syntax.setVariableLine(name, value))
       }
     }
-    call.session.write(lines.joined() + syntax.hint(call.session.line))
+    call.session.write(lines.joined() + syntax.evalHintComment(call.session.line))
   }
 
   private static let names = ["DOCKER_TLS_VERIFY", "DOCKER_HOST", "DOCKER_CERT_PATH", "DOCKER_MACHINE_NAME"]
@@ -71,11 +71,11 @@ enum EnvCommand {
   /// unsetting it would select the user's real Docker.
   private static func unsetCommands(_ call: MachineInvocation, _ syntax: ShellSyntax) -> [String] {
     let names = names + (call.flags.isOn("no-proxy") ? [noProxyVariable(in: call).name] : [])
-    guard call.session.host.environment("SWARMLAB_LAB") != nil, let laptop = call.session.address else {
-      return names.map(syntax.unset)
+    guard call.session.host.environmentVariable("SWARMLAB_LAB") != nil, let laptop = call.session.address else {
+      return names.map(syntax.unsetVariableLine)
     }
-    return [syntax.terminated(syntax.set("DOCKER_HOST", laptop))]
-      + names.filter { $0 != "DOCKER_HOST" }.map(syntax.unset)
+    return [syntax.terminatedWithSemicolon(syntax.setVariableLine("DOCKER_HOST", laptop))]
+      + names.filter { $0 != "DOCKER_HOST" }.map(syntax.unsetVariableLine)
   }
 
   /// Saves a machine's certificates and returns the URL of its engine.
@@ -106,10 +106,10 @@ enum EnvCommand {
   }
 
   /// Returns the syntax of the shell from `--shell`, or else from `$SHELL`.
-  private static func shell(of call: MachineInvocation) throws(CLIError) -> ShellSyntax {
-    let wanted = call.flags.text("shell")
+  private static func detectShellSyntax(of call: MachineInvocation) throws(CLIError) -> ShellSyntax {
+    let wanted = call.flags.stringValue("shell")
     if !wanted.isEmpty { return ShellSyntax(wanted) }
-    if let own = call.session.host.environment("SHELL")?.split(separator: "/").last { return ShellSyntax(String(own)) }
+    if let own = call.session.host.environmentVariable("SHELL")?.split(separator: "/").last { return ShellSyntax(String(own)) }
     call.session.write(
       "The default lines below are for a sh/bash shell, you can specify the shell you're using, with the --shell flag."
         + "\n\n")
@@ -118,7 +118,7 @@ enum EnvCommand {
 
   /// Returns the name (`no_proxy` or `NO_PROXY`) and current value of the proxy exclusion variable.
   private static func noProxyVariable(in call: MachineInvocation) -> (name: String, value: String) {
-    if let value = call.session.host.environment("no_proxy"), !value.isEmpty { return ("no_proxy", value) }
-    return ("NO_PROXY", call.session.host.environment("NO_PROXY") ?? "")
+    if let value = call.session.host.environmentVariable("no_proxy"), !value.isEmpty { return ("no_proxy", value) }
+    return ("NO_PROXY", call.session.host.environmentVariable("NO_PROXY") ?? "")
   }
 }

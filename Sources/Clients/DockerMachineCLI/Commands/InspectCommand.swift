@@ -5,18 +5,18 @@ import GoTemplate
 /// `docker-machine inspect`: prints a machine's configuration as JSON or through a template.
 ///
 /// Source: docker/machine v0.16.2 `commands/inspect.go`.
-enum InspectCommand {
+enum MachineInspectCommand {
   static let command = MachineCommand(
     name: "inspect", usage: "Inspect information about a machine", description: MachineCommand.oneName,
     flags: [MachineFlag(.text, "format", "f", usage: "Format the output using the given go template.")]
   ) { (call) throws(CLIError) in
     if call.arguments.count > 1 { throw call.usageError("Error: Expected one machine name as an argument") }
-    let document = MachineDocument(machine: try call.target(), store: call.session.store).json
-    let format = call.flags.text("format")
+    let document = MachineConfigBuilder(machine: try call.targetMachine(), store: call.session.store).json
+    let format = call.flags.stringValue("format")
     if format.isEmpty { return call.session.print(indentedJSON(Array(document.text.utf8))) }
     let template: Template
     do throws(TemplateError) {
-      template = try Template(format, functions: InspectFunctions())
+      template = try Template(format, functions: InspectTemplateFunctions())
     } catch {
       throw CLIError("template parsing error: \(error.message)")
     }
@@ -29,7 +29,7 @@ enum InspectCommand {
 }
 
 /// The template functions that `docker-machine inspect` adds to Go's built-in ones.
-struct InspectFunctions: TemplateFunctions {
+struct InspectTemplateFunctions: TemplateFunctions {
   let names = ["json", "prettyjson"]
 
   func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {

@@ -4,7 +4,7 @@ import GoTemplate
 /// `docker-machine ls`: lists the machines with their driver, state, URL and Docker version.
 ///
 /// Source: docker/machine v0.16.2 `commands/ls.go`.
-enum ListCommand {
+enum MachineListCommand {
   static let command = MachineCommand(
     name: "ls", usage: "List machines",
     flags: [
@@ -19,26 +19,26 @@ enum ListCommand {
     + "{{ .Error}}"
 
   private static func run(_ call: MachineInvocation) throws(CLIError) {
-    let filters = try MachineFilters(call.flags.list("filter"))
-    let all = try call.inventory.all()
+    let filters = try MachineFilters(call.flags.allValues("filter"))
+    let all = try call.inventory.listMachines()
     let machines = try filters.matchingMachines(of: all)
     if call.flags.isOn("quiet") {
       for machine in machines { call.session.print(machine.name) }
       return
     }
-    var format = call.flags.text("format")
+    var format = call.flags.stringValue("format")
     if format.isEmpty { format = standard }
     let isTable = format.hasPrefix("table")
     format = (isTable ? String(format.dropFirst(5)) : format).trimmingBlanks
     format = format.replacing("\\t", with: "\t").replacing("\\n", with: "\n")
     var output = ""
-    defer { call.session.write(isTable ? TabWriter(minimum: 5, padding: 3).aligned(output) : output) }
+    defer { call.session.write(isTable ? TabWriter(minimum: 5, padding: 3).alignColumns(output) : output) }
     do throws(TemplateError) {
-      let template = try Template(format + "\n", functions: NoFunctions())
-      if isTable { output += try template.run(on: MachineRow.headers) }
+      let template = try Template(format + "\n", functions: EmptyTemplateFunctions())
+      if isTable { output += try template.run(on: MachineListRow.headers) }
       for machine in machines {
-        let row = MachineRow(
-          machine, among: all, host: call.session.host.environment("DOCKER_HOST") ?? "", in: call.inventory)
+        let row = MachineListRow(
+          machine, among: all, host: call.session.host.environmentVariable("DOCKER_HOST") ?? "", in: call.inventory)
         output += try template.run(on: row.value)
       }
     } catch {
@@ -48,7 +48,7 @@ enum ListCommand {
 }
 
 /// An empty function set: the templates of `ls` have only Go's built-in functions.
-private struct NoFunctions: TemplateFunctions {
+private struct EmptyTemplateFunctions: TemplateFunctions {
   let names: [String] = []
   func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue { .none }
 }

@@ -4,19 +4,19 @@ import SimBase
 /// `docker-machine start`, `stop`, `restart` and `kill`.
 ///
 /// Source: docker/machine v0.16.2 `libmachine/host/host.go`.
-enum MachineControl {
+enum MachinePowerCommands {
   static let start = MachineCommand(
     name: "start", usage: "Start a machine", description: MachineCommand.someNames
   ) { (call) throws(CLIError) in
-    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in try start(machine, in: call) }
+    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in try startMachine(machine, in: call) }
     call.session.log("Started \(mayHaveMoved)")
   }
 
   static let stop = MachineCommand(
     name: "stop", usage: "Stop a machine", description: MachineCommand.someNames
   ) { (call) throws(CLIError) in
-    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in
-      try halt(machine, "stop", ("Stopping", "stopped"), in: call) { (machine) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
+      try powerOffMachine(machine, "stop", ("Stopping", "stopped"), in: call) { (machine) throws(CLIError) in
         try call.inventory.stop(machine)
       }
     }
@@ -25,8 +25,8 @@ enum MachineControl {
   static let kill = MachineCommand(
     name: "kill", usage: "Kill a machine", description: MachineCommand.someNames
   ) { (call) throws(CLIError) in
-    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in
-      try halt(machine, "kill", ("Killing", "killed"), in: call) { (machine) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
+      try powerOffMachine(machine, "kill", ("Killing", "killed"), in: call) { (machine) throws(CLIError) in
         try call.inventory.kill(machine)
       }
     }
@@ -35,7 +35,7 @@ enum MachineControl {
   static let restart = MachineCommand(
     name: "restart", usage: "Restart a machine", description: MachineCommand.someNames
   ) { (call) throws(CLIError) in
-    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
       call.session.log("Restarting \(machine.name.goQuoted)...")
       if machine.isRunning {
         // The generic driver can restart a machine over SSH, so only the driver `none` refuses.
@@ -44,7 +44,7 @@ enum MachineControl {
         try call.inventory.restart(machine)
         printStartMessages(machine, in: call)
       } else {
-        try start(machine, in: call)
+        try startMachine(machine, in: call)
       }
       try ProvisionCommands.waitForEngine(of: machine, in: call)
     }
@@ -55,7 +55,7 @@ enum MachineControl {
     "machines may have new IP addresses. You may need to re-run the `docker-machine env` command."
 
   /// Starts a machine and waits for its engine.
-  static func start(_ machine: Machine, in call: MachineInvocation) throws(CLIError) {
+  static func startMachine(_ machine: Machine, in call: MachineInvocation) throws(CLIError) {
     call.session.log("Starting \(machine.name.goQuoted)...")
     if machine.isRunning { throw CLIError("Machine \(machine.name.goQuoted) is already running.") }
     try checkDriverSupports(machine, "start")
@@ -67,14 +67,14 @@ enum MachineControl {
 
   /// Prints the driver's messages for starting a machine.
   static func printStartMessages(_ machine: Machine, in call: MachineInvocation) {
-    let driver = Driver.of(machine)
-    let lines = driver.lines(driver.startMessages, about: machine.name, flags: machine.flags, store: call.session.store)
+    let driver = MachineDriver.forMachine(machine)
+    let lines = driver.fillPlaceholders(driver.startMessages, about: machine.name, flags: machine.flags, store: call.session.store)
     call.session.log(lines, of: machine.name)
   }
 
-  private static func stopMessages(_ machine: Machine) -> [String] { Driver.of(machine).stopMessages }
+  private static func stopMessages(_ machine: Machine) -> [String] { MachineDriver.forMachine(machine).stopMessages }
 
-  private static func halt(
+  private static func powerOffMachine(
     _ machine: Machine, _ verb: String, _ words: (now: String, done: String), in call: MachineInvocation,
     by action: (Machine) throws(CLIError) -> Void
   ) throws(CLIError) {
@@ -88,6 +88,6 @@ enum MachineControl {
 
   /// Throws if the machine's driver does not support the power operation `verb`.
   private static func checkDriverSupports(_ machine: Machine, _ verb: String) throws(CLIError) {
-    if let refusal = Driver.of(machine).unsupportedMessage { throw CLIError(refusal(verb)) }
+    if let refusal = MachineDriver.forMachine(machine).unsupportedMessage { throw CLIError(refusal(verb)) }
   }
 }

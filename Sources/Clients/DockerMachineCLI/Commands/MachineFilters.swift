@@ -9,7 +9,7 @@ struct MachineFilters {
 
   init(_ texts: [String]) throws(CLIError) {
     for text in texts {
-      guard let (key, value) = text.cut("=") else { throw CLIError("Unsupported filter syntax") }
+      guard let (key, value) = text.splitOnce("=") else { throw CLIError("Unsupported filter syntax") }
       guard ["swarm", "driver", "state", "name", "label"].contains(key.lowercased()) else {
         throw CLIError("Unsupported filter key '\(key.lowercased())'")
       }
@@ -35,19 +35,19 @@ struct MachineFilters {
   private func matches(
     _ machine: Machine, _ key: String, _ value: String, among all: [Machine]
   ) throws(CLIError) -> Bool {
-    func isSame(_ text: String) -> Bool { text.lowercased() == value.lowercased() }
+    func matchesIgnoringCase(_ text: String) -> Bool { text.lowercased() == value.lowercased() }
     switch key {
-    case "driver": return isSame(machine.driver)
-    case "state": return isSame(machine.state.rawValue)
+    case "driver": return matchesIgnoringCase(machine.driver)
+    case "state": return matchesIgnoringCase(machine.state.rawValue)
     case "label":
-      let (name, wanted) = value.cut("=") ?? (value, "")
-      return machine.flags.list("engine-label").contains {
-        $0.cut("=").map { $0.before == name && $0.after.lowercased() == wanted.lowercased() } ?? false
+      let (name, wanted) = value.splitOnce("=") ?? (value, "")
+      return machine.flags.allValues("engine-label").contains {
+        $0.splitOnce("=").map { $0.before == name && $0.after.lowercased() == wanted.lowercased() } ?? false
       }
     case "swarm":
-      let discovery = machine.flags.text("swarm-discovery")
+      let discovery = machine.flags.stringValue("swarm-discovery")
       return all.contains {
-        $0.flags.isOn("swarm-master") && $0.flags.text("swarm-discovery") == discovery && isSame($0.name)
+        $0.flags.isOn("swarm-master") && $0.flags.stringValue("swarm-discovery") == discovery && matchesIgnoringCase($0.name)
       }
     default:
       guard let pattern = try? Regex(value) else { throw CLIError("error parsing regexp: \(value.goQuoted)") }

@@ -7,8 +7,8 @@ enum MachineQueryCommands {
     flags: [MachineFlag(.int, "timeout", "t", standard: "10", usage: "Timeout in seconds, default to 10s")]
   ) { (call) throws(CLIError) in
     if !call.arguments.isEmpty { throw CLIError("Error: Too many arguments given") }
-    let host = call.session.host.environment("DOCKER_HOST") ?? ""
-    guard let machine = try call.inventory.all().first(where: { $0.isActive(at: host) }) else {
+    let host = call.session.host.environmentVariable("DOCKER_HOST") ?? ""
+    guard let machine = try call.inventory.listMachines().first(where: { $0.isActive(at: host) }) else {
       throw CLIError("No active host found")
     }
     call.session.print(machine.name)
@@ -17,7 +17,7 @@ enum MachineQueryCommands {
   static let address = MachineCommand(
     name: "ip", usage: "Get the IP address of a machine", description: MachineCommand.someNames
   ) { (call) throws(CLIError) in
-    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
       if !machine.isRunning { throw CLIError("Error getting IP address: Host is not running") }
       call.session.print(machine.address)
     }
@@ -25,12 +25,12 @@ enum MachineQueryCommands {
 
   static let status = MachineCommand(
     name: "status", usage: "Get the status of a machine", description: MachineCommand.oneName
-  ) { (call) throws(CLIError) in call.session.print(try call.onlyTarget().state.rawValue) }
+  ) { (call) throws(CLIError) in call.session.print(try call.singleTargetMachine().state.rawValue) }
 
   static let url = MachineCommand(
     name: "url", usage: "Get the URL of a machine", description: MachineCommand.oneName
   ) { (call) throws(CLIError) in
-    let machine = try call.onlyTarget()
+    let machine = try call.singleTargetMachine()
     if !machine.isRunning { throw CLIError("Host is not running") }
     call.session.print(machine.url)
   }
@@ -42,9 +42,9 @@ enum MachineQueryCommands {
       let name = call.session.program.split(separator: "/").last ?? ""
       return call.session.print("\(name) version \(MachineHelp.version)")
     }
-    let machine = try call.onlyTarget()
+    let machine = try call.singleTargetMachine()
     if !machine.isRunning { throw CLIError("Host is not running") }
-    call.session.print(try call.inventory.version(of: machine))
+    call.session.print(try call.inventory.engineVersion(of: machine))
   }
 }
 

@@ -6,7 +6,7 @@ import SimBase
 /// A row of `docker-machine ls`, with the fields that `--format` templates can access.
 ///
 /// Source: docker/machine v0.16.2 `commands/ls.go` (`HostListItem`).
-struct MachineRow {
+struct MachineListRow {
   /// The row as a Go struct for templates.
   let value: GoValue
 
@@ -16,18 +16,18 @@ struct MachineRow {
     var version = "Unknown"
     var failure = ""
     if machine.isRunning {
-      do throws(CLIError) { version = "v" + (try inventory.version(of: machine)) } catch { failure = error.message }
+      do throws(CLIError) { version = "v" + (try inventory.engineVersion(of: machine)) } catch { failure = error.message }
     }
-    let document = MachineDocument(machine: machine, store: inventory.store).json["HostOptions"]
+    let document = MachineConfigBuilder(machine: machine, store: inventory.store).json["HostOptions"]
     let isActive = machine.isActive(at: host)
     let milliseconds = (inventory.engine.now.unixNanoseconds - begin.unixNanoseconds) / 1_000_000
-    value = MachineRow.record([
+    value = MachineListRow.makeHostListItem([
       ("Name", .string(machine.name)), ("Active", .string(isActive ? "*" : "-")), ("ActiveHost", .bool(isActive)),
       ("ActiveSwarm", .bool(false)), ("DriverName", .string(machine.driver)),
       ("State", .named("state.State", .string(machine.state.rawValue))), ("URL", .string(machine.url)),
-      ("SwarmOptions", MachineRow.structure(document["SwarmOptions"], "swarm.Options")),
-      ("Swarm", .string(MachineRow.swarm(of: machine, among: all))),
-      ("EngineOptions", MachineRow.structure(document["EngineOptions"], "engine.Options")), ("Error", .string(failure)),
+      ("SwarmOptions", MachineListRow.makeGoStruct(document["SwarmOptions"], "swarm.Options")),
+      ("Swarm", .string(MachineListRow.swarmMasterName(of: machine, among: all))),
+      ("EngineOptions", MachineListRow.makeGoStruct(document["EngineOptions"], "engine.Options")), ("Error", .string(failure)),
       ("DockerVersion", .string(version)), ("ResponseTime", .duration(.milliseconds(milliseconds))),
     ])
   }
@@ -41,23 +41,23 @@ struct MachineRow {
       ("ResponseTime", "RESPONSE"),
     ]))
 
-  private static func record(_ fields: [(name: String, value: GoValue)]) -> GoValue {
+  private static func makeHostListItem(_ fields: [(name: String, value: GoValue)]) -> GoValue {
     let type = GoStruct(name: "commands.HostListItem", fields: fields.map { GoStruct.Field($0.name, .any) })
     return .record(type, fields.map(\.value))
   }
 
   /// Converts a JSON object of options into a Go struct whose field names are its keys.
-  private static func structure(_ document: JSON, _ name: String) -> GoValue {
+  private static func makeGoStruct(_ document: JSON, _ name: String) -> GoValue {
     let fields = document.fields ?? []
     let type = GoStruct(name: name, fields: fields.map { GoStruct.Field($0.key, .any) })
     return .pointer(.structure(type), .record(type, fields.map { GoValue(untyped: $0.value) }))
   }
 
   /// Returns the name of the standalone Swarm master that shares a machine's discovery URL.
-  private static func swarm(of machine: Machine, among all: [Machine]) -> String {
-    let discovery = machine.flags.text("swarm-discovery")
+  private static func swarmMasterName(of machine: Machine, among all: [Machine]) -> String {
+    let discovery = machine.flags.stringValue("swarm-discovery")
     if discovery.isEmpty { return "" }
-    let master = all.last { $0.flags.isOn("swarm-master") && $0.flags.text("swarm-discovery") == discovery }
+    let master = all.last { $0.flags.isOn("swarm-master") && $0.flags.stringValue("swarm-discovery") == discovery }
     return (master?.name ?? "") + (machine.flags.isOn("swarm-master") ? " (master)" : "")
   }
 }

@@ -3,7 +3,7 @@ import DockerCLI
 /// `docker-machine mount`, which always fails: SSHFS needs an SSH server, and simulated machines have none.
 ///
 /// Source: docker/machine v0.16.2 `commands/mount.go`.
-enum MountCommand {
+enum MachineMountCommand {
   static let command = MachineCommand(
     name: "mount", usage: "Mount or unmount a directory from a machine with SSHFS.",
     description: "Arguments are [machine:][path] [mountpoint]",

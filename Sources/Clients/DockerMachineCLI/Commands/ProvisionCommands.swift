@@ -9,7 +9,7 @@ import SimBase
 enum ProvisionCommands {
   static let provision = MachineCommand(name: "provision", usage: "Re-provision existing machines") {
     (call) throws(CLIError) in
-    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in try provision(machine, in: call) }
+    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in try provisionMachine(machine, in: call) }
   }
 
   static let regenerate = MachineCommand(
@@ -23,27 +23,27 @@ enum ProvisionCommands {
     let session = call.session
     if !call.flags.isOn("force") {
       let question = "Regenerate TLS machine certs?  Warning: this is irreversible."
-      if try !session.confirms(question) { return }
+      if try !session.askForConfirmation(question) { return }
     }
     session.log("Regenerating TLS certificates")
-    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
       if call.flags.isOn("client-certs") {
         session.log("Regenerating local certificates")
-        try session.store.save(try call.inventory.keys(of: machine), in: session.store.certificates)
+        try session.store.save(try call.inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
       }
-      try provision(machine, in: call)
+      try provisionMachine(machine, in: call)
     }
   }
 
   static let upgrade = MachineCommand(
     name: "upgrade", usage: "Upgrade a machine to the latest version of Docker", description: MachineCommand.someNames
   ) { (call) throws(CLIError) in
-    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in try upgrade(machine, in: call) }
+    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in try upgradeMachine(machine, in: call) }
   }
 
   /// Waits for a machine's engine and saves its certificates. `driver` is given only for a newly created machine.
-  static func provision(
-    _ machine: Machine, in call: MachineInvocation, announcing driver: Driver? = nil
+  static func provisionMachine(
+    _ machine: Machine, in call: MachineInvocation, announcing driver: MachineDriver? = nil
   ) throws(CLIError) {
     let session = call.session
     if driver == nil, !machine.isRunning { throw CLIError("Host is not running") }
@@ -53,7 +53,7 @@ enum ProvisionCommands {
       if !driver.hasImage { session.log("Installing Docker...") }
     }
     session.log("Copying certs to the local machine directory...")
-    try call.inventory.saveConnectionFiles(try call.inventory.machine(machine.name))
+    try call.inventory.saveConnectionFiles(try call.inventory.requireMachine(machine.name))
     session.log("Copying certs to the remote machine...")
     session.log("Setting Docker configuration on the remote daemon...")
   }
@@ -65,12 +65,12 @@ enum ProvisionCommands {
     try call.inventory.waitForEngine(of: machine)
   }
 
-  private static func upgrade(_ machine: Machine, in call: MachineInvocation) throws(CLIError) {
+  private static func upgradeMachine(_ machine: Machine, in call: MachineInvocation) throws(CLIError) {
     let session = call.session
-    let driver = Driver.of(machine)
+    let driver = MachineDriver.forMachine(machine)
     if !machine.isRunning {
       session.log("Starting machine so machine can be upgraded...")
-      try MachineControl.start(machine, in: call)
+      try MachinePowerCommands.startMachine(machine, in: call)
     }
     try waitForEngine(of: machine, in: call)
     session.log("Upgrading docker...")
@@ -79,10 +79,10 @@ enum ProvisionCommands {
       try call.inventory.stop(machine)
       session.log("Upgrading machine \(machine.name.goQuoted)...")
       let store = session.store
-      session.log("Copying \(store.root)/cache/boot2docker.iso to \(store.folder(of: machine.name))/boot2docker.iso...")
+      session.log("Copying \(store.root)/cache/boot2docker.iso to \(store.machineFolder(of: machine.name))/boot2docker.iso...")
       session.log("Starting machine back up...")
       try call.inventory.start(machine)
-      MachineControl.printStartMessages(machine, in: call)
+      MachinePowerCommands.printStartMessages(machine, in: call)
     }
     session.log("Restarting docker...")
     try call.inventory.waitForEngine(of: machine)

@@ -4,7 +4,7 @@ import SimBase
 /// `docker-machine rm`: removes machines and their stored files.
 ///
 /// Source: docker/machine v0.16.2 `commands/rm.go`.
-enum RemoveCommand {
+enum MachineRemoveCommand {
   static let command = MachineCommand(
     name: "rm", usage: "Remove a machine", description: MachineCommand.someNames,
     flags: [
@@ -23,11 +23,11 @@ enum RemoveCommand {
     session.log("About to remove \(call.arguments.joined(separator: ", "))")
     session.log("WARNING: This action will delete both local reference and remote instance.")
     let isForced = call.flags.isOn("force")
-    if !isForced, !call.flags.isOn("y"), (try? session.confirms("Are you sure?")) != true { return }
+    if !isForced, !call.flags.isOn("y"), (try? session.askForConfirmation("Are you sure?")) != true { return }
     var complaints: [String] = []
     for name in call.arguments {
       do throws(CLIError) {
-        try call.inventory.remove(try call.inventory.machine(name))
+        try call.inventory.remove(try call.inventory.requireMachine(name))
         session.log("Successfully removed \(name)")
       } catch {
         complaints.append("Error removing host \(name.goQuoted): \(error.message)")

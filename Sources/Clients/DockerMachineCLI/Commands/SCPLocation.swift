@@ -6,7 +6,7 @@ import SimBase
 /// The source or destination of `docker-machine scp`: a local path or a path in a machine.
 enum SCPLocation {
   case here(any CLIHost, path: String)
-  case there(MachineHome, path: String)
+  case there(MachineHomeDirectory, path: String)
 
   /// The path, as error messages show it.
   var path: String {
@@ -28,7 +28,7 @@ enum SCPLocation {
       let path = cleanPath(host.absolute(path))
       return host.fileExists(path) ? host.isFolder(path) : nil
     case .there(let home, let path):
-      let archive = "\(try home.inventory.path(of: home.machine))/archive"
+      let archive = "\(try home.inventory.containerAPIPath(of: home.machine))/archive"
       guard let answer = try home.inventory.engine.head(archive, ["path": path]) else { return nil }
       let facts = Base64.bytes(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
       // The highest bit of Go's `os.FileMode` marks a directory.
@@ -37,16 +37,16 @@ enum SCPLocation {
   }
 
   /// Returns a tar archive of the file or directory at the path, with the root item first.
-  func pack() throws(CLIError) -> TarArchive {
+  func makeArchive() throws(CLIError) -> TarArchive {
     if try isFolder() == nil { throw CLIError("\(path): No such file or directory") }
     switch self {
     case .here(let host, let path):
       var archive = TarArchive()
-      try archive.add(cleanPath(host.absolute(path)), as: "source", from: host)
+      try archive.addLocalPath(cleanPath(host.absolute(path)), as: "source", from: host)
       return archive
     case .there(let home, let path):
       let bytes = try home.inventory.engine.download(
-        "\(try home.inventory.path(of: home.machine))/archive", ["path": cleanPath(path)])
+        "\(try home.inventory.containerAPIPath(of: home.machine))/archive", ["path": cleanPath(path)])
       guard let archive = TarArchive(bytes) else { throw CLIError("\(path): lost connection") }
       return archive
     }
@@ -65,17 +65,17 @@ enum SCPLocation {
   }
 
   /// Extracts an archive into a directory at this location.
-  func unpack(_ archive: TarArchive, in folder: String) throws(CLIError) {
+  func extractArchive(_ archive: TarArchive, in folder: String) throws(CLIError) {
     switch self {
     case .here(let host, let path):
       if !host.isFolder(folder) { throw CLIError("\(path): No such file or directory") }
       for item in archive.items {
-        try ContainerCopy.extract(item, at: (folder == "/" ? "" : folder) + "/" + item.path, host)
+        try ContainerCopyCommand.extractArchiveItem(item, at: (folder == "/" ? "" : folder) + "/" + item.path, host)
       }
     case .there(let home, let path):
       do throws(CLIError) {
         try home.inventory.engine.put(
-          "\(try home.inventory.path(of: home.machine))/archive", ["path": folder, "noOverwriteDirNonDir": "true"],
+          "\(try home.inventory.containerAPIPath(of: home.machine))/archive", ["path": folder, "noOverwriteDirNonDir": "true"],
           bytes: archive.bytes)
       } catch {
         if error.isNotFound { throw CLIError("\(path): No such file or directory") }

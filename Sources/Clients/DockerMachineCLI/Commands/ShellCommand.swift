@@ -7,7 +7,7 @@ import SimBase
 /// **Differs from Docker:** the command runs as an exec in the machine's container, not over SSH. Terminal input is
 /// forwarded only to a shell or with `-t`. Of ssh's own options, only `-t` and `-T` have an effect.
 /// Source: docker/machine v0.16.2 `commands/ssh.go`, `libmachine/ssh/client.go` (`Shell`).
-enum ShellCommand {
+enum MachineSSHCommand {
   static let command = MachineCommand(
     name: "ssh", usage: "Log into or run a command on a machine with SSH.",
     description: "Arguments are [machine-name] [command]", takesWordsAsTheyAre: true, run: run)
@@ -23,29 +23,29 @@ enum ShellCommand {
 
   private static func run(_ call: MachineInvocation) throws(CLIError) {
     if let first = call.arguments.first, ["-help", "--help", "-h"].contains(first) {
-      return call.session.write(MachineHelp.text(of: call.command))
+      return call.session.write(MachineHelp.commandHelpText(of: call.command))
     }
-    let machine = try call.target()
+    let machine = try call.targetMachine()
     if !machine.isRunning {
       throw CLIError("Error: Cannot run SSH command: Host \(machine.name.goQuoted) is not running")
     }
     let host = call.session.host
-    let (wantsTerminal, words) = options(in: Array(call.arguments.dropFirst()))
+    let (wantsTerminal, words) = parseSSHOptions(in: Array(call.arguments.dropFirst()))
     let isShell = words.isEmpty
     var program = MachineExec(isShell ? ["sh", "-l"] : ["sh", "-c", words.joined(separator: " ")])
     program.isTerminal = wantsTerminal ?? (isShell && host.isTerminal(.input))
     program.size = program.isTerminal ? host.terminalSize : nil
     // Without a TTY, terminal input is not attached, so that the command does not wait for the user to send EOF.
     program.hasInput = program.isTerminal || !host.isTerminal(.input)
-    let home = MachineHome(machine: machine, inventory: call.inventory)
+    let home = MachineHomeDirectory(machine: machine, inventory: call.inventory)
     try home.createIfMissing()
-    program.directory = MachineHome.path
+    program.directory = MachineHomeDirectory.path
     program.environment = home.environment
-    if isShell, program.isTerminal, Driver.of(machine).hasImage { call.session.write(greeting) }
+    if isShell, program.isTerminal, MachineDriver.forMachine(machine).hasImage { call.session.write(greeting) }
     let status = try program.run(in: machine, of: call.inventory) { (stream) throws(CLIError) in
       if program.isTerminal { return host.relayTerminal(with: stream) }
       if program.hasInput { host.sendInput(to: stream) } else { stream.closeWriting() }
-      try LogStream(stream: stream, isFramed: true).forEach { bytes, target in
+      try ContainerOutputReader(stream: stream, isFramed: true).forEach { bytes, target in
         host.write(bytes, to: target)
         return !host.isInterrupted
       }
@@ -54,7 +54,7 @@ enum ShellCommand {
   }
 
   /// Separates ssh's options from the command. `wantsTerminal` is true for `-t`, false for `-T`, and otherwise nil.
-  private static func options(in words: [String]) -> (wantsTerminal: Bool?, command: [String]) {
+  private static func parseSSHOptions(in words: [String]) -> (wantsTerminal: Bool?, command: [String]) {
     var rest = words[...]
     var wantsTerminal: Bool?
     while let word = rest.first, word.hasPrefix("-"), word.count > 1 {

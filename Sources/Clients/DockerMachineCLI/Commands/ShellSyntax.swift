@@ -18,7 +18,7 @@ enum ShellSyntax {
     }
   }
 
-  func set(_ name: String, _ value: String) -> String {
+  func setVariableLine(_ name: String, _ value: String) -> String {
     switch self {
     case .bash: "export \(name)=\"\(value)\"\n"
     case .fish: "set -gx \(name) \"\(value)\";\n"
@@ -29,7 +29,7 @@ enum ShellSyntax {
     }
   }
 
-  func unset(_ name: String) -> String {
+  func unsetVariableLine(_ name: String) -> String {
     switch self {
     case .bash: "unset \(name)\n"
     case .fish: "set -e \(name);\n"
@@ -41,10 +41,10 @@ enum ShellSyntax {
   }
 
   /// Ends a bash line with `;` so that another command can follow: an unquoted `eval $(…)` joins all lines into one.
-  func terminated(_ line: String) -> String { self == .bash ? line.dropLast() + ";\n" : line }
+  func terminatedWithSemicolon(_ line: String) -> String { self == .bash ? line.dropLast() + ";\n" : line }
 
   /// Returns the closing comment that shows how to evaluate the output of the given command line.
-  func hint(_ words: [String]) -> String {
+  func evalHintComment(_ words: [String]) -> String {
     let program = words[0].contains(where: { $0 == " " || $0 == "\\" }) ? "\"\(words[0])\"" : words[0]
     let line = ([program] + words.dropFirst()).joined(separator: " ")
     let (comment, command) =

@@ -5,7 +5,7 @@ import DockerCLI
 /// **Differs from Docker:** every driver creates a node of the lab. No cloud account or hypervisor is contacted; only
 /// the flags are validated.
 /// Source: docker/machine v0.16.2 `drivers/*`.
-struct Driver: Sendable {
+struct MachineDriver: Sendable {
   var name: String
   var flags: [MachineFlag]
   /// The operating system as provisioning names it.
@@ -32,31 +32,31 @@ struct Driver: Sendable {
   }
 
   /// Returns the named driver, or nil if there is none.
-  static func named(_ name: String) -> Driver? {
+  static func named(_ name: String) -> MachineDriver? {
     all.first { $0.name == name }
   }
 
   /// Returns whether the value of a `create` flag may be stored in the lab. Cloud drivers receive passwords and keys,
   /// also from the environment, and those must not be stored.
   static func isSafeToStore(_ flag: String) -> Bool {
-    CreateFlags.shared.contains { $0.name == flag }
+    MachineCreateFlags.shared.contains { $0.name == flag }
       || ["virtualbox-", "hyperv-", "generic-"].contains { flag.hasPrefix($0) }
   }
 
   /// The driver of machines that the lab created itself, without docker-machine.
-  static let lab = Driver("swarmlab", "")
+  static let lab = MachineDriver("swarmlab", "")
 
   /// Returns the driver of an existing machine.
-  static func of(_ machine: Machine) -> Driver { named(machine.driver) ?? lab }
+  static func forMachine(_ machine: Machine) -> MachineDriver { named(machine.driver) ?? lab }
 
-  private static func makeDriver(_ name: String, _ flags: String, _ change: (inout Driver) -> Void = { _ in }) -> Driver
+  private static func makeDriver(_ name: String, _ flags: String, _ change: (inout MachineDriver) -> Void = { _ in }) -> MachineDriver
   {
-    var driver = Driver(name, flags)
+    var driver = MachineDriver(name, flags)
     change(&driver)
     return driver
   }
 
-  static let all: [Driver] = [
+  static let all: [MachineDriver] = [
     makeDriver("virtualbox", DriverFlags.virtualbox) {
       $0.system = "boot2docker"
       $0.startMessages = ["Check network to re-create if needed...", "Waiting for an IP..."]
@@ -155,11 +155,11 @@ struct Driver: Sendable {
   private static let copying = "Copying ISO to FOLDER/boot2docker.iso..."
 
   /// Returns the driver's messages with a machine's name, paths and flag values filled in.
-  func lines(_ lines: [String], about name: String, flags: MachineFlags, store: MachineStore) -> [String] {
+  func fillPlaceholders(_ lines: [String], about name: String, flags: MachineFlags, store: MachineStore) -> [String] {
     let image = store.root + "/cache/boot2docker.iso"
-    let network = flags.text("hyperv-virtual-switch")
+    let network = flags.stringValue("hyperv-virtual-switch")
     return lines.map {
-      $0.replacing("NAME", with: name).replacing("ISO to FOLDER", with: "\(image) to \(store.folder(of: name))")
+      $0.replacing("NAME", with: name).replacing("ISO to FOLDER", with: "\(image) to \(store.machineFolder(of: name))")
         .replacing("--hyperv-virtual-switch", with: network.isEmpty ? "Primary Virtual Switch" : network)
     }
   }

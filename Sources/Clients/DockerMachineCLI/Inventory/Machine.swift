@@ -71,7 +71,7 @@ extension Machine {
     reservedAddress = endpoint["IPAMConfig"]["IPv4Address"].string ?? ""
     guard standing == .running else { return }
     address = endpoint["IPAddress"].string ?? ""
-    url = Machine.url(address, document["NetworkSettings"]["Ports"]["2376/tcp"][0])
+    url = Machine.engineURL(address, document["NetworkSettings"]["Ports"]["2376/tcp"][0])
   }
 
   /// The machine state for each container status.
@@ -82,7 +82,7 @@ extension Machine {
 
   /// Returns the URL of a machine's engine. A published port is preferred, because the machines' own network may exist
   /// only in the simulation.
-  private static func url(_ address: String, _ binding: JSON) -> String {
+  private static func engineURL(_ address: String, _ binding: JSON) -> String {
     guard let port = binding["HostPort"].string, !port.isEmpty else {
       return address.isEmpty ? "" : "tcp://\(address):2376"
     }

@@ -5,7 +5,7 @@ import SimBase
 /// Allocates IP addresses on the machines' network.
 ///
 /// A machine gets the lowest free address from host number 100 upward, as VirtualBox's DHCP server assigns them.
-struct MachineAddresses {
+struct MachineAddressAllocator {
   private let subnet: IPv4Subnet
   private var taken: Set<IPv4Address> = []
 
@@ -25,7 +25,7 @@ struct MachineAddresses {
       if let (address, _) = IPv4Subnet.parse(text) { taken.insert(address) }
     }
     // The network does not list stopped machines.
-    for machine in try inventory.all() {
+    for machine in try inventory.listMachines() {
       for text in [machine.address, machine.reservedAddress] {
         if let address = IPv4Address(text) { taken.insert(address) }
       }

@@ -19,20 +19,20 @@ struct MachineExec {
   func run(
     in machine: Machine, of inventory: MachineInventory, handleStream: (any EngineStream) throws(CLIError) -> Void
   ) throws(CLIError) -> Int {
-    let path = try inventory.path(of: machine)
+    let path = try inventory.containerAPIPath(of: machine)
     let consoleSize = size.map { JSON.Field("ConsoleSize", [.int(Int64($0.rows)), .int(Int64($0.columns))]) }
-    func document(_ fields: [JSON.Field]) -> JSON { .object(fields + (consoleSize.map { [$0] } ?? [])) }
-    func texts(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
+    func makeRequestBody(_ fields: [JSON.Field]) -> JSON { .object(fields + (consoleSize.map { [$0] } ?? [])) }
+    func jsonArray(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
     let created = try inventory.engine.post(
       "\(path)/exec",
-      body: document([
+      body: makeRequestBody([
         .init("User", .string(user)), .init("Tty", .bool(isTerminal)), .init("AttachStdin", .bool(hasInput)),
-        .init("AttachStdout", true), .init("AttachStderr", true), .init("Env", texts(environment)),
-        .init("WorkingDir", .string(directory)), .init("Cmd", texts(words)),
+        .init("AttachStdout", true), .init("AttachStderr", true), .init("Env", jsonArray(environment)),
+        .init("WorkingDir", .string(directory)), .init("Cmd", jsonArray(words)),
       ]))
     let id = created["Id"].string ?? ""
-    let stream = try inventory.engine.hijack(
-      "/exec/\(id)/start", body: document([.init("Detach", false), .init("Tty", .bool(isTerminal))]))
+    let stream = try inventory.engine.openHijackedStream(
+      "/exec/\(id)/start", body: makeRequestBody([.init("Detach", false), .init("Tty", .bool(isTerminal))]))
     defer { stream.close() }
     try handleStream(stream)
     return Int(try inventory.engine.get("/exec/\(id)/json")["ExitCode"].int ?? 0)
@@ -45,7 +45,7 @@ struct MachineExec {
     var output: [UInt8] = []
     var errors: [UInt8] = []
     let status = try run(in: machine, of: inventory) { (stream) throws(CLIError) in
-      try LogStream(stream: stream, isFramed: true).forEach { bytes, target in
+      try ContainerOutputReader(stream: stream, isFramed: true).forEach { bytes, target in
         if target == .error { errors += bytes } else { output += bytes }
         return true
       }

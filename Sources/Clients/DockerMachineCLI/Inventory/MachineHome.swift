@@ -4,7 +4,7 @@ import EngineTypes
 import SimBase
 
 /// A machine's home directory, as in boot2docker: the working directory of `ssh` and the base of `scp` paths.
-struct MachineHome {
+struct MachineHomeDirectory {
   static let path = "/home/docker"
 
   let machine: Machine
@@ -12,7 +12,7 @@ struct MachineHome {
 
   /// Creates the home directory if it is missing; the `docker:dind` image does not have it.
   func createIfMissing() throws(CLIError) {
-    let archive = "\(try inventory.path(of: machine))/archive"
+    let archive = "\(try inventory.containerAPIPath(of: machine))/archive"
     if try inventory.engine.head(archive, ["path": Self.path]) != nil { return }
     var folders = TarArchive()
     folders.add(.init(path: "home", kind: .directory, mode: 0o755))
@@ -26,7 +26,7 @@ struct MachineHome {
   }
 
   /// Resolves an `scp` path: `~` and relative paths start at the home directory.
-  static func absolute(_ path: String) -> String {
+  static func resolvePath(_ path: String) -> String {
     if path.hasPrefix("/") { return path }
     if path.isEmpty || path == "~" { return Self.path }
     return Self.path + "/" + (path.hasPrefix("~/") ? String(path.dropFirst(2)) : path)

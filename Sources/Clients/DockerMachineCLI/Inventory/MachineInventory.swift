@@ -10,34 +10,34 @@ struct MachineInventory {
   var endpoint: (String) -> String? = { _ in nil }
 
   /// Returns all machines in the order of `docker-machine ls`: natural, case-insensitive order of their names.
-  func all() throws(CLIError) -> [Machine] {
+  func listMachines() throws(CLIError) -> [Machine] {
     var machines = store.externalMachines
     for summary in try engine.get("/containers/json", ["all": "1"]).array ?? [] {
       if summary["NetworkSettings"]["Networks"][Machine.network].isNull { continue }
       // A container that was removed after the listing is skipped.
-      if let machine = try inspect(summary["Id"].string ?? "") { machines.append(machine) }
+      if let machine = try inspectMachine(summary["Id"].string ?? "") { machines.append(machine) }
     }
     return machines.sorted { $0.name < $1.name }.sorted(naturallyBy: { $0.name.lowercased() })
   }
 
   /// Returns the named machine, or nil if there is none.
-  func find(_ name: String) throws(CLIError) -> Machine? {
+  func findMachine(_ name: String) throws(CLIError) -> Machine? {
     // An invalid name is never looked up, because it could act as a file path or an API path.
     if !Machine.isValidName(name) { return nil }
     // A container ID would match the container, but it is not a machine name.
-    if let machine = try inspect(name), machine.name == name { return machine }
+    if let machine = try inspectMachine(name), machine.name == name { return machine }
     return store.externalMachine(name)
   }
 
   /// Returns the named machine. Throws if there is none.
-  func machine(_ name: String) throws(CLIError) -> Machine {
-    if let machine = try find(name) { return machine }
+  func requireMachine(_ name: String) throws(CLIError) -> Machine {
+    if let machine = try findMachine(name) { return machine }
     throw CLIError(
       "Docker machine \(name.goQuoted) does not exist. Use \"docker-machine ls\" to list machines."
         + " Use \"docker-machine create\" to add a new one.")
   }
 
-  private func inspect(_ container: String) throws(CLIError) -> Machine? {
+  private func inspectMachine(_ container: String) throws(CLIError) -> Machine? {
     do throws(CLIError) {
       var machine = Machine(container: try engine.get("/containers/\(pathEscaped(container))/json"))
       if let known = machine, known.isRunning { machine?.url = endpoint(known.name) ?? known.url }
@@ -52,21 +52,21 @@ struct MachineInventory {
 
   /// Starts a machine's container, or unpauses it if it is paused.
   func start(_ machine: Machine) throws(CLIError) {
-    try engine.post("\(try path(of: machine))/\(machine.state == .paused ? "unpause" : "start")")
+    try engine.post("\(try containerAPIPath(of: machine))/\(machine.state == .paused ? "unpause" : "start")")
   }
 
-  func stop(_ machine: Machine) throws(CLIError) { try engine.post("\(try path(of: machine))/stop") }
-  func kill(_ machine: Machine) throws(CLIError) { try engine.post("\(try path(of: machine))/kill") }
-  func restart(_ machine: Machine) throws(CLIError) { try engine.post("\(try path(of: machine))/restart") }
+  func stop(_ machine: Machine) throws(CLIError) { try engine.post("\(try containerAPIPath(of: machine))/stop") }
+  func kill(_ machine: Machine) throws(CLIError) { try engine.post("\(try containerAPIPath(of: machine))/kill") }
+  func restart(_ machine: Machine) throws(CLIError) { try engine.post("\(try containerAPIPath(of: machine))/restart") }
 
   /// Removes a machine's container, its volumes and its stored files.
   func remove(_ machine: Machine) throws(CLIError) {
-    if machine.container != nil { try engine.delete(try path(of: machine), ["force": "1", "v": "1"]) }
+    if machine.container != nil { try engine.delete(try containerAPIPath(of: machine), ["force": "1", "v": "1"]) }
     try store.remove(machine.name)
   }
 
   /// Returns the API path of a machine's container. Throws for an external machine, which has no container.
-  func path(of machine: Machine) throws(CLIError) -> String {
+  func containerAPIPath(of machine: Machine) throws(CLIError) -> String {
     if let container = machine.container { return "/containers/\(container)" }
     throw CLIError("\(machine.name.goQuoted) is not a machine of the lab: only its URL is recorded (driver none)")
   }
@@ -74,7 +74,7 @@ struct MachineInventory {
   // MARK: The machine's engine
 
   /// Returns the version of a machine's engine. Throws if the engine cannot be queried.
-  func version(of machine: Machine) throws(CLIError) -> String {
+  func engineVersion(of machine: Machine) throws(CLIError) -> String {
     if machine.container == nil {
       let answer = try SimpleEngineClient(address: machine.url, host: store.host).get("/version")
       return answer["Version"].string ?? ""
@@ -89,10 +89,10 @@ struct MachineInventory {
   func waitForEngine(of machine: Machine) throws(CLIError) {
     // A real engine starts in a second or two, so the wait gives up after sixty.
     for _ in 0..<600 {
-      guard let now = try inspect(machine.container ?? ""), now.isRunning else {
+      guard let now = try inspectMachine(machine.container ?? ""), now.isRunning else {
         throw CLIError("Unable to verify the Docker daemon is listening: \(try lastLogLine(of: machine))")
       }
-      if (try? version(of: now)) != nil { return }
+      if (try? engineVersion(of: now)) != nil { return }
       if store.host.isInterrupted { throw CLIError("interrupted while the engine was coming up") }
       engine.sleep(.milliseconds(100))
     }
@@ -101,8 +101,8 @@ struct MachineInventory {
 
   /// Returns the last log line of a machine's container, to explain why it stopped.
   private func lastLogLine(of machine: Machine) throws(CLIError) -> String {
-    let stream = LogStream(
-      stream: try engine.open("\(try path(of: machine))/logs", ["stderr": "1", "stdout": "1", "tail": "1"]),
+    let stream = ContainerOutputReader(
+      stream: try engine.open("\(try containerAPIPath(of: machine))/logs", ["stderr": "1", "stdout": "1", "tail": "1"]),
       isFramed: true)
     var bytes: [UInt8] = []
     try stream.forEach { piece, _ in
@@ -114,15 +114,15 @@ struct MachineInventory {
   }
 
   /// Downloads the client certificates that a machine's engine generated.
-  func keys(of machine: Machine) throws(CLIError) -> ClientKeys {
-    let archive = try engine.download("\(try path(of: machine))/archive", ["path": "/certs/client"])
-    if let keys = ClientKeys(archive) { return keys }
+  func downloadClientCertificates(of machine: Machine) throws(CLIError) -> ClientTLSFiles {
+    let archive = try engine.download("\(try containerAPIPath(of: machine))/archive", ["path": "/certs/client"])
+    if let keys = ClientTLSFiles(archive) { return keys }
     throw CLIError("/certs/client is missing ca.pem, cert.pem or key.pem")
   }
 
   /// Saves a machine's client certificates and `config.json` in the store.
   func saveConnectionFiles(_ machine: Machine) throws(CLIError) {
-    try store.save(try keys(of: machine), in: store.folder(of: machine.name))
+    try store.save(try downloadClientCertificates(of: machine), in: store.machineFolder(of: machine.name))
     try store.save(machine)
   }
 }

@@ -13,24 +13,24 @@ struct MachineStore {
   let root: String
 
   var certificates: String { root + "/certs" }
-  func folder(of name: String) -> String { root + "/machines/" + name }
+  func machineFolder(of name: String) -> String { root + "/machines/" + name }
 
   /// Whether the CA certificate exists.
   var hasAuthority: Bool { host.fileExists(certificates + "/ca.pem") }
 
   /// Writes a machine's `config.json`.
   func save(_ machine: Machine) throws(CLIError) {
-    let text = indentedJSON(Array(MachineDocument(machine: machine, store: self).json.text.utf8))
-    try write(Array(text.utf8), to: folder(of: machine.name), "config.json")
+    let text = indentedJSON(Array(MachineConfigBuilder(machine: machine, store: self).json.text.utf8))
+    try writePrivateFile(Array(text.utf8), to: machineFolder(of: machine.name), "config.json")
   }
 
   /// Writes a client's certificates into a folder.
-  func save(_ keys: ClientKeys, in folder: String) throws(CLIError) {
-    for (name, bytes) in keys.files { try write(bytes, to: folder, name) }
+  func save(_ keys: ClientTLSFiles, in folder: String) throws(CLIError) {
+    for (name, bytes) in keys.files { try writePrivateFile(bytes, to: folder, name) }
   }
 
   /// Writes a file that only its owner can access: directories get mode 0700 and files 0600.
-  private func write(_ bytes: [UInt8], to folder: String, _ name: String) throws(CLIError) {
+  private func writePrivateFile(_ bytes: [UInt8], to folder: String, _ name: String) throws(CLIError) {
     let path = folder + "/" + name
     if (try? host.readFile(path)) == bytes { return }
     do throws(HostFileError) {
@@ -47,17 +47,17 @@ struct MachineStore {
 
   /// Removes a machine's directory.
   func remove(_ name: String) throws(CLIError) {
-    do throws(HostFileError) { try host.remove(folder(of: name)) } catch {
-      throw CLIError("remove \(folder(of: name)): \(error.reason)")
+    do throws(HostFileError) { try host.remove(machineFolder(of: name)) } catch {
+      throw CLIError("remove \(machineFolder(of: name)): \(error.reason)")
     }
   }
 
   /// The external machines that were recorded with the driver `none`.
-  var externalMachines: [Machine] { host.list(root + "/machines").compactMap(externalMachine) }
+  var externalMachines: [Machine] { host.listDirectory(root + "/machines").compactMap(externalMachine) }
 
   /// Returns the named external machine, or nil if there is none.
   func externalMachine(_ name: String) -> Machine? {
-    guard let bytes = try? host.readFile(folder(of: name) + "/config.json"), let document = try? JSON.parse(bytes),
+    guard let bytes = try? host.readFile(machineFolder(of: name) + "/config.json"), let document = try? JSON.parse(bytes),
       document["DriverName"] == "none"
     else { return nil }
     let driver = document["Driver"]
@@ -68,7 +68,7 @@ struct MachineStore {
 }
 
 /// The TLS files for connecting to an engine: the CA certificate, client certificate and client key.
-struct ClientKeys {
+struct ClientTLSFiles {
   /// `ca.pem`, `cert.pem` and `key.pem` with their bytes.
   var files: [(name: String, bytes: [UInt8])] = []
 

@@ -28,7 +28,7 @@ struct GoFlagParser {
       if bare.isEmpty || bare.hasPrefix("-") || bare.hasPrefix("=") {
         throw UsageError(reason: "bad flag syntax: \(word)")
       }
-      let parts = String(bare).cut("=")
+      let parts = String(bare).splitOnce("=")
       let name = parts?.before ?? String(bare)
       guard let flag = flags.first(where: { $0.names.contains(name) }) else {
         throw UsageError(reason: "flag provided but not defined: -\(name)")
@@ -39,7 +39,7 @@ struct GoFlagParser {
           reason: "Cannot use two forms of the same flag: \(order[1]) \(order[0])", isTwice: true)
       }
       seen[flag.name] = name
-      values.set(flag, try value(of: flag, called: name, written: parts?.after, &rest))
+      values.set(flag, try parseValue(of: flag, called: name, written: parts?.after, &rest))
     }
     return (values, Array(rest))
   }
@@ -51,12 +51,12 @@ struct GoFlagParser {
     return try parse(Array(words[first..<end]) + words[..<first] + words[end...])
   }
 
-  private func value(
+  private func parseValue(
     of flag: MachineFlag, called name: String, written: String?, _ rest: inout ArraySlice<String>
   ) throws(UsageError) -> String {
     if flag.kind == .bool {
       guard let written else { return "true" }
-      if let value = goBool(written) { return String(value) }
+      if let value = parseGoBool(written) { return String(value) }
       throw UsageError(reason: "invalid boolean value \(written.goQuoted) for -\(name): parse error")
     }
     guard let value = written ?? rest.popFirst() else { throw UsageError(reason: "flag needs an argument: -\(name)") }

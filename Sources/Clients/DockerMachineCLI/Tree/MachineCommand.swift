@@ -14,10 +14,10 @@ struct MachineCommand: Sendable {
 
   /// All commands, in the order that the help lists them.
   static let all: [MachineCommand] = [
-    MachineQueryCommands.active, EnvCommand.config, CreateCommand.command, EnvCommand.command, InspectCommand.command,
-    MachineQueryCommands.address, MachineControl.kill, ListCommand.command, ProvisionCommands.provision,
-    ProvisionCommands.regenerate, MachineControl.restart, RemoveCommand.command, ShellCommand.command,
-    CopyCommand.command, MountCommand.command, MachineControl.start, MachineQueryCommands.status, MachineControl.stop,
+    MachineQueryCommands.active, MachineEnvCommand.config, MachineCreateCommand.command, MachineEnvCommand.command, MachineInspectCommand.command,
+    MachineQueryCommands.address, MachinePowerCommands.kill, MachineListCommand.command, ProvisionCommands.provision,
+    ProvisionCommands.regenerate, MachinePowerCommands.restart, MachineRemoveCommand.command, MachineSSHCommand.command,
+    MachineSCPCommand.command, MachineMountCommand.command, MachinePowerCommands.start, MachineQueryCommands.status, MachinePowerCommands.stop,
     ProvisionCommands.upgrade, MachineQueryCommands.url, MachineQueryCommands.version,
   ]
 
@@ -36,27 +36,27 @@ struct MachineInvocation {
 
   /// Prints the command's help to standard output and returns an error with the given message.
   func usageError(_ complaint: String) -> CLIError {
-    session.write(MachineHelp.text(of: command))
+    session.write(MachineHelp.commandHelpText(of: command))
     return CLIError(complaint)
   }
 
   /// Returns the machine named by the first argument, or the machine called `default` if there is no argument.
-  func target() throws(CLIError) -> Machine {
-    if let name = arguments.first { return try inventory.machine(name) }
-    if let machine = try inventory.find("default") { return machine }
+  func targetMachine() throws(CLIError) -> Machine {
+    if let name = arguments.first { return try inventory.requireMachine(name) }
+    if let machine = try inventory.findMachine("default") { return machine }
     throw CLIError("Error: No machine name(s) specified and no \"default\" machine exists")
   }
 
   /// Returns the machine for a command that accepts at most one name.
-  func onlyTarget() throws(CLIError) -> Machine {
+  func singleTargetMachine() throws(CLIError) -> Machine {
     if arguments.count > 1 { throw CLIError("Error: Expected one machine name as an argument") }
-    return try target()
+    return try targetMachine()
   }
 
   /// Returns the machines for a command that accepts several names. Throws the errors for all unknown names together.
-  func targets() throws(CLIError) -> [Machine] {
-    if arguments.isEmpty { return [try target()] }
-    return try mapCollectingErrors(arguments) { (name) throws(CLIError) in try inventory.machine(name) }
+  func targetMachines() throws(CLIError) -> [Machine] {
+    if arguments.isEmpty { return [try targetMachine()] }
+    return try mapCollectingErrors(arguments) { (name) throws(CLIError) in try inventory.requireMachine(name) }
   }
 
   /// Calls `body` for every element and returns the results, or throws all errors together, one per line.

@@ -6,7 +6,7 @@ import SimBase
 /// Source: codegangsta/cli `flag.go`, as docker/machine v0.16.2 vendors it.
 struct MachineFlag: Sendable {
   /// The type of a flag's value.
-  enum Kind: String, Sendable {
+  enum ValueKind: String, Sendable {
     /// No value; the flag is true if it is given.
     case bool
     /// An integer.
@@ -17,7 +17,7 @@ struct MachineFlag: Sendable {
     case list
   }
 
-  var kind: Kind
+  var kind: ValueKind
   /// The flag's names without dashes. The first is the name by which commands look it up.
   var names: [String]
   var usage: String
@@ -28,7 +28,7 @@ struct MachineFlag: Sendable {
 
   var name: String { names[0] }
 
-  init(_ kind: Kind, _ names: String..., standard: String = "", variable: String? = nil, usage: String) {
+  init(_ kind: ValueKind, _ names: String..., standard: String = "", variable: String? = nil, usage: String) {
     self.kind = kind
     self.names = names
     self.usage = usage
@@ -40,16 +40,16 @@ struct MachineFlag: Sendable {
   ///
   /// A `·` in the default stands for a space.
   init?(line: Substring) {
-    guard let (word, rest) = String(line).cut(" "), let kind = Kind(rawValue: word) else { return nil }
-    var (name, usage) = rest.cut(" ") ?? (rest, "")
+    guard let (word, rest) = String(line).splitOnce(" "), let kind = ValueKind(rawValue: word) else { return nil }
+    var (name, usage) = rest.splitOnce(" ") ?? (rest, "")
     var standard = ""
-    if let parts = name.cut("=") {
+    if let parts = name.splitOnce("=") {
       name = parts.before
       standard = parts.after.replacing("·", with: " ")
     }
     var variable: String?
     if usage.hasPrefix("$") {
-      let parts = usage.cut(" ") ?? (usage, "")
+      let parts = usage.splitOnce(" ") ?? (usage, "")
       variable = String(parts.before.dropFirst())
       usage = parts.after
     }
@@ -58,14 +58,14 @@ struct MachineFlag: Sendable {
 
   /// The flag's line in a command's help: its names and default, a tab, and its description.
   var helpLine: String {
-    func dashed(_ name: String) -> String { (name.count == 1 ? "-" : "--") + name }
-    let all = names.map(dashed).joined(separator: ", ")
+    func withDashPrefix(_ name: String) -> String { (name.count == 1 ? "-" : "--") + name }
+    let all = names.map(withDashPrefix).joined(separator: ", ")
     let value: String
     switch kind {
     case .bool: value = ""
     case .int: value = " \"\(standard.isEmpty ? "0" : standard)\""
     case .text: value = standard.isEmpty ? " " : " \"\(standard)\""
-    case .list: value = " [\(dashed(name)) option \(dashed(name)) option]"
+    case .list: value = " [\(withDashPrefix(name)) option \(withDashPrefix(name)) option]"
     }
     return all + value + "\t" + usage + (variable.map { " [$\($0)]" } ?? "")
   }
@@ -83,7 +83,7 @@ struct MachineFlags: Sendable {
       standards[flag.name] = flag.standard
       guard let text = flag.variable.flatMap(environment), !text.isEmpty else { continue }
       switch flag.kind {
-      case .bool: if let value = goBool(text) { given[flag.name] = [String(value)] }
+      case .bool: if let value = parseGoBool(text) { given[flag.name] = [String(value)] }
       case .int: if Int(text) != nil { given[flag.name] = [text] }
       case .text: given[flag.name] = [text]
       case .list: given[flag.name] = text.split(separator: ",").map { $0.trimmed() }
@@ -99,13 +99,13 @@ struct MachineFlags: Sendable {
   }
 
   func isOn(_ name: String) -> Bool { given[name]?.last == "true" }
-  func text(_ name: String) -> String { given[name]?.last ?? standards[name] ?? "" }
-  func list(_ name: String) -> [String] { given[name] ?? [] }
-  func int(_ name: String) -> Int { Int(text(name)) ?? 0 }
+  func stringValue(_ name: String) -> String { given[name]?.last ?? standards[name] ?? "" }
+  func allValues(_ name: String) -> [String] { given[name] ?? [] }
+  func intValue(_ name: String) -> Int { Int(stringValue(name)) ?? 0 }
 }
 
 /// Parses a boolean as Go's `strconv.ParseBool` does.
-func goBool(_ text: String) -> Bool? {
+func parseGoBool(_ text: String) -> Bool? {
   switch text {
   case "1", "t", "T", "true", "TRUE", "True": true
   case "0", "f", "F", "false", "FALSE", "False": false

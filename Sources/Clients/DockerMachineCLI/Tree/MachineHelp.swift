@@ -9,22 +9,22 @@ enum MachineHelp {
   static let helpUsage = "Shows a list of commands or help for one command"
 
   /// Returns the text of `docker-machine COMMAND --help`.
-  static func text(of command: MachineCommand) -> String {
+  static func commandHelpText(of command: MachineCommand) -> String {
     var text = "Usage: docker-machine \(command.name)\(command.flags.isEmpty ? "" : " [OPTIONS]") [arg...]\n\n"
     text += command.usage
     if !command.description.isEmpty { text += "\n\nDescription:\n   \(command.description)" }
     if !command.flags.isEmpty {
       text += "\n\nOptions:\n   " + command.flags.map { "\n   " + $0.helpLine }.joined()
     }
-    return tabbed(text + "\n")
+    return alignWithTabs(text + "\n")
   }
 
   /// Returns the text of `docker-machine --help`. `program` is the base name under which it was invoked.
-  static func text(program: String, in host: any CLIHost) -> String {
-    let options = MachineSession.flags(in: host).map { $0.helpLine + "\n  " }.joined()
+  static func rootHelpText(program: String, in host: any CLIHost) -> String {
+    let options = MachineSession.globalFlags(in: host).map { $0.helpLine + "\n  " }.joined()
     let commands = (MachineCommand.all.map { "\($0.name)\t\($0.usage)" } + ["help\t" + helpUsage])
       .map { $0 + "\n  " }.joined()
-    return tabbed(
+    return alignWithTabs(
       """
       Usage: \(program) [OPTIONS] COMMAND [arg...]
 
@@ -47,7 +47,7 @@ enum MachineHelp {
   /// Aligns what follows a line's tab with more tabs, to columns of eight.
   ///
   /// Source: Go `text/tabwriter` with a tab for padding.
-  private static func tabbed(_ text: String) -> String {
+  private static func alignWithTabs(_ text: String) -> String {
     let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
     var result: [String] = []
     var start = 0

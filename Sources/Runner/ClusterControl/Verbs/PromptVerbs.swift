@@ -23,7 +23,7 @@ package struct PromptVerbs: ParsableCommand {
 
   /// Runs a command line, and returns its exit status. `names` are the values that `--name` may have for this lab.
   package static func run(
-    _ words: [String], on backend: any ClusterBackend, named names: [String], for program: any CLIHost & Waiter,
+    _ words: [String], on backend: any ClusterBackend, named names: [String], for program: any CLIHost & BlockingWaiter,
     onlyLooking: Bool
   ) -> Int {
     do {

@@ -70,12 +70,12 @@ package final class InputReader {
   /// Returns the names of a folder's entries, or nil if the folder does not exist.
   func list(_ folder: String) -> [String]? {
     let folder = absolute(folder)
-    if let machine, machine.isFolder(folder) { recorded.folders[folder] = machine.list(folder) }
+    if let machine, machine.isFolder(folder) { recorded.folders[folder] = machine.listDirectory(folder) }
     return recorded.folders[folder]
   }
 
   func variable(_ name: String) -> String? {
-    if let value = machine?.environment(name) { recorded.variables[name] = value }
+    if let value = machine?.environmentVariable(name) { recorded.variables[name] = value }
     return recorded.variables[name]
   }
 }

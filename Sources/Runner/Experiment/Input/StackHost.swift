@@ -45,13 +45,13 @@ final class StackHost: CLIHost {
     }
   }
 
-  func environment(_ name: String) -> String? {
+  func environmentVariable(_ name: String) -> String? {
     let value = variables[name] ?? input.variable(name)
     if value == nil, !unsetVariables.contains(name) { unsetVariables.append(name) }
     return value
   }
 
-  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
+  func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     guard let engine else { throw EngineUnreachableError(reason: "there is no engine yet") }
     return engine
   }
@@ -65,8 +65,8 @@ final class StackHost: CLIHost {
 
   func fileExists(_ path: String) -> Bool { substitutes.contains(path) || input.recorded.files.contains(path) }
   func isFolder(_ path: String) -> Bool { input.recorded.folders.contains(path) }
-  func list(_ folder: String) -> [String] { input.recorded.folders[folder] ?? [] }
-  func mode(_ path: String) -> UInt16? { nil }
+  func listDirectory(_ folder: String) -> [String] { input.recorded.folders[folder] ?? [] }
+  func fileMode(_ path: String) -> UInt16? { nil }
 
   private static let readOnly: HostFileError = HostFileError(reason: "read-only file system")
   func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) { throw Self.readOnly }

@@ -56,7 +56,7 @@ package struct Census: Equatable {
 }
 
 /// Lets the experiment's own docker commands wait on the backend's clock.
-final class TestbedWaiter: Waiter {
+final class TestbedWaiter: BlockingWaiter {
   private let testbed: any Testbed
 
   init(_ testbed: any Testbed) { self.testbed = testbed }

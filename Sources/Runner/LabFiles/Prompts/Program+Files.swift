@@ -7,7 +7,7 @@ extension Program {
   private var files: MachineFiles { shell.files }
 
   var workingDirectory: String { command.directory }
-  func environment(_ name: String) -> String? { command.environment[name] }
+  func environmentVariable(_ name: String) -> String? { command.environment[name] }
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
     if absolute(path) == "/dev/null" { return [] }
@@ -30,7 +30,7 @@ extension Program {
     }
   }
 
-  func mode(_ path: String) -> UInt16? { files.tree.entry(absolute(path))?.mode }
+  func fileMode(_ path: String) -> UInt16? { files.tree.entry(absolute(path))?.mode }
 
   func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) {
     do { try files.tree.setMode(absolute(path), mode) } catch {
@@ -47,7 +47,7 @@ extension Program {
 
   func fileExists(_ path: String) -> Bool { files.tree.exists(absolute(path)) }
   func isFolder(_ path: String) -> Bool { files.tree.isDirectory(absolute(path)) }
-  func list(_ folder: String) -> [String] { (try? files.tree.listDirectory(absolute(folder))) ?? [] }
+  func listDirectory(_ folder: String) -> [String] { (try? files.tree.listDirectory(absolute(folder))) ?? [] }
 
   private func absolute(_ path: String) -> String { FileTree.absolutePath(path, from: command.directory) }
 }

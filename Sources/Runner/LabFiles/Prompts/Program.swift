@@ -19,7 +19,7 @@ final class Program {
   private(set) var isInterrupted: Bool = false
   /// Whether the shell has stopped waiting for the program.
   private(set) var isAbandoned: Bool = false
-  private var exchanges: [any EngineExchange] = []
+  private var exchanges: [any EngineHTTPExchange] = []
   private var fed: [UInt8] = []
   private var fedCount: Int = 0
   private var terminals: [CLIStream] = []
@@ -145,7 +145,7 @@ final class Program {
   /// Returns an engine client. On a node it is always the node's own engine. On the laptop it is the node with the
   /// given address, or else the first node. The laptop uses its own engine if the lab began without nodes, or if
   /// `docker cp` names a node.
-  func client(for address: String?) throws(EngineUnreachableError) -> any EngineClient {
+  func makeEngineClient(for address: String?) throws(EngineUnreachableError) -> any EngineClient {
     if address == Self.laptopAddress { return client(of: .laptop) }
     if place != .laptop { return client(of: place) }
     if let address, address.hasPrefix("tcp://"), let ip = IPv4Address(String(address.dropFirst(6).prefix { $0 != ":" }))
@@ -174,7 +174,7 @@ final class Program {
   }
 }
 
-extension Program: Waiter {
+extension Program: BlockingWaiter {
   var date: Timestamp { backend.date }
 
   func wait(until condition: @escaping () -> Bool) -> Bool {

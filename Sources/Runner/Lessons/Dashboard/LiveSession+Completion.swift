@@ -34,7 +34,7 @@ extension LiveSession {
     case "docker-machine": return rest.isEmpty ? [] : backend.nodeNames
     case "docker-compose": return choices(for: word, after: ["docker", "compose"] + rest, at: place)
     case "docker":
-      switch Completion(after: rest, wantsFlag: word.hasPrefix("-"), plugins: [ComposeCommandLine.outline]) {
+      switch DockerShellCompletion(after: rest, wantsFlag: word.hasPrefix("-"), plugins: [ComposeCommandLine.outline]) {
       case .words(let words): return words
       case .names(let kind): return names(of: kind, at: place) ?? paths(word, at: place)
       }
