@@ -144,11 +144,11 @@ import Testing
     var space = AddressSpace(blocks)
     var held: [PoolID] = []
     for _ in 0..<80 {
-      switch rng.below(3) {
+      switch rng.nextBelow(3) {
       case 0 where !held.isEmpty: space.releasePool(held.remove(at: rng.int(in: 0..<held.count)))
       case 1:
-        let base = IPv4Address(raw: 10 << 24 | UInt32(rng.below(4)) << 15 | UInt32(rng.below(16)) << 7)
-        let wanted = IPv4Subnet(containing: base, prefixLength: 20 + Int(rng.below(8)))
+        let base = IPv4Address(raw: 10 << 24 | UInt32(rng.nextBelow(4)) << 15 | UInt32(rng.nextBelow(16)) << 7)
+        let wanted = IPv4Subnet(containing: base, prefixLength: 20 + Int(rng.nextBelow(8)))
         let fits = !held.contains { $0.subnet.overlaps(wanted) }
         let got = base.raw == 10 << 24 ? nil : try? space.requestPool(subnet: wanted.description)
         if base.raw != 10 << 24 { #expect((got != nil) == fits) }

@@ -68,13 +68,13 @@ import Testing
   @Test("the ID allocator agrees with a simple set-based model", arguments: 0..<16 as Range<UInt64>)
   func twin(seed: UInt64) throws {
     var rng = SeededRNG(seed: seed, label: "ids")
-    let lower = UInt32(rng.below(70))
-    let range = lower...lower + UInt32(rng.below(200))
+    let lower = UInt32(rng.nextBelow(70))
+    let range = lower...lower + UInt32(rng.nextBelow(200))
     var space = IntegerAllocator(range)
     var twin = NaiveIDSpace(range: range)
     for _ in 0..<600 {
-      let number = lower + UInt32(rng.below(210))
-      switch rng.below(8) {
+      let number = lower + UInt32(rng.nextBelow(210))
+      switch rng.nextBelow(8) {
       case 0, 1, 2:
         let isSerial = rng.chance(3, in: 4)
         #expect((try? space.allocate(isSerial: isSerial)) == twin.takeAny(in: range, isSerial: isSerial))

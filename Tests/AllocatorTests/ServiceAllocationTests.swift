@@ -256,7 +256,7 @@ extension Rig<Allocator> {
     ])
     for round in 1...60 {
       let n = 1 + rng.int(in: 0..<6)
-      switch rng.below(9) {
+      switch rng.nextBelow(9) {
       case 0 where rig.service(n) == nil:
         rig.also([.put(service(n, on: [n % 3 + 1], ports: rng.chance(1, in: 2) ? [port(80)] : []))])
       case 1:

@@ -92,7 +92,7 @@ import Testing
   @Test("a bake target can use another target as its base without that being an image") func linkedTargets() throws {
     let base = try #require(shop.build("FROM busybox\nENV A=b\n", to: nil).image)
     #expect(try shop.get("/images/json").array?.count == 1)
-    let metadata: JSON = ["containerimage.config": .string(Base64.text(Array(base.utf8)))]
+    let metadata: JSON = ["containerimage.config": .string(Base64.encode(Array(base.utf8)))]
     let build = shop.build(
       "FROM base\nRUN echo $A\n", ["context:base": "input:0-b", "input-metadata:0-b": metadata.text])
     #expect(build.output == "b\n")

@@ -30,9 +30,9 @@ import Testing
   private static func authority(_ label: String) -> (certificate: String, key: String) {
     var rng = SeededRNG(seed: 9, label: label)
     let key = P256.PrivateKey(rng: &rng)
-    let der = DER.sequence(DER.integer([1]), DER.octets(key.bytes))
+    let der = DER.sequence(DER.integer([1]), DER.octetString(key.bytes))
     return (
-      AuthorityCertificate.makeRootPEM(key: key, serial: [7], at: .zero), PEM.text("EC PRIVATE KEY", der)
+      AuthorityCertificate.makeRootPEM(key: key, serial: [7], at: .zero), PEM.encode("EC PRIVATE KEY", der)
     )
   }
 
@@ -53,13 +53,13 @@ import Testing
     let next = try #require(after.nextRootCA)
     #expect(after.rootCA == before.rootCA && after.joinTokens == before.joinTokens)
     #expect(after.signingCA == next && next.digest != before.rootCA.digest)
-    let block = try #require(PEM.blocks(in: after.crossSigned).first)
+    let block = try #require(PEM.parseBlocks(in: after.crossSigned).first)
     let parts = try #require(DERValue(block.bytes)).parts
     let signature = try #require(DERValue(Array(parts[2].content.dropFirst()))).parts
     let publicKey = try #require(AuthorityCertificate.parseBundle(in: before.rootCA.certificate)?.first?.publicKeyBits)
     func number(_ value: DERValue) -> [UInt8] { Array(value.content.drop { $0 == 0 }) }
     #expect(
-      P256.isValid(
+      P256.isValidSignature(
         r: number(signature[0]), s: number(signature[1]), ofDigest: SHA256.digest(parts[0].encoding), by: publicKey))
   }
 
@@ -90,7 +90,7 @@ import Testing
     let leader = RootRotationTests.leader()
     let root = try #require(leader.store.cluster?.value.rootCA)
     #expect(RootRotationTests.update(leader) { $0.forceRotate = 1 } == nil)
-    let key = PEM.text("EC PRIVATE KEY", DER.sequence(DER.integer([1]), DER.octets(root.key)))
+    let key = PEM.encode("EC PRIVATE KEY", DER.sequence(DER.integer([1]), DER.octetString(root.key)))
     let answer = RootRotationTests.update(leader) {
       ($0.signingCACert, $0.signingCAKey, $0.forceRotate) = (root.certificate, key, 1)
     }

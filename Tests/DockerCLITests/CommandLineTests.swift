@@ -67,7 +67,7 @@ struct CommandLineTests {
     let record = Array("{\"Name\":\"lab\",\"Endpoints\":{\"docker\":{\"Host\":\"tcp://c:1\"}}}".utf8)
     func withContext(_ host: FakeHost) {
       host.files["/root/.docker/config.json"] = Array("{\"currentContext\":\"lab\"}".utf8)
-      host.files["/root/.docker/contexts/meta/\(SHA256.hex("lab"))/meta.json"] = record
+      host.files["/root/.docker/contexts/meta/\(SHA256.hexDigest("lab"))/meta.json"] = record
     }
     #expect(address(GlobalOptions(host: "tcp://h:1")) { $0.variables["DOCKER_HOST"] = "tcp://e:1" } == "tcp://h:1")
     #expect(

@@ -15,7 +15,7 @@ extension MiniEngine {
     switch method {
     case "HEAD":
       let facts = JSON.object([.init("name", .string(name)), .init("mode", .int(isFolder ? 1 << 31 : 0o644))])
-      let header = HTTPHeader("X-Docker-Container-Path-Stat", Base64.text(Array(facts.text.utf8)))
+      let header = HTTPHeader("X-Docker-Container-Path-Stat", Base64.encode(Array(facts.text.utf8)))
       return EngineResponse(status: 200, headers: [header])
     case "PUT":
       for item in TarArchive(body)?.items ?? [] {

@@ -73,7 +73,7 @@ final class MiniEngine: EngineClient {
 
   private func create(_ name: String, _ document: JSON) -> EngineResponse {
     if !hasImage { return refusal(404, "No such image: docker:dind") }
-    let id = SHA256.hex(name)
+    let id = SHA256.hexDigest(name)
     if containers.contains(id) { return refusal(409, "Conflict. The container name \"/\(name)\" is already in use") }
     containers[id] = Container(name: name, body: document)
     return answer(["Id": .string(id), "Warnings": []], status: 201)

@@ -116,7 +116,7 @@ private func meta(_ json: JSON) -> ObjectMeta {
   meta.updatedAt = instant(json["UpdatedAt"])
   return meta
 }
-private func bytes(_ json: JSON) -> [UInt8] { Base64.bytes(text(json)) ?? [] }
+private func bytes(_ json: JSON) -> [UInt8] { Base64.decode(text(json)) ?? [] }
 private func driver(_ json: JSON) -> Driver? {
   json.isNull ? nil : Driver(name: text(json["Name"]), options: json["Options"].isNull ? nil : labels(json["Options"]))
 }

@@ -39,7 +39,7 @@ import Testing
     let items = try #require(TarArchive(out.body)).items
     #expect(items.map(\.path) == ["/note"] && items[0].kind == .file(Array("hi\n".utf8)))
     let stat = try bench.ask("HEAD", "/containers/c1/archive?path=/tmp/note")
-    let told = try JSON.parse(Base64.bytes(stat.header("X-Docker-Container-Path-Stat") ?? "") ?? [])
+    let told = try JSON.parse(Base64.decode(stat.header("X-Docker-Container-Path-Stat") ?? "") ?? [])
     #expect(told["name"] == "note" && told["size"] == 3 && told["mode"] == 0o600)
     #expect(
       try bench.refusal("GET", "/containers/c1/archive?path=/nope")

@@ -39,7 +39,7 @@ import Testing
   @Test("a config template sees an environment variable's expanded value, not its template") func templates() throws {
     var bench = try EngineAPIFixture.swarm()
     let config: JSON = [
-      "Name": "c", "Data": .string(Base64.text(Array("T={{env \"T\"}}".utf8))), "Templating": ["Name": "golang"],
+      "Name": "c", "Data": .string(Base64.encode(Array("T={{env \"T\"}}".utf8))), "Templating": ["Name": "golang"],
     ]
     let id = try #require(try bench.post("/configs/create", config, expecting: 201)["ID"].string)
     let container: JSON = [

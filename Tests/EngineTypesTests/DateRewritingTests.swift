@@ -6,7 +6,7 @@ import Testing
 @Suite struct DateRewritingTests {
   let epoch = Epoch(zero: Timestamp(unixNanoseconds: 1_800_000_000_500_000_000))
 
-  func rewritten(_ target: String) -> String { DateRewriting.rewrite(EngineRequest("GET", target), with: epoch).target }
+  func rewritten(_ target: String) -> String { RequestDateRewriter.rewrite(EngineRequest("GET", target), with: epoch).target }
 
   @Test(
     "dates in a query are rewritten as seconds since the simulation's epoch",
@@ -35,9 +35,9 @@ import Testing
   @Test("absolute dates in a prune filter are shifted in both filter encodings, and durations are not")
   func filters() throws {
     for json in [#"{"until":{"1800000010":true}}"#, #"{"until":["1800000010","2h"],"label":["a=b"]}"#] {
-      let target = rewritten("/containers/prune?filters=" + DateRewriting.percentEncoded(json))
+      let target = rewritten("/containers/prune?filters=" + RequestDateRewriter.percentEncoded(json))
       let value = try #require(target.split(separator: "=").last)
-      let moved = String(decoding: DateRewriting.percentDecoded(String(value)), as: UTF8.self)
+      let moved = String(decoding: RequestDateRewriter.percentDecoded(String(value)), as: UTF8.self)
       #expect(moved == json.replacing("1800000010", with: "9.500000000"))
     }
   }

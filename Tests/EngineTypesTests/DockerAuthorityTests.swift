@@ -4,11 +4,11 @@ import SimBase
 import Testing
 
 @Suite struct DockerAuthorityTests {
-  private static let authority = DockerAuthority(.seed(5))
+  private static let authority = DockerCertificateAuthority(.seed(5))
 
   /// The pieces of a certificate: what is signed, the algorithm, the signature.
   private static func parts(_ pem: String) throws -> [DERValue] {
-    let block = try #require(PEM.blocks(in: pem).first)
+    let block = try #require(PEM.parseBlocks(in: pem).first)
     return try #require(DERValue(block.bytes)).parts
   }
 
@@ -20,9 +20,9 @@ import Testing
   }
 
   @Test("the same seed gives the same certificate files, and another seed or label gives different ones") func seeds() {
-    let again = DockerAuthority(.seed(5))
+    let again = DockerCertificateAuthority(.seed(5))
     #expect(again == DockerAuthorityTests.authority && again.client == DockerAuthorityTests.authority.client)
-    let all = [again, DockerAuthority(.seed(6)), DockerAuthority(.secret("5"))]
+    let all = [again, DockerCertificateAuthority(.seed(6)), DockerCertificateAuthority(.secret("5"))]
     #expect(Set(all.map(\.certificate)).count == 3 && Set(all.map(\.client.privateKey)).count == 3)
   }
 
@@ -30,20 +30,20 @@ import Testing
     let authority = DockerAuthorityTests.authority
     let ca = try DockerAuthorityTests.parts(authority.certificate)[0].parts
     let key = try #require(ca[6].parts.last).content.dropFirst()
-    let server = authority.server(names: ["node1"], addresses: [])
+    let server = authority.serverCredentials(names: ["node1"], addresses: [])
     for pem in [authority.certificate, server.certificate, authority.client.certificate] {
       let parts = try DockerAuthorityTests.parts(pem)
       let signature = try #require(DERValue(Array(parts[2].content.dropFirst()))).parts
       func number(_ value: DERValue) -> [UInt8] { Array(value.content.drop { $0 == 0 }) }
       #expect(
-        P256.isValid(
+        P256.isValidSignature(
           r: number(signature[0]), s: number(signature[1]), ofDigest: SHA256.digest(parts[0].encoding), by: Array(key)))
       #expect(Array(parts[0].parts[3].encoding) == Array(ca[5].encoding))
     }
   }
 
   @Test("a server is certified for its own names and addresses, localhost, docker and 127.0.0.1") func names() throws {
-    let server = DockerAuthorityTests.authority.server(
+    let server = DockerAuthorityTests.authority.serverCredentials(
       names: ["node1", "localhost"], addresses: [IPv4Address(192, 168, 99, 100), IPv4Address(127, 99, 0, 1)])
     let names = try #require(try DockerAuthorityTests.content(DER.subjectAlternativeName, of: server.certificate)).parts
     let texts = names.filter { $0.tag == 0x82 }.map { String(decoding: $0.content, as: UTF8.self) }
@@ -61,7 +61,7 @@ import Testing
 
   @Test("each private key matches its certificate") func keys() throws {
     let client = DockerAuthorityTests.authority.client
-    let block = try #require(PEM.blocks(in: client.privateKey).first)
+    let block = try #require(PEM.parseBlocks(in: client.privateKey).first)
     let outer = try #require(DERValue(block.bytes)).parts
     let inner = try #require(DERValue(Array(outer[2].content))).parts
     let key = try #require(P256.PrivateKey(Array(inner[1].content)))
@@ -70,7 +70,7 @@ import Testing
   }
 
   @Test("docker:dind certificates are at the paths that its entrypoint script would use") func files() {
-    let files = DockerAuthorityTests.authority.files(names: ["3f2a"], addresses: [IPv4Address(172, 18, 0, 2)])
+    let files = DockerAuthorityTests.authority.certificateFiles(names: ["3f2a"], addresses: [IPv4Address(172, 18, 0, 2)])
     #expect(
       files.map(\.path) == ["ca/key.pem", "ca/cert.pem"]
         + ["server", "client"].flatMap { role in

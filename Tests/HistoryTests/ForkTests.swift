@@ -42,7 +42,7 @@ import World
 
   @Test("replaying recorded inputs at their original times reproduces the history") func replay() throws {
     for seed in Self.seeds {
-      let lab = try StandardHistory.run(seed: seed, recorder: TraceRecorder(keepsLines: false))
+      let lab = try DeterminismScenario.run(seed: seed, recorder: TraceRecorder(keepsLines: false))
       let recorder = try #require(lab.recorder)
       #expect(recorder.inputs.count > 8)
       var world = World(lab.world.plan)
@@ -55,9 +55,9 @@ import World
   @Test("a diverging history is detected at the first event that differs") func difference()
     throws
   {
-    let mine = try #require(StandardHistory.run(seed: 1, recorder: TraceRecorder()).recorder)
-    let same = try #require(StandardHistory.run(seed: 1, recorder: TraceRecorder()).recorder)
-    let other = try #require(StandardHistory.run(seed: 2, recorder: TraceRecorder()).recorder)
+    let mine = try #require(DeterminismScenario.run(seed: 1, recorder: TraceRecorder()).recorder)
+    let same = try #require(DeterminismScenario.run(seed: 1, recorder: TraceRecorder()).recorder)
+    let other = try #require(DeterminismScenario.run(seed: 2, recorder: TraceRecorder()).recorder)
     #expect(mine.lines == same.lines && mine.firstDifference(from: same) == nil)
     let first = try #require(mine.firstDifference(from: other))
     #expect(first.mine.number == first.theirs.number && first.mine.number < 50)

@@ -35,10 +35,10 @@ import Testing
     var spec = ServiceSpec()
     spec.mode = .global
     spec.update = UpdateConfig()
-    #expect(StormTimeouts.update(of: spec, nodeCount: 6) == .seconds(120))
-    #expect(StormTimeouts.recovery(nodeCount: 6) == .seconds(600))
-    let update = StormTimeouts.update(of: spec, nodeCount: 100)
+    #expect(StormTimeouts.updateTimeout(of: spec, nodeCount: 6) == .seconds(120))
+    #expect(StormTimeouts.recoveryTimeout(nodeCount: 6) == .seconds(600))
+    let update = StormTimeouts.updateTimeout(of: spec, nodeCount: 100)
     #expect(update > .seconds(100 * 5))
-    #expect(StormTimeouts.recovery(nodeCount: 100) > update + update)
+    #expect(StormTimeouts.recoveryTimeout(nodeCount: 100) > update + update)
   }
 }

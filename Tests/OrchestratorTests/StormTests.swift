@@ -13,7 +13,7 @@ struct StormTests {
   @Test("no invariant is violated during a storm, and the orchestrator converges afterwards", arguments: 0..<16)
   func storm(seed: UInt64) {
     var rng = SeededRNG(seed: seed, label: "storm")
-    var rig = Rig(latency: .milliseconds(Int64(rng.below(30) + 1)))
+    var rig = Rig(latency: .milliseconds(Int64(rng.nextBelow(30) + 1)))
     rig.rng = rng.forked("rig")
     var broken: [String] = []
     rig.invariant = { store, now in broken += violations(store).map { "\(now): \($0)" } }
@@ -60,7 +60,7 @@ struct StormTests {
   ) {
     let service = rng.pick(services)
     let node = rng.pick(nodes)
-    switch (rng.below(16), service, node) {
+    switch (rng.nextBelow(16), service, node) {
     case (0...1, _, _) where services.count < 5: services.append(addService(&rig, &rng))
     case (2...4, let service?, _): change(service, &rig, &rng)
     case (5, let service?, _): rig.rollBack(service)
@@ -97,11 +97,11 @@ struct StormTests {
   private func addService(_ rig: inout Rig, _ rng: inout SeededRNG) -> ServiceID {
     let mode =
       rng.pick([
-        ServiceMode.replicated(replicas: rng.below(7)), .global, .replicatedJob(maxConcurrent: 2, totalCompletions: 4),
+        ServiceMode.replicated(replicas: rng.nextBelow(7)), .global, .replicatedJob(maxConcurrent: 2, totalCompletions: 4),
         .globalJob,
       ]) ?? .global
     let condition = rng.pick([RestartCondition.any, .onFailure, .none]) ?? .any
-    let attempts = mode.isJob ? 0 : rng.below(4)
+    let attempts = mode.isJob ? 0 : rng.nextBelow(4)
     let image = rng.pick(images) ?? "runs"
     return rig.addService(mode, image: image) {
       $0.setRestart {
@@ -116,17 +116,17 @@ struct StormTests {
     var rng = rng.forked("change \(rig.now)")
     let image = rng.pick(images) ?? "runs"
     rig.update(id) { spec in
-      switch rng.below(4) {
-      case 0: if case .replicated = spec.mode { spec.mode = .replicated(replicas: rng.below(8)) }
+      switch rng.nextBelow(4) {
+      case 0: if case .replicated = spec.mode { spec.mode = .replicated(replicas: rng.nextBelow(8)) }
       case 1: if rng.chance(1, in: 2) { spec.constrain("node.labels.disk!=hdd") } else { spec.task.placement = nil }
       default: spec.setImage(image)
       }
       if spec.mode.isJob { return }
       spec.setUpdate {
-        $0.parallelism = rng.below(3)
+        $0.parallelism = rng.nextBelow(3)
         $0.order = startsFirst(id) ? .startFirst : .stopFirst
         $0.failureAction = rng.pick([.pause, .continue, .rollback]) ?? .pause
-        $0.delay = .seconds(Int64(rng.below(3)))
+        $0.delay = .seconds(Int64(rng.nextBelow(3)))
       }
     }
   }

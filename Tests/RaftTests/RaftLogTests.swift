@@ -31,9 +31,9 @@ import Testing
     var log = log(of: twin)
     var term: UInt64 = 1
     for _ in 0..<60 {
-      switch rng.below(6) {
+      switch rng.nextBelow(6) {
       case 0, 1:
-        term += rng.below(2)
+        term += rng.nextBelow(2)
         let from = UInt64(rng.int(in: twin.committed..<twin.terms.count + 1)) + 1
         let new = Array(repeating: term, count: rng.int(in: 1..<300))
         twin.terms = Array(twin.terms.prefix(Int(from) - 1)) + new
@@ -45,7 +45,7 @@ import Testing
       case 3:
         if log.applied == 0 { continue }
         let at = UInt64(rng.int(in: 1..<Int(log.applied) + 1))
-        let kept = UInt64(rng.below(300))
+        let kept = UInt64(rng.nextBelow(300))
         guard let atTerm = log.term(at: at) else { continue }
         let isNew = at > log.snapshot?.index ?? 0
         let snapshot = Snapshot(index: at, term: atTerm, voters: [1], membership: RaftMembership())
@@ -53,7 +53,7 @@ import Testing
         #expect(isAdopted == isNew)
         if isNew && at > kept { twin.first = max(twin.first, at - kept + 1) }
       case 4 where rng.chance(1, in: 4):
-        let index = twin.last + UInt64(rng.below(50)) + 1
+        let index = twin.last + UInt64(rng.nextBelow(50)) + 1
         log.restore(Snapshot(index: index, term: term, voters: [1], membership: RaftMembership()))
         log.markSnapshotApplied(at: index)
         twin.terms += Array(repeating: term, count: Int(index - twin.last))
@@ -62,7 +62,7 @@ import Testing
       }
       #expect(log.firstIndex == twin.first && log.lastIndex == twin.last && log.committed == UInt64(twin.committed))
       for _ in 0..<10 {
-        let index = rng.below(twin.last + 5)
+        let index = rng.nextBelow(twin.last + 5)
         #expect(log.term(at: index) == twin.term(index), "seed \(seed), index \(index)")
       }
     }
@@ -95,7 +95,7 @@ import Testing
   func hints(seed: UInt64) {
     var rng = SeededRNG(seed: seed, label: "hint")
     var terms: [UInt64] = []
-    for _ in 0..<rng.int(in: 1..<20) { terms.append((terms.last ?? 1) + rng.below(3)) }
+    for _ in 0..<rng.int(in: 1..<20) { terms.append((terms.last ?? 1) + rng.nextBelow(3)) }
     let log = log(of: ReferenceLog(terms: terms))
     for index in 0...UInt64(terms.count) {
       for term in 0...(terms.last ?? 0) + 1 {

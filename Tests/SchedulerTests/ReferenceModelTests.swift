@@ -51,7 +51,7 @@ private struct RandomWorld {
       let state = box.value.status.state
       guard state >= .assigned, state <= .running, rng.chance(1, in: 4) else { continue }
       var task = box.value
-      switch rng.below(6) {
+      switch rng.nextBelow(6) {
       case 0: task.desiredState = .shutdown
       case 1: task.status.state = .running
       case 2, 3:
@@ -70,7 +70,7 @@ private struct RandomWorld {
       changes.append(.put(randomNode(Int(box.value.id.raw))))
     }
     for service in services where rng.chance(2, in: 3) {
-      for _ in 0..<(1 + rng.below(9)) { changes.append(.put(randomTask(of: service))) }
+      for _ in 0..<(1 + rng.nextBelow(9)) { changes.append(.put(randomTask(of: service))) }
     }
     rig.commit(changes)
     let end = rig.now + (rng.chance(1, in: 5) ? .minutes(4) : .seconds(20))
@@ -90,8 +90,8 @@ private struct RandomWorld {
         node.spec.annotations.labels[label] = rng.pick(values)
       }
       if rng.chance(1, in: 2) { node.description?.engineLabels["disk"] = "ssd" }
-      node.description?.resources.nanoCPUs = Int64(rng.below(6))
-      node.description?.resources.memoryBytes = Int64(rng.below(40))
+      node.description?.resources.nanoCPUs = Int64(rng.nextBelow(6))
+      node.description?.resources.memoryBytes = Int64(rng.nextBelow(40))
       // An amount that shrinks below what is in use is forgotten by the original; the twin only counts.
       node.description?.resources.generic = [.discrete(kind: "gpu", value: Int64(n % 5))]
       node.description?.os = rng.chance(1, in: 5) ? "windows" : "linux"
@@ -106,13 +106,13 @@ private struct RandomWorld {
       if rng.chance(1, in: 2) { placement.preferences.append("node.labels.zone") }
       if rng.chance(1, in: 3) { placement.preferences.append("engine.labels.disk") }
       if rng.chance(1, in: 4) { placement.preferences.append("node.labels.rack") }
-      if rng.chance(1, in: 4) { placement.maxReplicas = 1 + rng.below(3) }
+      if rng.chance(1, in: 4) { placement.maxReplicas = 1 + rng.nextBelow(3) }
       if rng.chance(1, in: 4) { placement.platforms = [Platform(architecture: "", os: "linux")] }
       spec.task.placement = placement
       if rng.chance(1, in: 2) {
         var wanted = Resources()
-        wanted.nanoCPUs = Int64(rng.below(2))
-        wanted.memoryBytes = Int64(rng.below(9))
+        wanted.nanoCPUs = Int64(rng.nextBelow(2))
+        wanted.memoryBytes = Int64(rng.nextBelow(9))
         if rng.chance(1, in: 3) { wanted.generic = [.discrete(kind: "gpu", value: 1)] }
         spec.task.resources = ResourceRequirements()
         spec.task.resources?.reservations = wanted

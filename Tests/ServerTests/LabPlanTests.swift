@@ -55,7 +55,7 @@ import Testing
 
   @Test(
     "names that could leave their folder, or hide in it, are refused", arguments: ["", "..", "a/b", ".x", "-n", "ä"])
-  func badNames(name: String) { #expect(throws: LabError.self) { try LabName.check(name, "lab") } }
+  func badNames(name: String) { #expect(throws: LabError.self) { try LabName.validate(name, "lab") } }
 
   @Test("a node that is not there is named together with those that are")
   func unknownNode() {

@@ -26,7 +26,7 @@ import Testing
       ["Host": "127.99.0.1:2375", "Origin": "http://localhost:3000", "Sec-Fetch-Site": "cross-site"],
     ])
   func guests(headers: [String: String]) {
-    #expect(pages.refusal(of: HTTPHeaders(headers.map { ($0.key, $0.value) })) == nil)
+    #expect(pages.rejectionReason(of: HTTPHeaders(headers.map { ($0.key, $0.value) })) == nil)
   }
 
   @Test(
@@ -41,7 +41,7 @@ import Testing
       ["Host": "127.99.0.1:2375", "Sec-Fetch-Site": "cross-site"],
     ])
   func strangers(headers: [String: String]) throws {
-    let reason = try #require(pages.refusal(of: HTTPHeaders(headers.map { ($0.key, $0.value) })))
+    let reason = try #require(pages.rejectionReason(of: HTTPHeaders(headers.map { ($0.key, $0.value) })))
     #expect(reason.includes("this lab"))
   }
 

@@ -86,7 +86,7 @@ import Testing
       if try waiting.append(bytes[...]) { list += bytes } else { #expect(list.count + bytes.count > 100) }
       #expect(waiting.count == list.count)
       if list.isEmpty { continue }
-      let next = Array(try waiting.next(rng.int(in: 1..<61)).readableBytesView)
+      let next = Array(try waiting.dequeue(rng.int(in: 1..<61)).readableBytesView)
       #expect(!next.isEmpty && next[...] == list.prefix(next.count))
       list.removeFirst(next.count)
     }

@@ -22,20 +22,20 @@ final class SmallService: HTTPService {
     let count = path.firstIndex(of: "=").flatMap { Int(path[path.index(after: $0)...]) } ?? 0
     switch path.prefix(while: { $0 != "?" && $0 != "=" }) {
     case "_ping":
-      connection.answer(
+      connection.sendResponse(
         EngineResponse(status: 200, headers: [HTTPHeader("Api-Version", "1.50"), HTTPHeader("Ostype", "linux")]),
         Array("OK".utf8))
-    case "echo" where request.method == "POST": connection.answer(EngineResponse(status: 200), request.body)
+    case "echo" where request.method == "POST": connection.sendResponse(EngineResponse(status: 200), request.body)
     case "json" where request.target.hasSuffix("/exec/echo/json"):
-      connection.answer(EngineResponse(status: 200), Array(#"{"ID":"echo","Running":false,"ExitCode":0}"#.utf8))
+      connection.sendResponse(EngineResponse(status: 200), Array(#"{"ID":"echo","Running":false,"ExitCode":0}"#.utf8))
     case "json" where request.target.hasSuffix("/containers/echo/json"):
-      connection.answer(
+      connection.sendResponse(
         EngineResponse(status: 200), Array(#"{"Id":"echo","State":{"Running":true},"Config":{"Tty":false}}"#.utf8))
-    case "json": connection.answer(EngineResponse(status: 200), Array("[]".utf8))
-    case "exec": connection.answer(EngineResponse(status: 201), Array(#"{"Id":"echo"}"#.utf8))
+    case "json": connection.sendResponse(EngineResponse(status: 200), Array("[]".utf8))
+    case "exec": connection.sendResponse(EngineResponse(status: 201), Array(#"{"Id":"echo"}"#.utf8))
     case "start", "attach": connection.beginStreaming(EngineResponse(status: 101))
-    case "big": connection.answer(EngineResponse(status: 200), [UInt8](repeating: 0x62, count: count))
-    default: connection.answer(EngineResponse(status: 404), Array(#"{"message":"page not found"}"#.utf8))
+    case "big": connection.sendResponse(EngineResponse(status: 200), [UInt8](repeating: 0x62, count: count))
+    default: connection.sendResponse(EngineResponse(status: 404), Array(#"{"message":"page not found"}"#.utf8))
     }
   }
 
@@ -45,18 +45,18 @@ final class SmallService: HTTPService {
     connection.send([1, 0, 0, 0] + length + bytes)
   }
 
-  func closedWriting(_ connection: HTTPConnection) {
+  func clientClosedWriting(_ connection: HTTPConnection) {
     received(Array("bye\n".utf8), from: connection)
-    connection.end()
+    connection.endStream()
   }
 
   func clientDisconnected(_ connection: HTTPConnection) {}
-  func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) { behindCount += isBehind ? 1 : 0 }
+  func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) { behindCount += isBehind ? 1 : 0 }
 }
 
 /// A TLS door on the loopback interface with a `SmallService` behind it.
 final class SmallEndpoint {
-  static let authority = DockerAuthority(.seed(7))
+  static let authority = DockerCertificateAuthority(.seed(7))
   let port: Int
   private let watchdog: Watchdog
   private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
@@ -69,7 +69,7 @@ final class SmallEndpoint {
     watchdog = Watchdog(file: file, line: line)
     let credentials =
       credentials
-      ?? SmallEndpoint.authority.server(names: ["node1"], addresses: [IPv4Address(127, 99, 0, 1)])
+      ?? SmallEndpoint.authority.serverCredentials(names: ["node1"], addresses: [IPv4Address(127, 99, 0, 1)])
     let loop = group.next()
     let service = try loop.submit { NIOLoopBound(SmallService(log: log), eventLoop: loop) }.wait()
     let bootstrap = TLSListener(on: loop) { credentials }.bootstrap(

@@ -31,8 +31,8 @@ private struct Pair {
 }
 
 @Suite struct TLSTests {
-  static let authority = DockerAuthority(.seed(3))
-  static let server = authority.server(names: ["node1"], addresses: [IPv4Address(192, 168, 99, 100)])
+  static let authority = DockerCertificateAuthority(.seed(3))
+  static let server = authority.serverCredentials(names: ["node1"], addresses: [IPv4Address(192, 168, 99, 100)])
 
   static func heard(by session: TLSSession) -> String {
     var text = ""
@@ -83,7 +83,7 @@ private struct Pair {
       try failure(own, "node2") == verification + "certificate is valid for docker, localhost, node1, not node2")
     #expect(try failure(own, "node1") == nil)
     #expect(
-      try failure(DockerAuthority(.seed(4)).client, "node1") == verification
+      try failure(DockerCertificateAuthority(.seed(4)).client, "node1") == verification
         + "certificate signed by unknown authority")
     var nobody = own
     (nobody.certificate, nobody.privateKey) = ("", "")

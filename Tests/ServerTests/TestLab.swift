@@ -133,7 +133,7 @@ final class TestLab {
   func replayedHash() throws -> UInt64 {
     let past = try past()
     let world = ServedEchoWorld()
-    _ = try Replay(world: world, build: Build.identity, report: { _ in }).run(past.records, to: .zero)
+    _ = try Replay(world: world, build: BuildInfo.identity, report: { _ in }).run(past.records, to: .zero)
     return world.traceHash()
   }
 }

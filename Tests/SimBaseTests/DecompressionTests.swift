@@ -15,7 +15,7 @@ import Testing
     "every gzip member is decompressed within the size limit, and corrupt data is rejected",
     arguments: zip(CompressionFormat.allCases, samples))
   func members(format: CompressionFormat, sample: String) throws {
-    let packed = try #require(Base64.bytes(sample))
+    let packed = try #require(Base64.decode(sample))
     let twice = packed + packed + [0, 0, 0, 0]
     #expect(try CompressionFormat.decompress(twice, limit: 600) == Self.plain + Self.plain)
     var flipped = packed

@@ -31,9 +31,9 @@ import Testing
     let digest = SHA256.digest(message.utf8)
     let signature = key.signature(ofDigest: digest)
     #expect(hexText(signature.r) == r && hexText(signature.s) == s)
-    #expect(P256.isValid(r: signature.r, s: signature.s, ofDigest: digest, by: key.publicKey))
+    #expect(P256.isValidSignature(r: signature.r, s: signature.s, ofDigest: digest, by: key.publicKey))
     let other = SHA256.digest("\(message).".utf8)
-    #expect(!P256.isValid(r: signature.r, s: signature.s, ofDigest: other, by: key.publicKey))
+    #expect(!P256.isValidSignature(r: signature.r, s: signature.s, ofDigest: other, by: key.publicKey))
   }
 
   @Test("what any key signs can be verified with its public key, and not with another's") func anyKey() {
@@ -41,8 +41,8 @@ import Testing
     let (key, other) = (P256.PrivateKey(rng: &rng), P256.PrivateKey(rng: &rng))
     let digest = rng.bytes(32)
     let (r, s) = key.signature(ofDigest: digest)
-    #expect(P256.isValid(r: r, s: s, ofDigest: digest, by: key.publicKey))
-    #expect(!P256.isValid(r: r, s: s, ofDigest: digest, by: other.publicKey))
+    #expect(P256.isValidSignature(r: r, s: s, ofDigest: digest, by: key.publicKey))
+    #expect(!P256.isValidSignature(r: r, s: s, ofDigest: digest, by: other.publicKey))
   }
 
   @Test("zero and the group order are rejected as private keys") func badKeys() {

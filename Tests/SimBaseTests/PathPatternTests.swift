@@ -16,20 +16,20 @@ import Testing
   }
 
   @Test("the last matching line of an ignore file decides whether a path is excluded") func ignoring() {
-    let file = IgnoreFile("# no\nignored\n ./spaced \n!ignored/sub/kept\n*.md\n!README.md\n")
+    let file = DockerIgnoreFile("# no\nignored\n ./spaced \n!ignored/sub/kept\n*.md\n!README.md\n")
     #expect(file.excludes("ignored") && file.excludes("ignored/sub/other") && file.excludes("spaced"))
     #expect(!file.excludes("ignored/sub/kept") && !file.excludes("other"))
     #expect(file.excludes("NOTES.md") && !file.excludes("README.md") && !file.excludes("d/NOTES.md"))
-    #expect(file.hasExceptions && !IgnoreFile("a\n").hasExceptions && IgnoreFile("#\n\n").isEmpty)
+    #expect(file.hasExceptions && !DockerIgnoreFile("a\n").hasExceptions && DockerIgnoreFile("#\n\n").isEmpty)
   }
 
   @Test("an ignore file saved on Windows excludes the same files") func windows() {
     let text = "# no\nsecret\n*.log\n!b.log\n"
-    let wide = SavedText(text.utf8.reduce(into: [0xFF, 0xFE]) { $0 += [$1, 0] }).text
+    let wide = DecodedTextFile(text.utf8.reduce(into: [0xFF, 0xFE]) { $0 += [$1, 0] }).text
     for other in [
       text, text.replacing("\n", with: "\r\n"), "\u{FEFF}" + text, "\u{FEFF}secret\r\n*.log\r\n!b.log", wide,
     ] {
-      let file = IgnoreFile(other)
+      let file = DockerIgnoreFile(other)
       #expect(file.excludes("secret") && file.excludes("a.log") && !file.excludes("b.log") && !file.excludes("no"))
     }
   }

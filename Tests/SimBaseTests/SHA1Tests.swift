@@ -17,6 +17,6 @@ import Testing
 
   @Test("the WebSocket handshake key gives the accept value in the RFC's example") func handshake() {
     let key = "dGhlIHNhbXBsZSBub25jZQ==258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
-    #expect(Base64.text(SHA1.digest(Array(key.utf8))) == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
+    #expect(Base64.encode(SHA1.digest(Array(key.utf8))) == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
   }
 }

@@ -14,7 +14,7 @@ import Testing
         "248d6a61d20638b8e5c026930c3e6039a33ce45964ff2167f6ecedd419db06c1"
       ),
     ])
-  func vectors(text: String, digest: String) { #expect(SHA256.hex(text) == digest) }
+  func vectors(text: String, digest: String) { #expect(SHA256.hexDigest(text) == digest) }
 
   @Test("a million characters hashed in chunks give the same digest as in one piece") func million() {
     var sha = SHA256()

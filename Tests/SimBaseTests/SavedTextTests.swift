@@ -10,23 +10,23 @@ import Testing
       [0xFE, 0xFF, 0, 0x61, 0, 0x0A, 0, 0xF6], [0x61, 0, 0x0A, 0, 0xF6, 0],
     ] as [[UInt8]])
   func forms(bytes: [UInt8]) {
-    #expect(SavedText(bytes).text == "a\nö")
-    #expect(SavedText(bytes).bytes == bytes)
+    #expect(DecodedTextFile(bytes).text == "a\nö")
+    #expect(DecodedTextFile(bytes).bytes == bytes)
   }
 
   @Test("a file truncated at any offset round-trips without losing a byte") func cutOff() {
     let bytes: [UInt8] = [0xFF, 0xFE, 0x3D, 0xD8, 0, 0xDE, 0x0D, 0, 0x0A, 0, 0x0A, 0x0A]
-    for count in 0...bytes.count { #expect(SavedText(Array(bytes[..<count])).bytes == Array(bytes[..<count])) }
+    for count in 0...bytes.count { #expect(DecodedTextFile(Array(bytes[..<count])).bytes == Array(bytes[..<count])) }
   }
 
   @Test("a Latin-1 line is reported, and does not affect other lines") func guessing() {
-    let saved = SavedText(Array("ö\n".utf8) + [0x80, 0xF6])
+    let saved = DecodedTextFile(Array("ö\n".utf8) + [0x80, 0xF6])
     #expect(saved.text == "ö\n€ö")
     #expect(saved.firstGuessedLine == 2)
   }
 
   @Test("inserted lines use the encoding of the preceding line, or are not saved") func replacing() {
-    var saved = SavedText([0xE9, 0x0D, 0x0A, 0x61, 0x0A, 0x62])
+    var saved = DecodedTextFile([0xE9, 0x0D, 0x0A, 0x61, 0x0A, 0x62])
     let results = [saved.replace(1..<2, with: ["…"]), saved.replace(1..<2, with: ["✔"])]
     #expect(results == [true, false])
     #expect(saved.bytes == [0xE9, 0x0D, 0x0A, 0x85, 0x0D, 0x0A, 0x62])

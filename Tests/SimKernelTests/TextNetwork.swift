@@ -39,7 +39,7 @@ struct TextNetwork {
     let duration = words.lazy.compactMap { Duration(parsing: $0) }.first ?? .zero
     switch (verb, connection, address, owner) {
     case ("listen", _, let address?, let owner?): network.listen(owner, at: address)
-    case ("unlisten", _, let address?, let owner?): network.unlisten(owner, at: address)
+    case ("unlisten", _, let address?, let owner?): network.stopListening(owner, at: address)
     case ("dial", _, let address?, _): lines.append("c\(network.dial(from: hosts[0], to: address, at: now).number)")
     case ("send", let id?, _, _): for word in words[2...] { network.send(word, on: id, from: hosts[0], at: now) }
     case ("flood", let id?, _, _):

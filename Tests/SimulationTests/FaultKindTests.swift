@@ -130,7 +130,7 @@ import World
   {
     var lab = try Simulation.makeSwarm(managers: 1, workers: 0, seed: 3, checker: nil)
     try chaos("fill-disk manager1", &lab)
-    let data = JSON.string(Base64.text([UInt8](repeating: 65, count: 450_000)))
+    let data = JSON.string(Base64.encode([UInt8](repeating: 65, count: 450_000)))
     let stored = try (1...200).prefix {
       try lab.sendJSONRequest("POST", "/configs/create", ["Name": .string("c\($0)"), "Data": data], at: manager).status < 300
     }

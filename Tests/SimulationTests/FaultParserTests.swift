@@ -66,17 +66,17 @@ import Testing
   @Test("target selectors compose: counts, percentages, majorities and minorities of other selectors") func composed()
     throws
   {
-    var targets = FaultTargets(world)
-    #expect(try targets.hosts("all").count == 3)
-    #expect(try targets.hosts("one(all)").count == 1)
-    #expect(try targets.hosts("majority(all)").count == 2 && targets.hosts("minority(all)").count == 1)
-    #expect(try targets.hosts("random(2, worker*)") == [HostID(1), HostID(2)])
-    #expect(try targets.hosts("random(30%,all)").count == 1)
-    #expect(try targets.hosts("one(one(worker2))") == [HostID(2)])
+    var targets = FaultTargetResolver(world)
+    #expect(try targets.resolveHosts("all").count == 3)
+    #expect(try targets.resolveHosts("one(all)").count == 1)
+    #expect(try targets.resolveHosts("majority(all)").count == 2 && targets.resolveHosts("minority(all)").count == 1)
+    #expect(try targets.resolveHosts("random(2, worker*)") == [HostID(1), HostID(2)])
+    #expect(try targets.resolveHosts("random(30%,all)").count == 1)
+    #expect(try targets.resolveHosts("one(one(worker2))") == [HostID(2)])
     // The same instant draws the same, as a replay must.
-    var again = FaultTargets(world)
-    var first = FaultTargets(world)
-    #expect(try again.hosts("one(all)") == first.hosts("one(all)"))
+    var again = FaultTargetResolver(world)
+    var first = FaultTargetResolver(world)
+    #expect(try again.resolveHosts("one(all)") == first.resolveHosts("one(all)"))
   }
 }
 
@@ -165,18 +165,18 @@ import Testing
 
   @Test("the leader, followers, workers and task selectors resolve against the current state") func roles() throws {
     var lab = try Simulation.makeSwarm(managers: 3, workers: 1, seed: 3)
-    var targets = FaultTargets(lab.world)
+    var targets = FaultTargetResolver(lab.world)
     let leader = try #require(lab.leader)
-    #expect(try targets.hosts("leader") == [leader] && targets.hosts("followers").count == 2)
-    #expect(try targets.hosts("workers") == [HostID(3)])
+    #expect(try targets.resolveHosts("leader") == [leader] && targets.resolveHosts("followers").count == 2)
+    #expect(try targets.resolveHosts("workers") == [HostID(3)])
     let body: JSON = [
       "Name": "web", "TaskTemplate": ["ContainerSpec": ["Image": "nginx"]], "Mode": ["Replicated": ["Replicas": 1]],
     ]
     _ = try lab.sendJSONRequest("POST", "/services/create", body, at: leader)
     lab.advance(by: .seconds(10))
-    var later = FaultTargets(lab.world)
-    let host = try #require(later.hosts("node-of(web.1)").first)
+    var later = FaultTargetResolver(lab.world)
+    let host = try #require(later.resolveHosts("node-of(web.1)").first)
     #expect(lab.world[host].engine.containers.contains { $0.state.isRunning })
-    #expect(throws: FaultParser.ParseError.self) { try later.hosts("node-of(api)") }
+    #expect(throws: FaultParser.ParseError.self) { try later.resolveHosts("node-of(api)") }
   }
 }

@@ -96,7 +96,7 @@ struct DockerdTests {
   func certificates() throws {
     let (manager, other) = (try Daemon(command, "m"), try Daemon(command, "w"))
     func isCertified(as role: String) -> Bool {
-      PEM.blocks(in: other.credential("swarm-node.crt")).first?.bytes.contains(DER.printable(role)) ?? false
+      PEM.parseBlocks(in: other.credential("swarm-node.crt")).first?.bytes.contains(DER.printableString(role)) ?? false
     }
     func update(_ path: String, _ spec: JSON) throws {
       try eventually("no other write comes between") {

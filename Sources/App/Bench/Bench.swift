@@ -50,13 +50,13 @@ import World
 
   private static func history(_ count: UInt64) throws {
     for seed in 1...max(1, count) {
-      let world = try StandardHistory.run(seed: seed).world
+      let world = try DeterminismScenario.run(seed: seed).world
       print("\(seed) \(world.traceHex) \(world.handledEvents)")
     }
   }
 
   private static func events(_ seed: UInt64) throws {
-    let lab = try StandardHistory.run(seed: seed, recorder: TraceRecorder())
+    let lab = try DeterminismScenario.run(seed: seed, recorder: TraceRecorder())
     for line in lab.recorder?.lines ?? [] { print(line) }
   }
 

@@ -53,7 +53,7 @@ final class ClassListener {
         address.port == 0 ? bootstrap.bind(host: address.host, port: 0) : loop.makeFailedFuture(error)
       }
       .flatMapErrorThrowing { error in
-        let reason = (error as? IOError).map { systemText($0.errnoCode) } ?? "\(error)"
+        let reason = (error as? IOError).map { errnoMessage($0.errnoCode) } ?? "\(error)"
         throw LabError.cannotListen(address.description, reason: reason + ". Choose another address with --listen")
       }
       .flatMapThrowing { [self] channel in

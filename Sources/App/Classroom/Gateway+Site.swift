@@ -58,7 +58,7 @@ extension Gateway {
       let path = isOwn ? location.urlParts.path : location
       // Anything else could lead the browser to the teacher's own machine.
       guard path.hasPrefix("/") || !path.contains(":") else {
-        return client.refuse(502, "the service redirects to \(location), which is outside this port")
+        return client.sendErrorAndClose(502, "the service redirects to \(location), which is outside this port")
       }
       headers.append(HTTPHeader("Location", path.hasPrefix("/") ? root + path.dropFirst() : "./" + path))
     }
@@ -70,6 +70,6 @@ extension Gateway {
       }
       body = Array(text.utf8)
     }
-    client.answer(EngineResponse(status: answer.status < 200 ? 502 : answer.status, headers: headers), body)
+    client.sendResponse(EngineResponse(status: answer.status < 200 ? 502 : answer.status, headers: headers), body)
   }
 }

@@ -16,7 +16,7 @@ extension Gateway {
       withReport(for: client) { report in
         var head = EngineResponse.page("text/csv; charset=utf-8")
         head.headers.append(HTTPHeader("Content-Disposition", "attachment; filename=results.csv"))
-        client.answer(head, Array(report.csv.utf8))
+        client.sendResponse(head, Array(report.csv.utf8))
       }
     case ("POST", "joins"):
       guard let isOpen = try request.object["open"].bool else {

@@ -108,9 +108,9 @@ final class Gateway: HTTPService {
     if !lab.byteLimit.tryConsume(bytes.count + 64) || !call.write(bytes) { call.cancel() }
   }
 
-  func closedWriting(_ client: HTTPConnection) { clientDisconnected(client) }
+  func clientClosedWriting(_ client: HTTPConnection) { clientDisconnected(client) }
   func clientDisconnected(_ client: HTTPConnection) { relay(of: client)?.call.cancel() }
-  func fellBehind(_ client: HTTPConnection, _ isBehind: Bool) { relay(of: client)?.call.setReading(!isBehind) }
+  func backpressureChanged(_ client: HTTPConnection, _ isBehind: Bool) { relay(of: client)?.call.setReading(!isBehind) }
   var unreadLimit: Int { 4 << 20 }
   var log: (String) -> Void { CurrentProcess.log }
   var date: Timestamp { WallClock.system.date() }

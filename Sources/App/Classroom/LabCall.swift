@@ -67,8 +67,8 @@ final class LabCall: ChannelInboundHandler {
     onBytes = client.send
     onEnd = { isWhole in
       done()
-      if client.isWaiting { return client.refuse(502, "the lab has stopped") }
-      if isWhole { client.end() } else { client.drop() }
+      if client.isWaiting { return client.sendErrorAndClose(502, "the lab has stopped") }
+      if isWhole { client.endStream() } else { client.closeImmediately() }
     }
     send(request)
   }

@@ -7,13 +7,13 @@ import OSSupport
 extension LabOption {
   /// Returns the lab's folder, whether or not the lab exists.
   func folder() throws -> LabFolder {
-    try LabName.check(name, "lab")
+    try LabName.validate(name, "lab")
     return try LabFolders.current().lab(name)
   }
 
   /// Returns the lab's folder, and throws if the lab does not exist.
   func existing() throws -> LabFolder {
-    try LabName.check(name, "lab")
+    try LabName.validate(name, "lab")
     return try LabFolders.current().existing(name)
   }
 

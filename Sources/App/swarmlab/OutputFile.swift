@@ -44,7 +44,7 @@ struct OutputFile {
   /// Atomically replaces the file by one of mode 0600, so that a failure leaves the old one. A pipe or a device is written to.
   func replace(with bytes: [UInt8]) throws(OutputFileError) {
     if isSpecial { return try write(bytes) }
-    var draft = Array((Files.folder(of: path) + "/.swarmlab-XXXXXX").utf8CString)
+    var draft = Array((Files.parentFolder(of: path) + "/.swarmlab-XXXXXX").utf8CString)
     let file = mkstemp(&draft)
     if file < 0 { throw lastError }
     do throws(OutputFileError) {

@@ -10,7 +10,7 @@ import OSSupport
 /// Creates the links to built-in programs in the folder that `swarmlab shell` adds to the PATH.
 enum ShellPrograms {
   /// The folder of this binary. It comes last in the PATH, so that `swarmlab` is found after `down` has removed the lab's links.
-  static let ownFolder: String = Files.folder(of: Terminal.executable)
+  static let ownFolder: String = Files.parentFolder(of: Terminal.executable)
 
   /// Links the built-in docker and docker-compose into the lab's folder if the user lacks them. docker-machine is always linked,
   /// because the real one would create machines outside the lab.

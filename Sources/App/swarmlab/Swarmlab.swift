@@ -22,7 +22,7 @@ struct Swarmlab: ParsableCommand {
         eval "$(swarmlab env manager1)"
         docker node ls
       """,
-    version: Build.version + (QuickBuild.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
+    version: BuildInfo.version + (QuickBuild.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
     subcommands: [Serve.self, TerminalsVerb.self, Renew.self, ShardVerb.self, Manual.self],
     groupedSubcommands: [
       CommandGroup(

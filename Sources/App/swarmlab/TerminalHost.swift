@@ -46,14 +46,14 @@ final class TerminalHost: CLIHost {
   }
 
   func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
-    do { try Files.makeFolder(Files.folder(of: path), mode: 0o777) } catch {
+    do { try Files.makeFolder(Files.parentFolder(of: path), mode: 0o777) } catch {
       throw HostFileError(reason: TerminalHost.reason(error))
     }
     do { try OutputFile(path: path).write(bytes) } catch { throw HostFileError(reason: error.reason) }
   }
 
   func replaceFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
-    try makeFolder(Files.folder(of: path))
+    try makeFolder(Files.parentFolder(of: path))
     do { try OutputFile(path: path).replace(with: bytes) } catch { throw HostFileError(reason: error.reason) }
   }
 

@@ -13,8 +13,8 @@ struct UserFile {
   let path: String
 
   /// Reads the text, whatever its encoding and line endings.
-  func read() throws -> SavedText {
-    SavedText(try BuiltInLabs.substitute(for: path).map(BuiltInLabs.bytes) ?? Files.read(path))
+  func read() throws -> DecodedTextFile {
+    DecodedTextFile(try BuiltInLabs.fallbackFileName(for: path).map(BuiltInLabs.bytes) ?? Files.read(path))
   }
 
   /// Reads the text of a YAML file, which must be Unicode. Like docker, it guesses no other encoding.

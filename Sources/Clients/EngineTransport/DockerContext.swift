@@ -11,7 +11,7 @@ package struct DockerContext {
 
   /// Loads the named context, or returns nil if it does not exist.
   package init?(named name: String) {
-    let id = SHA256.hex(name)
+    let id = SHA256.hexDigest(name)
     let endpoint = Self.readConfigFile("contexts/meta/\(id)/meta.json")["Endpoints"]["docker"]
     let tls = "\(Self.folder)/contexts/tls/\(id)/docker"
     guard let host = name == "default" ? "unix:///var/run/docker.sock" : endpoint["Host"].string else { return nil }

@@ -108,7 +108,7 @@ package final class SocketEndpoint: @unchecked Sendable {
     let cause = (error as? NIOConnectionError)?.connectionErrors.first?.error ?? error
     let words: String =
       switch cause {
-      case let error as IOError: "connect: " + systemText(error.errnoCode)
+      case let error as IOError: "connect: " + errnoMessage(error.errnoCode)
       case SocketAddressError.unixDomainSocketPathTooLong: "connect: invalid argument"
       case is NIOConnectionError: "no such host"
       case is ChannelError: "i/o timeout"

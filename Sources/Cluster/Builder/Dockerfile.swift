@@ -34,7 +34,7 @@ public struct Dockerfile: Sendable {
 
   /// Decodes a Dockerfile's bytes. UTF-16 is not converted, so that it is rejected, as a real engine would reject it.
   public static func decodeText(of bytes: [UInt8]) -> String {
-    let saved = SavedText(bytes)
+    let saved = DecodedTextFile(bytes)
     return saved.encoding == .latin1 ? saved.text : String(decoding: bytes, as: UTF8.self)
   }
 
@@ -58,7 +58,7 @@ public struct Dockerfile: Sendable {
     _ text: String, _ directives: inout DockerfileDirectives
   ) throws(DockerfileError) -> [TokenizedInstruction] {
     var found: [TokenizedInstruction] = []
-    var rest = SavedText.lines(of: text)[...]
+    var rest = DecodedTextFile.lines(of: text)[...]
     let count = rest.count
     var isTooLong = false
     func nextLine() -> String? {

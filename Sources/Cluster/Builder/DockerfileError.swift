@@ -23,6 +23,6 @@ public struct DockerfileError: Error, Hashable, Sendable {
   ///
   /// Source: moby/buildkit `util/suggest/error.go`.
   static func spellingHint(for word: String, among known: [String]) -> String {
-    nearest(to: word, among: known).map { " (did you mean \($0)?)" } ?? ""
+    closestMatch(to: word, among: known).map { " (did you mean \($0)?)" } ?? ""
   }
 }

@@ -28,7 +28,7 @@ public struct BuildFileCopier: Sendable {
   /// The permissions of the copied files, in `chmod` syntax.
   public var mode: String?
   /// The patterns of the files to skip.
-  public var excluded = IgnoreFile("")
+  public var excluded = DockerIgnoreFile("")
 
   /// Creates a copy operation that reads from `source`.
   public init(from source: FileTree, isFromContext: Bool, isAddition: Bool, owner: UserIdentity?) {
@@ -66,7 +66,7 @@ public struct BuildFileCopier: Sendable {
         throw CopyError("\(name) failed: \(error.message.lowercased())")
       }
     }
-    return digests.count == 1 ? digests[0] : "multi:" + SHA256.hex(digests.joined(separator: ","))
+    return digests.count == 1 ? digests[0] : "multi:" + SHA256.hexDigest(digests.joined(separator: ","))
   }
 
   /// Copies one path to an absolute target, with BuildKit's error messages. Returns a digest of the copied content.

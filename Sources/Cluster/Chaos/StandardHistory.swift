@@ -8,40 +8,40 @@ import World
 
 /// A fixed run for comparing the determinism of builds, processes or machines: a swarm forms, runs a service, loses its
 /// leader, gets it back, and scales.
-public enum StandardHistory {
+public enum DeterminismScenario {
   /// Runs three managers and two workers for 150 virtual seconds, and returns the final simulation.
   public static func run(
     seed: UInt64, checker: InvariantChecker? = nil, recorder: TraceRecorder? = nil
   ) throws(SwarmSetupError) -> Simulation {
     var lab = try Simulation.makeSwarm(managers: 3, workers: 2, seed: seed, checker: checker, recorder: recorder)
-    attempt("POST", "/services/create", service(replicas: 4), of: &lab)
+    sendIgnoringErrors("POST", "/services/create", webServiceSpec(replicas: 4), of: &lab)
     lab.advance(by: .seconds(10))
     let first = lab.leader ?? HostID(0)
     lab.applyFault(.kill(first))
     lab.advance(by: .seconds(60))
     lab.applyFault(.restart(first))
     lab.advance(by: .seconds(20))
-    scale(to: 7, of: &lab)
+    scaleWebService(to: 7, of: &lab)
     lab.advance(by: .seconds(60))
     return lab
   }
 
-  private static func service(replicas: Int64) -> JSON {
+  private static func webServiceSpec(replicas: Int64) -> JSON {
     [
       "Name": "web", "TaskTemplate": ["ContainerSpec": ["Image": "nginx"]],
       "Mode": ["Replicated": ["Replicas": .int(replicas)]],
     ]
   }
 
-  private static func scale(to replicas: Int64, of lab: inout Simulation) {
-    let found = attempt("GET", "/services/web", nil, of: &lab)
+  private static func scaleWebService(to replicas: Int64, of lab: inout Simulation) {
+    let found = sendIgnoringErrors("GET", "/services/web", nil, of: &lab)
     let version = found["Version"]["Index"].int ?? 0
-    attempt("POST", "/services/web/update?version=\(version)", service(replicas: replicas), of: &lab)
+    sendIgnoringErrors("POST", "/services/web/update?version=\(version)", webServiceSpec(replicas: replicas), of: &lab)
   }
 
   /// Sends an API request to the leader and ignores errors, because a failure is part of the run too.
   @discardableResult
-  private static func attempt(_ method: String, _ path: String, _ body: JSON?, of lab: inout Simulation) -> JSON {
+  private static func sendIgnoringErrors(_ method: String, _ path: String, _ body: JSON?, of lab: inout Simulation) -> JSON {
     (try? lab.sendJSONRequest(method, path, body, at: lab.leader ?? HostID(0)))?.json ?? .null
   }
 }

@@ -8,7 +8,7 @@ extension Storm {
   ///
   /// Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (`ddmin`).
   public static func shrink(_ plan: StormPlan) throws(SwarmSetupError) -> StormPlan? {
-    guard let wanted = try outcome(plan) else { return nil }
+    guard let wanted = try runAndIdentifyFailure(plan) else { return nil }
     var best = plan
     var kept = plan.only ?? Array(1...plan.steps)
     var size = (kept.count + 1) / 2
@@ -18,7 +18,7 @@ extension Storm {
         let fewer = Array(kept[..<start] + kept[min(start + size, kept.count)...])
         var candidate = plan
         candidate.only = fewer
-        if try outcome(candidate) == wanted {
+        if try runAndIdentifyFailure(candidate) == wanted {
           kept = fewer
           best = candidate
         } else {
@@ -32,7 +32,7 @@ extension Storm {
 
   /// Runs a storm and returns the first violated invariant, an empty string if the swarm does not recover, or nil if
   /// clean.
-  private static func outcome(_ plan: StormPlan) throws(SwarmSetupError) -> String? {
+  private static func runAndIdentifyFailure(_ plan: StormPlan) throws(SwarmSetupError) -> String? {
     var storm = try Storm(plan)
     let report = storm.run()
     return report.isClean ? nil : report.violations.first?.invariant.rawValue ?? ""

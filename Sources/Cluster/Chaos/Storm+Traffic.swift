@@ -24,7 +24,7 @@ extension Storm {
   }
 
   /// Requests port 8080 on every node whose tasks behind it are listening, and returns a message for each failure.
-  mutating func lostRequests() -> [String] {
+  mutating func probePublishedPort() -> [String] {
     var lost: [String] = []
     for host in lab.world.hosts where lab.world[host].isUp && lab.isPortServed(8080, at: host) {
       let report = lab.runCommand(Storm.curlCommand(lab.world[host].ip, 8080), at: .outside)

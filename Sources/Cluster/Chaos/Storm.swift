@@ -50,14 +50,14 @@ public struct Storm: Sendable {
     report = StormReport(plan)
     users.startsFirst = plan.startsFirst
     users.isWide = plan.isWide
-    users.prepare(&lab)
+    users.createInitialObjects(&lab)
   }
 
   /// Runs all steps, heals all faults and waits for the swarm to recover. `between` is called after each step, so that
   /// a test can inspect or damage the cluster.
   public mutating func run(between: (inout Storm) -> Void = { _ in }) -> StormReport {
     while step() { between(&self) }
-    heal()
+    healAllFaults()
     awaitRecovery(between: between)
     return report
   }
@@ -94,7 +94,7 @@ public struct Storm: Sendable {
   }
 
   /// Heals all faults.
-  public mutating func heal() {
+  public mutating func healAllFaults() {
     while let last = broken.popLast() { healFault(last) }
     for brief in lab.world.faults.active { lab.applyFault(.healFault(brief.id)) }
     lab.checkAllInvariants()
@@ -103,19 +103,19 @@ public struct Storm: Sendable {
 
   /// Waits until the swarm has converged to its desired state or the timeout expires, then completes the report.
   public mutating func awaitRecovery(between: (inout Storm) -> Void = { _ in }) {
-    let end = lab.now + StormTimeouts.recovery(nodeCount: lab.world.hosts.count)
+    let end = lab.now + StormTimeouts.recoveryTimeout(nodeCount: lab.world.hosts.count)
     let start = lab.now
     var unmet = ["the swarm was never asked"]
     while lab.now < end, !unmet.isEmpty, lab.checker?.violations.isEmpty != false {
       lab.advance(by: .seconds(1))
       between(&self)
       users.collectResponses(&lab)
-      users.rescue(&lab)
-      users.repair(&lab)
+      users.performManualRecovery(&lab)
+      users.sendRepairRequests(&lab)
       recordRescues()
-      unmet = users.unmet(lab)
+      unmet = users.unmetExpectations(lab)
       if unmet.isEmpty { unmet = ConvergenceChecker.unmetConditions(in: lab.world) }
-      if unmet.isEmpty { unmet = lostRequests() }
+      if unmet.isEmpty { unmet = probePublishedPort() }
     }
     // The swarm's state often explains why the users' repairs failed.
     if !unmet.isEmpty {
@@ -137,20 +137,20 @@ public struct Storm: Sendable {
     let hosts = lab.world.hosts
     let up = hosts.filter { lab.world[$0].isUp }
     if plan.isWide && rng.chance(2, in: 5) { return injectWideFault(hosts, &rng) }
-    switch rng.below(8) {
+    switch rng.nextBelow(8) {
     case 0, 1:
       guard let host = rng.pick(up) else { return }
       let losesPower = rng.chance(1, in: 2)
-      kill(host, losesPower ? .powerCut(host) : .kill(host), (losesPower ? FaultVerb.powerCut : .kill).word)
+      killNode(host, losesPower ? .powerCut(host) : .kill(host), (losesPower ? FaultVerb.powerCut : .kill).word)
     case 2:
       guard let leader = lab.leader else { return }
-      kill(leader, .kill(leader), "kill leader")
+      killNode(leader, .kill(leader), "kill leader")
     case 3:
       guard let host = rng.pick(hosts.filter { !broken.contains(.cut($0)) }) else { return }
       lab.applyFault(.cut(host))
       broken.append(.cut(host))
       report.cuts += 1
-      appendToLog("cut \(name(host))")
+      appendToLog("cut \(hostname(host))")
     case 4:
       guard let a = rng.pick(hosts), let b = rng.pick(hosts.filter { $0 != a }) else { return }
       partition([a], [b])
@@ -167,7 +167,7 @@ public struct Storm: Sendable {
       lab.advance(by: rng.duration(in: .milliseconds(1)..<Duration.seconds(2)))
       lab.applyFault(.restart(host))
       report.kills += 1
-      appendToLog("kill and restart \(name(host))")
+      appendToLog("kill and restart \(hostname(host))")
     default: users.disruptContainer(&lab, rng: &rng).map { appendToLog($0) }
     }
   }
@@ -175,23 +175,23 @@ public struct Storm: Sendable {
   /// Injects one of the faults that occur only in wide storms.
   private mutating func injectWideFault(_ hosts: [HostID], _ rng: inout SeededRNG) {
     guard let host = rng.pick(hosts) else { return }
-    switch rng.below(8) {
-    case 0...1: if lab.world[host].isUp { injectLasting(.freeze(host)) }
-    case 2: injectLasting(.blockPort(host, SwarmNode.managerPort))
-    case 3: injectLasting(.slow(host, rng.duration(in: .milliseconds(5)..<Duration.seconds(2))))
-    case 4: injectLasting(.lossy(host, percent: rng.int(in: 5..<60)))
+    switch rng.nextBelow(8) {
+    case 0...1: if lab.world[host].isUp { injectPersistentFault(.freeze(host)) }
+    case 2: injectPersistentFault(.blockPort(host, SwarmNode.managerPort))
+    case 3: injectPersistentFault(.slow(host, rng.duration(in: .milliseconds(5)..<Duration.seconds(2))))
+    case 4: injectPersistentFault(.lossy(host, percent: rng.int(in: 5..<60)))
     case 5:
       // This cut heals automatically.
       let duration = rng.duration(in: .seconds(1)..<Duration.seconds(40))
       if broken.contains(.cut(host)) { return }
       lab.applyFault(.cut(host), for: duration)
       report.cuts += 1
-      appendToLog("cut \(name(host)) for \(duration)")
+      appendToLog("cut \(hostname(host)) for \(duration)")
     case 6:
       let duration = rng.duration(in: .seconds(20)..<Duration.seconds(200))
       appendToLog("let \(duration) pass")
       lab.advance(by: duration)
-    default: if canWipe(host) { kill(host, .wipe(host), FaultVerb.wipe.word) }
+    default: if canWipe(host) { killNode(host, .wipe(host), FaultVerb.wipe.word) }
     }
   }
 
@@ -207,7 +207,7 @@ public struct Storm: Sendable {
     return others >= members.count / 2 + 1
   }
 
-  private mutating func injectLasting(_ fault: Fault) {
+  private mutating func injectPersistentFault(_ fault: Fault) {
     if broken.contains(.lasting(fault)) { return }
     lab.applyFault(fault)
     broken.append(.lasting(fault))
@@ -215,24 +215,24 @@ public struct Storm: Sendable {
     appendToLog(FaultParser.commandText(for: fault, in: lab.world))
   }
 
-  private mutating func kill(_ host: HostID, _ fault: Fault, _ word: String) {
+  private mutating func killNode(_ host: HostID, _ fault: Fault, _ word: String) {
     lab.applyFault(fault)
     broken.append(.down(host))
     report.kills += 1
-    appendToLog("\(word) \(name(host))")
+    appendToLog("\(word) \(hostname(host))")
   }
 
   private mutating func partition(_ some: [HostID], _ others: [HostID]) {
     // The world has one block per pair of nodes, so healing one of two overlapping partitions would affect the other.
-    let isNew = !broken.contains { if case .apart(let a, let b) = $0 { overlaps(a, b, some, others) } else { false } }
+    let isNew = !broken.contains { if case .apart(let a, let b) = $0 { partitionsOverlap(a, b, some, others) } else { false } }
     if !isNew { return }
     for a in some { for b in others { lab.applyFault(.block(a, b)) } }
     broken.append(.apart(some, others))
     report.cuts += 1
-    appendToLog("partition \(some.map(name)) | \(others.map(name))")
+    appendToLog("partition \(some.map(hostname)) | \(others.map(hostname))")
   }
 
-  private func overlaps(_ a: [HostID], _ b: [HostID], _ some: [HostID], _ others: [HostID]) -> Bool {
+  private func partitionsOverlap(_ a: [HostID], _ b: [HostID], _ some: [HostID], _ others: [HostID]) -> Bool {
     some.contains { one in
       others.contains { other in a.contains(one) && b.contains(other) || a.contains(other) && b.contains(one) }
     }
@@ -249,19 +249,19 @@ public struct Storm: Sendable {
     case .down(let host):
       lab.applyFault(.restart(host))
       report.restarts += 1
-      appendToLog("restart \(name(host))")
+      appendToLog("restart \(hostname(host))")
     case .cut(let host):
       lab.applyFault(.heal(host))
-      appendToLog("heal \(name(host))")
+      appendToLog("heal \(hostname(host))")
     case .apart(let some, let others):
       for a in some { for b in others { lab.applyFault(.unblock(a, b)) } }
-      appendToLog("join \(some.map(name)) | \(others.map(name))")
+      appendToLog("join \(some.map(hostname)) | \(others.map(hostname))")
     case .lasting(let fault):
       for active in lab.world.faults.active where active.fault == fault { lab.applyFault(.healFault(active.id)) }
       appendToLog("mend \(FaultParser.commandText(for: fault, in: lab.world))")
     }
   }
 
-  private func name(_ host: HostID) -> String { lab.world[host].hostname }
+  private func hostname(_ host: HostID) -> String { lab.world[host].hostname }
   private mutating func appendToLog(_ note: String) { log.append("\(lab.now)  step \(stepsDone): \(note)") }
 }

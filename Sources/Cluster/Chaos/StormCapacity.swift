@@ -33,7 +33,7 @@ struct StormCapacity {
   }
 
   /// Returns the service, reduced to what the cluster can run and update.
-  func fitting(_ wanted: StormService) -> StormService {
+  func reducedToFit(_ wanted: StormService) -> StormService {
     var service = wanted
     if service.constraint == Self.workerConstraint, !hasWorker { service.constraint = "" }
     guard case .replicated(let replicas) = service.mode else { return service }
@@ -49,7 +49,7 @@ struct StormCapacity {
 
   /// Returns why a service no longer fits, or nil if it fits. A promotion, a rollback or concurrent requests can cause
   /// that.
-  func obstacle(to spec: ServiceSpec) -> String? {
+  func capacityProblem(to spec: ServiceSpec) -> String? {
     if !hasWorker, spec.task.placement?.constraints.contains(Self.workerConstraint) == true {
       return "it needs a worker, and all nodes are managers"
     }

@@ -28,14 +28,14 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
     self.seed = seed
     var rng = SeededRNG(seed: seed, label: "storm/plan")
     steps = rng.int(in: 20..<60)
-    longestPause = .milliseconds(Int64(rng.below(8) + 1) * 1_500)
-    requestShare = 20 + rng.below(50)
-    healShare = 35 + rng.below(30)
+    longestPause = .milliseconds(Int64(rng.nextBelow(8) + 1) * 1_500)
+    requestShare = 20 + rng.nextBelow(50)
+    healShare = 35 + rng.nextBelow(30)
     startsFirst = rng.chance(1, in: 2)
-    isWide = StormPlan.drawsWide(seed)
+    isWide = StormPlan.isWideByDefault(seed)
   }
 
-  private static func drawsWide(_ seed: UInt64) -> Bool {
+  private static func isWideByDefault(_ seed: UInt64) -> Bool {
     var rng = SeededRNG(seed: seed, label: "storm/breadth")
     return rng.chance(1, in: 2)
   }
@@ -51,7 +51,7 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
     var words = ["swarmlab", "chaos", "storm", "--seed", "\(seed)"]
     if managers != 3 { words += ["--managers", "\(managers)"] }
     if workers != 3 { words += ["--workers", "\(workers)"] }
-    if isWide != StormPlan.drawsWide(seed) { words.append(isWide ? "--wide" : "--narrow") }
+    if isWide != StormPlan.isWideByDefault(seed) { words.append(isWide ? "--wide" : "--narrow") }
     if let only { words += ["--only", only.map(String.init).joined(separator: ",")] }
     return words.joined(separator: " ")
   }

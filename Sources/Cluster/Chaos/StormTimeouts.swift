@@ -9,17 +9,17 @@ enum StormTimeouts {
   private static let secondsPerBatch: Int64 = 8
 
   /// Returns how long an update may run before users consider it stuck and replace it.
-  static func update(of spec: ServiceSpec, nodeCount: Int) -> Duration {
+  static func updateTimeout(of spec: ServiceSpec, nodeCount: Int) -> Duration {
     guard case .global = spec.mode, let parallelism = spec.update?.parallelism, parallelism > 0 else {
-      return update(batches: 1)
+      return updateTimeout(batches: 1)
     }
-    return update(batches: (nodeCount + Int(parallelism) - 1) / Int(parallelism))
+    return updateTimeout(batches: (nodeCount + Int(parallelism) - 1) / Int(parallelism))
   }
 
   /// Returns how long the swarm has to recover: enough for a stuck update across all nodes, and for its replacement.
-  static func recovery(nodeCount: Int) -> Duration { .seconds(600 + 2 * extraSeconds(batches: nodeCount)) }
+  static func recoveryTimeout(nodeCount: Int) -> Duration { .seconds(600 + 2 * extraSeconds(batches: nodeCount)) }
 
-  private static func update(batches: Int) -> Duration { .seconds(120 + extraSeconds(batches: batches)) }
+  private static func updateTimeout(batches: Int) -> Duration { .seconds(120 + extraSeconds(batches: batches)) }
 
   private static func extraSeconds(batches: Int) -> Int64 { Int64(max(0, batches - baseBatches)) * secondsPerBatch }
 }

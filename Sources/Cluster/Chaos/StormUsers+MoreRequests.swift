@@ -12,12 +12,12 @@ extension StormUsers {
   mutating func sendWideRequest(_ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG)
     -> String?
   {
-    switch rng.below(16) {
+    switch rng.nextBelow(16) {
     case 0...1: forceUpdate(at: host, &lab, rng: &rng)
     case 2...6: replaceDependency(at: host, &lab, rng: &rng)
     case 7: createGlobalJob(at: host, &lab, rng: &rng)
     case 8...11: changeCluster(store, at: host, &lab, rng: &rng)
-    case 12: leave(&lab, rng: &rng)
+    case 12: makeRandomWorkerLeave(&lab, rng: &rng)
     default: unlockAndRejoin(store, at: host, &lab)
     }
   }
@@ -27,14 +27,14 @@ extension StormUsers {
   private mutating func forceUpdate(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     guard var service = rng.pick(services.values) else { return nil }
     service.forced += 1
-    return update(service, at: host, &lab).map { "force an update of \($0.name)" }
+    return requestServiceUpdate(service, at: host, &lab).map { "force an update of \($0.name)" }
   }
 
   /// Replaces or removes a secret, config, network or constraint of a random service.
   private mutating func replaceDependency(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     guard var service = rng.pick(services.values.filter { !$0.isJob }) else { return nil }
     let what: String
-    switch rng.below(4) {
+    switch rng.nextBelow(4) {
     case 0:
       service.secret = rng.chance(1, in: 4) ? nil : rng.pick(secrets)
       what = "secret \(service.secret?.name ?? "none")"
@@ -49,16 +49,16 @@ extension StormUsers {
       if service.hostPort > 0 || service.maxReplicas > 0 || service.nanoCPUs > 0 { return nil }
       service.constraint =
         rng.pick(["node.labels.zone==a", "node.labels.zone!=b", StormCapacity.workerConstraint, ""]) ?? ""
-      what = "constraint \(capacity(lab).fitting(service).constraint)"
+      what = "constraint \(clusterCapacity(lab).reducedToFit(service).constraint)"
     }
-    return update(service, at: host, &lab).map { "give \($0.name) \(what)" }
+    return requestServiceUpdate(service, at: host, &lab).map { "give \($0.name) \(what)" }
   }
 
   private mutating func createGlobalJob(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     lastNumber += 1
     var job = StormService("everywhere\(lastNumber)", .globalJob)
     if rng.chance(1, in: 2) { job.constraint = StormCapacity.workerConstraint }
-    let asked = create(job, at: host, &lab)
+    let asked = requestServiceCreation(job, at: host, &lab)
     return "create \(asked.name), a global job \(asked.constraint)"
   }
 
@@ -71,7 +71,7 @@ extension StormUsers {
     var isLocking = cluster.spec.autoLockManagers
     var limit = cluster.spec.taskHistoryRetentionLimit
     var (rotation, authority, what): (String, JSON, String) = ("", [:], "")
-    switch rng.below(6) {
+    switch rng.nextBelow(6) {
     case 0:
       rotation = "&rotateWorkerToken=true"
       what = "rotate the workers' token"
@@ -89,32 +89,32 @@ extension StormUsers {
       rotation = "&rotateManagerUnlockKey=true"
       what = "rotate the unlock key"
     default:
-      limit = Int64(rng.below(6))
+      limit = Int64(rng.nextBelow(6))
       what = "keep \(limit) tasks of a slot"
     }
     let spec: JSON = [
       "Name": "default", "Orchestration": ["TaskHistoryRetentionLimit": .int(limit)],
       "EncryptionConfig": ["AutoLockManagers": .bool(isLocking)], "CAConfig": authority,
     ]
-    send("POST", "/swarm/update?version=\(cluster.meta.version)\(rotation)", spec, at: host, &lab)
+    sendRequest("POST", "/swarm/update?version=\(cluster.meta.version)\(rotation)", spec, at: host, &lab)
     return what
   }
 
   // MARK: Membership
 
   /// Makes a random worker leave the swarm.
-  private mutating func leave(_ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func makeRandomWorkerLeave(_ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     let workers = lab.world.hosts.filter {
       lab.world[$0].isUp && lab.world[$0].certificateRole == .worker && !lab.world[$0].isManager
     }
     guard let worker = rng.pick(workers) else { return nil }
-    send("POST", "/swarm/leave", nil, at: worker, &lab)
+    sendRequest("POST", "/swarm/leave", nil, at: worker, &lab)
     return "\(lab.world[worker].hostname) leaves; the request"
   }
 
   /// Unlocks locked managers, and rejoins the nodes that are no longer in the swarm.
   private mutating func unlockAndRejoin(_ store: Store, at host: HostID, _ lab: inout Simulation) -> String? {
-    let isLocked = unlock(&lab)
+    let isLocked = unlockManagers(&lab)
     rejoinStrayNodes(store, host, &lab)
     return isLocked ? "unlock what is locked, bring back strays" : "bring back strays"
   }

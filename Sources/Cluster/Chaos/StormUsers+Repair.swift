@@ -11,28 +11,28 @@ import World
 /// Repairs after a storm: users revert the requests that the swarm cannot fulfil, and wait for the rest.
 extension StormUsers {
   /// Sends one round of repair requests. Does nothing while earlier requests are open or there is no leader.
-  mutating func repair(_ lab: inout Simulation) {
-    guard isIdle, let leader = lab.leader, let store = store(lab) else { return }
+  mutating func sendRepairRequests(_ lab: inout Simulation) {
+    guard isIdle, let leader = lab.leader, let store = committedStore(lab) else { return }
     recreateRemovedServices(store, at: leader, &lab)
-    for box in store.nodes.values { repair(box.value, at: leader, &lab) }
+    for box in store.nodes.values { repairNode(box.value, at: leader, &lab) }
     rejoinStrayNodes(store, leader, &lab)
     if !store.nodes.values.contains(where: { $0.value.spec.annotations.labels["zone"] == "a" }),
       let node = store.nodes.values.first?.value
     {
-      update(node, at: leader, &lab) { $0.annotations.labels["zone"] = "a" }
+      requestNodeUpdate(node, at: leader, &lab) { $0.annotations.labels["zone"] = "a" }
     }
-    for box in store.services.values { repair(box.value, store, at: leader, &lab) }
+    for box in store.services.values { repairService(box.value, store, at: leader, &lab) }
   }
 
   /// Returns a message for each acknowledged service that is missing and each repair that is unfinished.
-  func unmet(_ lab: Simulation) -> [String] {
-    guard let store = store(lab) else { return ["nothing is committed"] }
+  func unmetExpectations(_ lab: Simulation) -> [String] {
+    guard let store = committedStore(lab) else { return ["nothing is committed"] }
     var missing: [String] = isIdle ? [] : ["users wait for answers"]
     for service in servicesToRecreate { missing.append("service \(service.name) is to be made again") }
     for box in store.nodes.values where box.value.spec.availability != .active {
       missing.append("\(box.value.hostname) is on \(box.value.spec.availability.word)")
     }
-    for host in lab.world.hosts where isStray(host, store, lab) {
+    for host in lab.world.hosts where isOutsideSwarm(host, store, lab) {
       missing.append("\(lab.world[host].hostname) is not in the swarm")
     }
     for name in promised.keys where store.service(named: name) == nil {
@@ -49,21 +49,21 @@ extension StormUsers {
   // MARK: Nodes
 
   /// Sets a node's availability back to active, or removes the node if its machine has left the swarm.
-  private mutating func repair(_ node: Node, at leader: HostID, _ lab: inout Simulation) {
+  private mutating func repairNode(_ node: Node, at leader: HostID, _ lab: inout Simulation) {
     let isThere = lab.world.hosts.contains { lab.world[$0].nodeID == node.id }
     if node.spec.availability != .active {
-      update(node, at: leader, &lab) { $0.availability = .active }
+      requestNodeUpdate(node, at: leader, &lab) { $0.availability = .active }
     } else if !isThere && node.spec.desiredRole == .manager
       && lab.world[leader].raftMembers.contains(where: { $0.node == node.id })
     {
       // Demote only Raft members. A manager that never joined Raft cannot be demoted, but can be removed.
-      update(node, at: leader, &lab) { $0.desiredRole = .worker }
+      requestNodeUpdate(node, at: leader, &lab) { $0.desiredRole = .worker }
     } else if !isThere {
-      send("DELETE", "/nodes/\(node.id)?force=1", nil, at: leader, &lab)
+      sendRequest("DELETE", "/nodes/\(node.id)?force=1", nil, at: leader, &lab)
     }
   }
 
-  private func isStray(_ host: HostID, _ store: Store, _ lab: Simulation) -> Bool {
+  private func isOutsideSwarm(_ host: HostID, _ store: Store, _ lab: Simulation) -> Bool {
     guard let node = lab.world[host].nodeID else { return true }
     return !store.nodes.contains(node)
   }
@@ -71,15 +71,15 @@ extension StormUsers {
   /// Makes machines that are not in the swarm's node list leave and join again.
   mutating func rejoinStrayNodes(_ store: Store, _ leader: HostID, _ lab: inout Simulation) {
     guard let token = store.cluster?.value.joinTokens.worker else { return }
-    for host in lab.world.hosts where lab.world[host].isUp && isStray(host, store, lab) {
+    for host in lab.world.hosts where lab.world[host].isUp && isOutsideSwarm(host, store, lab) {
       if lab.world[host].localState != .inactive {
-        send("POST", "/swarm/leave?force=1", nil, at: host, &lab)
+        sendRequest("POST", "/swarm/leave?force=1", nil, at: host, &lab)
       } else {
         let body: JSON = [
           "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(lab.world[host].ip),
           "RemoteAddrs": [.string("\(lab.world[leader].ip):2377")], "JoinToken": .string(token),
         ]
-        send("POST", "/swarm/join", body, at: host, &lab)
+        sendRequest("POST", "/swarm/join", body, at: host, &lab)
       }
     }
   }
@@ -95,26 +95,26 @@ extension StormUsers {
     switch service.updateStatus?.state {
     case .paused?, .rollbackPaused?: return "its update is paused"
     case .updating?, .rollbackStarted?:
-      let timeout = StormTimeouts.update(of: spec, nodeCount: lab.world.hosts.count)
+      let timeout = StormTimeouts.updateTimeout(of: spec, nodeCount: lab.world.hosts.count)
       if let since = service.updateStatus?.startedAt, lab.now - since > timeout {
         return "its update began at \(since)"
       }
     case .unknown?, .completed?, .rollbackCompleted?, nil: break
     }
-    if let obstacle = capacity(lab).obstacle(to: spec) { return obstacle }
+    if let obstacle = clusterCapacity(lab).capacityProblem(to: spec) { return obstacle }
     let image = spec.task.container?.image ?? ""
     if !image.hasPrefix("nginx") { return "its image is \(image)" }
     let condition = spec.task.restart?.condition ?? .any
     return condition == .any ? nil : "it restarts on \(condition)"
   }
 
-  private mutating func repair(_ service: Service, _ store: Store, at leader: HostID, _ lab: inout Simulation) {
+  private mutating func repairService(_ service: Service, _ store: Store, at leader: HostID, _ lab: inout Simulation) {
     let isShort = !ConvergenceChecker.unmetConditions(service, in: store).isEmpty
     let duration = trackCondition("service \(service.name) is short", isSo: isShort, lab.now)
-    let timeout = StormTimeouts.update(of: service.spec.value, nodeCount: lab.world.hosts.count)
+    let timeout = StormTimeouts.updateTimeout(of: service.spec.value, nodeCount: lab.world.hosts.count)
     let isStuck = duration.map { $0 > timeout } ?? false
     if isStuck && hasPhantomSlot(service, in: store), let wanted = services[service.name] {
-      return removeForRecreation(repaired(wanted, store), at: leader, &lab)
+      return removeForRecreation(runnableVersion(wanted, store), at: leader, &lab)
     }
     let isDoubled = isStuck && hasDoubledSlot(service, in: store)
     if isDoubled {
@@ -123,13 +123,13 @@ extension StormUsers {
     }
     if !isDoubled && convergenceProblem(of: service, in: lab) == nil { return }
     guard var wanted = services[service.name] else { return remove(service: service.name, at: leader, &lab) }
-    wanted = repaired(wanted, store)
+    wanted = runnableVersion(wanted, store)
     if case .replicated(let replicas) = service.spec.value.mode { wanted.mode = .replicated(Int64(replicas)) }
-    update(wanted, at: leader, &lab)
+    requestServiceUpdate(wanted, at: leader, &lab)
   }
 
   /// Returns a version of the service that can run, without references to deleted secrets, configs or networks.
-  private mutating func repaired(_ service: StormService, _ store: Store) -> StormService {
+  private mutating func runnableVersion(_ service: StormService, _ store: Store) -> StormService {
     lastNumber += 1
     var wanted = service
     if let secret = wanted.secret, SecretID(secret.id).map(store.secrets.contains) != true { wanted.secret = nil }

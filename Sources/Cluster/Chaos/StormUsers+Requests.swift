@@ -13,15 +13,15 @@ extension StormUsers {
   /// Sends a random request to a manager and returns its description; nil if no manager is up or it has no target.
   mutating func sendRandomRequest(_ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
-    guard let host = rng.pick(managers), let store = store(lab) else { return nil }
+    guard let host = rng.pick(managers), let store = committedStore(lab) else { return nil }
     if isWide && rng.chance(1, in: 3) {
       return sendWideRequest(store, at: host, &lab, rng: &rng).map { "\($0) at \(lab.world[host].hostname)" }
     }
     let action: String?
-    switch rng.below(24) {
-    case 0...3: action = scale(at: host, &lab, rng: &rng)
-    case 4...8: action = update(at: host, &lab, rng: &rng)
-    case 9: action = rollBack(store, at: host, &lab, rng: &rng)
+    switch rng.nextBelow(24) {
+    case 0...3: action = scaleRandomService(at: host, &lab, rng: &rng)
+    case 4...8: action = updateRandomService(at: host, &lab, rng: &rng)
+    case 9: action = rollBackRandomService(store, at: host, &lab, rng: &rng)
     case 10...12: action = createService(at: host, &lab, rng: &rng)
     case 13: action = removeService(at: host, &lab, rng: &rng)
     case 14...16: action = setAvailability(store, at: host, &lab, rng: &rng)
@@ -43,50 +43,50 @@ extension StormUsers {
     guard let host = rng.pick(busy) else { return nil }
     guard let container = rng.pick(lab.world[host].engine.containers.filter(\.state.isRunning)) else { return nil }
     let name = lab.world[host].hostname
-    switch rng.below(4) {
-    case 0: send("POST", "/containers/\(container.id)/stop?t=1", nil, at: host, &lab)
+    switch rng.nextBelow(4) {
+    case 0: sendRequest("POST", "/containers/\(container.id)/stop?t=1", nil, at: host, &lab)
     case 1:
-      send("DELETE", "/containers/\(container.id)?force=1", nil, at: host, &lab)
+      sendRequest("DELETE", "/containers/\(container.id)?force=1", nil, at: host, &lab)
       return "remove a container on \(name)"
-    default: send("POST", "/containers/\(container.id)/kill", nil, at: host, &lab)
+    default: sendRequest("POST", "/containers/\(container.id)/kill", nil, at: host, &lab)
     }
     return "end a container on \(name)"
   }
 
   // MARK: Services
 
-  private mutating func scale(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func scaleRandomService(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     let scalable = services.values.filter { if case .replicated = $0.mode { true } else { false } }
     guard var service = rng.pick(scalable) else { return nil }
-    let replicas = Int64(rng.below(service.maxReplicas > 0 || service.hostPort > 0 ? 4 : 8))
+    let replicas = Int64(rng.nextBelow(service.maxReplicas > 0 || service.hostPort > 0 ? 4 : 8))
     service.mode = .replicated(replicas)
-    guard case .replicated(let asked)? = update(service, at: host, &lab)?.mode else { return nil }
+    guard case .replicated(let asked)? = requestServiceUpdate(service, at: host, &lab)?.mode else { return nil }
     return "scale \(service.name) to \(asked)"
   }
 
-  private mutating func update(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func updateRandomService(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     let updatable = services.values.filter { !$0.isJob }
     guard var service = rng.pick(updatable) else { return nil }
     lastNumber += 1
     service.edit = lastNumber
     service.startsFirst = service.hostPort == 0 && startsFirst != rng.chance(1, in: 4)
-    service.parallelism = Int64(rng.below(4))
-    service.delaySeconds = Int64(rng.below(3))
+    service.parallelism = Int64(rng.nextBelow(4))
+    service.delaySeconds = Int64(rng.nextBelow(3))
     service.failureAction = rng.pick(["continue", "pause", "rollback", "rollback"]) ?? "pause"
     service.behaviour = .runs
     if rng.chance(1, in: 3) { service.behaviour = rng.chance(1, in: 3) ? .isMissing : .crashes }
     if rng.chance(1, in: 6) { service.restarts = rng.pick(["any", "on-failure", "none"]) ?? "any" }
-    guard let asked = update(service, at: host, &lab) else { return nil }
+    guard let asked = requestServiceUpdate(service, at: host, &lab) else { return nil }
     return "update \(service.name), \(service.behaviour), \(asked.startsFirst ? "start" : "stop")-first, "
       + "\(service.parallelism) at a time, on failure \(service.failureAction)"
   }
 
-  private mutating func rollBack(
+  private mutating func rollBackRandomService(
     _ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG
   ) -> String? {
     let known = store.services.values.filter { $0.value.previousSpec != nil && services.contains($0.value.name) }
     guard let service = rng.pick(known)?.value, let body = services[service.name]?.json else { return nil }
-    send(
+    sendRequest(
       "POST", "/services/\(service.name)/update?version=\(service.meta.version)&rollback=previous", body, at: host, &lab
     )
     return "roll \(service.name) back"
@@ -94,30 +94,30 @@ extension StormUsers {
 
   private mutating func createService(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     lastNumber += 1
-    var service = StormService("extra\(lastNumber)", .replicated(Int64(rng.below(5))))
+    var service = StormService("extra\(lastNumber)", .replicated(Int64(rng.nextBelow(5))))
     service.startsFirst = startsFirst
-    switch rng.below(7) {
+    switch rng.nextBelow(7) {
     case 0: service.mode = .global
     case 1: service.constraint = rng.pick([StormCapacity.workerConstraint, "node.role==manager"]) ?? ""
     case 2: service.constraint = "node.labels.zone==a"
-    case 3: service.maxReplicas = 1 + Int64(rng.below(2))
+    case 3: service.maxReplicas = 1 + Int64(rng.nextBelow(2))
     case 4: service.nanoCPUs = 250_000_000
     case 5:
       service.hostPort = 9_100 + lastNumber
       service.startsFirst = false
-      service.mode = .replicated(Int64(rng.below(4)))
+      service.mode = .replicated(Int64(rng.nextBelow(4)))
     default: service.meshPort = 30_100 + lastNumber
     }
     if rng.chance(1, in: 2) { service.secret = rng.pick(secrets) }
     if rng.chance(1, in: 3) { service.config = rng.pick(configs) }
     if rng.chance(1, in: 3) { service.network = rng.pick(networks)?.id ?? "" }
-    let asked = create(service, at: host, &lab)
+    let asked = requestServiceCreation(service, at: host, &lab)
     return "create \(asked.name), \(asked.mode) \(asked.constraint)"
   }
 
   private mutating func createJob(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     lastNumber += 1
-    create(StormService("job\(lastNumber)", .job(1 + Int64(rng.below(4)))), at: host, &lab)
+    requestServiceCreation(StormService("job\(lastNumber)", .job(1 + Int64(rng.nextBelow(4)))), at: host, &lab)
     return "create job\(lastNumber)"
   }
 
@@ -134,7 +134,7 @@ extension StormUsers {
   ) -> String? {
     guard let node = rng.pick(store.nodes.values)?.value else { return nil }
     let wanted = rng.pick([Availability.active, .active, .drain, .pause]) ?? .active
-    update(node, at: host, &lab) { $0.availability = wanted }
+    requestNodeUpdate(node, at: host, &lab) { $0.availability = wanted }
     return "\(wanted.word) \(node.hostname)"
   }
 
@@ -143,7 +143,7 @@ extension StormUsers {
   {
     guard let node = rng.pick(store.nodes.values)?.value else { return nil }
     let zone = rng.pick(["a", "b"]) ?? "a"
-    update(node, at: host, &lab) { $0.annotations.labels["zone"] = zone }
+    requestNodeUpdate(node, at: host, &lab) { $0.annotations.labels["zone"] = zone }
     return "label \(node.hostname) zone=\(zone)"
   }
 
@@ -152,7 +152,7 @@ extension StormUsers {
   {
     guard let node = rng.pick(store.nodes.values)?.value else { return nil }
     let isManager = node.spec.desiredRole == .manager
-    update(node, at: host, &lab) { $0.desiredRole = isManager ? .worker : .manager }
+    requestNodeUpdate(node, at: host, &lab) { $0.desiredRole = isManager ? .worker : .manager }
     return "\(isManager ? "demote" : "promote") \(node.hostname)"
   }
 
@@ -161,7 +161,7 @@ extension StormUsers {
   {
     let workers = store.nodes.values.filter { $0.value.role == .worker }
     guard let node = rng.pick(workers)?.value else { return nil }
-    send("DELETE", "/nodes/\(node.id)?force=1", nil, at: host, &lab)
+    sendRequest("DELETE", "/nodes/\(node.id)?force=1", nil, at: host, &lab)
     return "remove node \(node.hostname)"
   }
 
@@ -170,32 +170,32 @@ extension StormUsers {
   private mutating func createObject(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     lastNumber += 1
     let name = "object\(lastNumber)"
-    switch rng.below(3) {
+    switch rng.nextBelow(3) {
     case 0:
-      send(
+      sendRequest(
         "POST", "/networks/create", ["Name": .string(name), "Driver": "overlay"], .createNetwork(name), at: host, &lab)
     case 1:
-      send("POST", "/secrets/create", ["Name": .string(name), "Data": "YQ=="], .createSecret(name), at: host, &lab)
+      sendRequest("POST", "/secrets/create", ["Name": .string(name), "Data": "YQ=="], .createSecret(name), at: host, &lab)
     default:
-      send("POST", "/configs/create", ["Name": .string(name), "Data": "Yg=="], .createConfig(name), at: host, &lab)
+      sendRequest("POST", "/configs/create", ["Name": .string(name), "Data": "Yg=="], .createConfig(name), at: host, &lab)
     }
     return "create \(name)"
   }
 
   /// Requests the removal of a random network, secret or config, even if it is in use and will be refused.
   private mutating func removeObject(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
-    switch rng.below(3) {
+    switch rng.nextBelow(3) {
     case 0:
       guard let network = rng.pick(networks) else { return nil }
-      send("DELETE", "/networks/\(network.id)", nil, at: host, &lab)
+      sendRequest("DELETE", "/networks/\(network.id)", nil, at: host, &lab)
       return "remove network \(network.name)"
     case 1:
       guard let secret = rng.pick(secrets) else { return nil }
-      send("DELETE", "/secrets/\(secret.id)", nil, at: host, &lab)
+      sendRequest("DELETE", "/secrets/\(secret.id)", nil, at: host, &lab)
       return "remove secret \(secret.name)"
     default:
       guard let config = rng.pick(configs) else { return nil }
-      send("DELETE", "/configs/\(config.id)", nil, at: host, &lab)
+      sendRequest("DELETE", "/configs/\(config.id)", nil, at: host, &lab)
       return "remove config \(config.name)"
     }
   }

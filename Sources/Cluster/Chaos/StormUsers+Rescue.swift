@@ -33,9 +33,9 @@ extension StormUsers {
   private static let rescueDelay = Duration.seconds(45)
 
   /// Performs the manual interventions that are due.
-  mutating func rescue(_ lab: inout Simulation) {
+  mutating func performManualRecovery(_ lab: inout Simulation) {
     guard isIdle else { return }
-    if unlock(&lab) { return }
+    if unlockManagers(&lab) { return }
     if let leader = lab.leader {
       evictLostNodes(leader, &lab)
     } else {
@@ -46,10 +46,10 @@ extension StormUsers {
   // MARK: Managers
 
   /// Tries all known unlock keys on the locked managers. Returns whether any manager was locked.
-  mutating func unlock(_ lab: inout Simulation) -> Bool {
+  mutating func unlockManagers(_ lab: inout Simulation) -> Bool {
     let locked = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].localState == .locked }
     for host in locked {
-      for key in unlockKeys { send("POST", "/swarm/unlock", ["UnlockKey": .string(key)], at: host, &lab) }
+      for key in unlockKeys { sendRequest("POST", "/swarm/unlock", ["UnlockKey": .string(key)], at: host, &lab) }
     }
     return !locked.isEmpty
   }
@@ -65,7 +65,7 @@ extension StormUsers {
     let others = lab.world.hosts.filter {
       $0 != best && lab.world[$0].isUp && lab.world[$0].certificateRole == .manager
     }
-    for host in others { send("POST", "/swarm/leave?force=1", nil, at: host, &lab) }
+    for host in others { sendRequest("POST", "/swarm/leave?force=1", nil, at: host, &lab) }
     if !others.isEmpty { return }
     let name = lab.world[best].hostname
     rescues.append("force a new cluster at \(name), where a majority of the members is gone")
@@ -74,7 +74,7 @@ extension StormUsers {
     let body: JSON = [
       "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(lab.world[best].ip), "ForceNewCluster": true,
     ]
-    send("POST", "/swarm/init", body, at: best, &lab)
+    sendRequest("POST", "/swarm/init", body, at: best, &lab)
   }
 
   /// Returns the position of a manager's last log entry. If any log has all committed entries, the most advanced one
@@ -112,7 +112,7 @@ extension StormUsers {
       } else {
         continue
       }
-      send("POST", "/swarm/leave?force=1", nil, at: host, &lab)
+      sendRequest("POST", "/swarm/leave?force=1", nil, at: host, &lab)
     }
   }
 
@@ -162,7 +162,7 @@ extension StormUsers {
   mutating func recreateRemovedServices(_ store: Store, at leader: HostID, _ lab: inout Simulation) {
     let gone = servicesToRecreate.filter { store.service(named: $0.name) == nil }
     servicesToRecreate.removeAll { service in gone.contains { $0.name == service.name } }
-    for service in gone { create(service, at: leader, &lab) }
+    for service in gone { requestServiceCreation(service, at: leader, &lab) }
   }
 
   // MARK: Timing

@@ -65,11 +65,11 @@ struct StormUsers: Sendable {
   var isIdle: Bool { pending.isEmpty }
 
   /// Creates the initial objects: a network, a secret, a config and three services.
-  mutating func prepare(_ lab: inout Simulation) {
+  mutating func createInitialObjects(_ lab: inout Simulation) {
     let first = HostID(0)
-    send("POST", "/networks/create", ["Name": "net", "Driver": "overlay"], .createNetwork("net"), at: first, &lab)
-    send("POST", "/secrets/create", ["Name": "key", "Data": "c2VjcmV0"], .createSecret("key"), at: first, &lab)
-    send("POST", "/configs/create", ["Name": "conf", "Data": "Y29uZg=="], .createConfig("conf"), at: first, &lab)
+    sendRequest("POST", "/networks/create", ["Name": "net", "Driver": "overlay"], .createNetwork("net"), at: first, &lab)
+    sendRequest("POST", "/secrets/create", ["Name": "key", "Data": "c2VjcmV0"], .createSecret("key"), at: first, &lab)
+    sendRequest("POST", "/configs/create", ["Name": "conf", "Data": "Y29uZg=="], .createConfig("conf"), at: first, &lab)
     lab.advance(by: .seconds(1))
     collectResponses(&lab)
     var web = StormService("web", .replicated(3))
@@ -82,7 +82,7 @@ struct StormUsers: Sendable {
     api.startsFirst = startsFirst
     var everywhere = StormService("agent", .global)
     everywhere.hostPort = 9000
-    for service in [web, api, everywhere] { create(service, at: first, &lab) }
+    for service in [web, api, everywhere] { requestServiceCreation(service, at: first, &lab) }
     lab.advance(by: .seconds(3))
     collectResponses(&lab)
   }
@@ -106,23 +106,23 @@ struct StormUsers: Sendable {
       }
     }
     pending = waiting
-    if isWide, let key = store(lab)?.cluster?.value.unlockKey, !key.isEmpty, !unlockKeys.contains(key) {
+    if isWide, let key = committedStore(lab)?.cluster?.value.unlockKey, !key.isEmpty, !unlockKeys.contains(key) {
       unlockKeys.append(key)
     }
   }
 
   /// Returns the swarm's committed state; nil before the first commit.
-  func store(_ lab: Simulation) -> Store? {
+  func committedStore(_ lab: Simulation) -> Store? {
     guard let cluster = lab.world.hosts.lazy.compactMap({ lab.world[$0].clusterID }).first else { return nil }
     return lab.checker?.committedStore(of: cluster)
   }
 
-  func capacity(_ lab: Simulation) -> StormCapacity { StormCapacity(of: lab.world, store(lab)) }
+  func clusterCapacity(_ lab: Simulation) -> StormCapacity { StormCapacity(of: lab.world, committedStore(lab)) }
 
   // MARK: Sending requests
 
   /// Sends an API request and tracks it until its response arrives.
-  mutating func send(
+  mutating func sendRequest(
     _ method: String, _ path: String, _ body: JSON?, _ intent: Intent = .other, at host: HostID, _ lab: inout Simulation
   ) {
     let request = lab.openRequest(Simulation.makeRequest(method, path, body), at: host)
@@ -131,33 +131,33 @@ struct StormUsers: Sendable {
 
   /// Requests the creation of a service, reduced to what the cluster can run, and returns the reduced service.
   @discardableResult
-  mutating func create(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService {
-    let service = capacity(lab).fitting(wanted)
-    send("POST", "/services/create", service.json, .createService(service), at: host, &lab)
+  mutating func requestServiceCreation(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService {
+    let service = clusterCapacity(lab).reducedToFit(wanted)
+    sendRequest("POST", "/services/create", service.json, .createService(service), at: host, &lab)
     return service
   }
 
   /// Requests an update to `wanted`, reduced to what the cluster can run, and returns it; nil if the service is gone.
   @discardableResult
-  mutating func update(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService? {
-    guard let known = store(lab)?.service(named: wanted.name)?.value else { return nil }
-    let service = capacity(lab).fitting(wanted)
+  mutating func requestServiceUpdate(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService? {
+    guard let known = committedStore(lab)?.service(named: wanted.name)?.value else { return nil }
+    let service = clusterCapacity(lab).reducedToFit(wanted)
     services[service.name] = service
-    send("POST", "/services/\(service.name)/update?version=\(known.meta.version)", service.json, at: host, &lab)
+    sendRequest("POST", "/services/\(service.name)/update?version=\(known.meta.version)", service.json, at: host, &lab)
     return service
   }
 
   /// Requests the removal of a service.
   mutating func remove(service name: String, at host: HostID, _ lab: inout Simulation) {
     promised[name] = nil
-    send("DELETE", "/services/\(name)", nil, .removeService(name), at: host, &lab)
+    sendRequest("DELETE", "/services/\(name)", nil, .removeService(name), at: host, &lab)
   }
 
   /// Stops requiring that the services acknowledged so far still exist.
   mutating func forgetAcknowledgedServices() { promised.removeAll() }
 
   /// Requests a change to a node's spec.
-  mutating func update(_ node: Node, at host: HostID, _ lab: inout Simulation, _ change: (inout NodeSpec) -> Void) {
+  mutating func requestNodeUpdate(_ node: Node, at host: HostID, _ lab: inout Simulation, _ change: (inout NodeSpec) -> Void) {
     var spec = node.spec
     change(&spec)
     let labels = spec.annotations.labels.map { JSON.Field($0.key, .string($0.value)) }
@@ -165,7 +165,7 @@ struct StormUsers: Sendable {
       "Role": .string(spec.desiredRole == .manager ? "manager" : "worker"),
       "Availability": .string(spec.availability.word), "Labels": .object(labels),
     ]
-    send("POST", "/nodes/\(node.id)/update?version=\(node.meta.version)", body, at: host, &lab)
+    sendRequest("POST", "/nodes/\(node.id)/update?version=\(node.meta.version)", body, at: host, &lab)
   }
 
   private mutating func recordSuccess(_ intent: Intent, _ json: JSON) {

@@ -7,7 +7,7 @@ import World
 
 /// Diagnoses tasks that cannot be scheduled on any node.
 extension Diagnosis {
-  mutating func diagnosePlacement(of service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
+  mutating func diagnosePlacement(of service: Service, _ tally: TaskTally, in swarm: SwarmRowBuilder) {
     var stuck = tally.wanted.first(where: \.isStuck)
     // A global service gets no task at all on an unsuitable node, so a sample task is checked instead.
     if tally.wanted.isEmpty, service.spec.value.mode.isGlobal {
@@ -17,7 +17,7 @@ extension Diagnosis {
       stuck = sample
     }
     guard let stuck else { return }
-    let obstacles = swarm.obstacles(to: [stuck])[0].sorted { $0.filter.rawValue < $1.filter.rawValue }
+    let obstacles = swarm.placementObstacles(to: [stuck])[0].sorted { $0.filter.rawValue < $1.filter.rawValue }
     for obstacle in obstacles { addCause(obstacle.message) }
     let placement = stuck.spec.placement
     for obstacle in obstacles {
@@ -53,12 +53,12 @@ extension Diagnosis {
   }
 
   /// Suggests halving each task's reservation until all tasks fit.
-  private mutating func suggestSmallerReservation(for service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
+  private mutating func suggestSmallerReservation(for service: Service, _ tally: TaskTally, in swarm: SwarmRowBuilder) {
     let task = service.spec.value.task
     guard let reserved = task.resources?.reservations else { return }
     let free = swarm.store.nodes.values.map(\.value)
       .filter { !$0.isInvalid && $0.spec.availability == .active && Constraint.parseAll(task.placement).allow($0) }
-      .map { swarm.unreserved(on: $0, besides: service.id) }
+      .map { swarm.unreservedResources(on: $0, besides: service.id) }
     func largestFittingAmount(_ field: KeyPath<Resources, Int64>, least: Int64) -> Int64? {
       var amount = reserved[keyPath: field]
       while amount >= least, free.reduce(0, { $0 + min(1 << 30, max(0, $1[keyPath: field]) / amount) }) < tally.desired

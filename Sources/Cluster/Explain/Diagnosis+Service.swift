@@ -11,14 +11,14 @@ import World
 
 /// Diagnoses services whose tasks fail, wait or are being replaced.
 extension Diagnosis {
-  mutating func diagnoseService(_ service: Service, task: SwarmTask?, in swarm: SwarmRows) {
+  mutating func diagnoseService(_ service: Service, task: SwarmTask?, in swarm: SwarmRowBuilder) {
     let tally = TaskTally(of: service, in: swarm.store)
     let verb = service.spec.value.mode.isJob ? "completed" : "running"
     kind = "service"
     name = service.name
     state = "Service \(name) has \(tally.good.count) of \(tally.desired) tasks \(verb)."
     if let task {
-      let node = task.nodeID.map(swarm.name)
+      let node = task.nodeID.map(swarm.nodeName)
       kind = "task"
       name = task.label(on: node)
       let error = task.status.error.isEmpty ? "" : ": \(task.status.error)"
@@ -69,7 +69,7 @@ extension Diagnosis {
 
   /// Diagnoses tasks of the current spec that failed or exited. If the service has all its tasks, only those from the
   /// last minute count.
-  private mutating func diagnoseFailedTasks(of service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
+  private mutating func diagnoseFailedTasks(of service: Service, _ tally: TaskTally, in swarm: SwarmRowBuilder) {
     let spec = service.spec.value
     let ended = tally.all.filter { task in
       let state = task.status.state
@@ -80,7 +80,7 @@ extension Diagnosis {
     var groups = SortedMap<String, [SwarmTask]>()
     for task in ended { groups[failureMessage(of: task, in: swarm), default: []].append(task) }
     for (error, tasks) in groups.prefix(5) {
-      let nodes = Set(tasks.compactMap { $0.nodeID.map(swarm.name) }).sorted()
+      let nodes = Set(tasks.compactMap { $0.nodeID.map(swarm.nodeName) }).sorted()
       let what = error.isEmpty ? "the program ended with exit code 0, and a service's must keep running" : error
       addCause("\(tasks.count) of its last tasks ended on \(nodes.englishList): \(what).")
       suggestRemedies(forError: error, of: service, in: swarm)
@@ -95,21 +95,21 @@ extension Diagnosis {
 
   /// Returns a task's error. A container stopped for a failed health check may exit with 0, so its health is checked
   /// too.
-  private func failureMessage(of task: SwarmTask, in swarm: SwarmRows) -> String {
+  private func failureMessage(of task: SwarmTask, in swarm: SwarmRowBuilder) -> String {
     guard task.status.error.isEmpty, let host = task.nodeID.flatMap(swarm.host), world.isPresent(host),
       let container = world[host].engine.containers.first(where: { $0.task?.value.taskID == task.id.description })
     else { return task.status.error }
     return container.health?.status.text == "unhealthy" ? "it was stopped as an unhealthy container" : ""
   }
 
-  private mutating func suggestRemedies(forError error: String, of service: Service, in swarm: SwarmRows) {
+  private mutating func suggestRemedies(forError error: String, of service: Service, in swarm: SwarmRowBuilder) {
     let task = service.spec.value.task
     if error.includes("No such image") { diagnoseActiveFaults { if case .registry = $0 { true } else { false } } }
     if error.includes("no space left") { diagnoseActiveFaults { if case .fullDisk = $0 { true } else { false } } }
     if error.includes("bind source path does not exist") {
       let paths = (task.container?.mounts ?? []).filter { $0.kind == .bind && error.includes($0.source) }
       let nodes = swarm.store.nodes.values.map(\.value)
-        .filter { !$0.isInvalid && Constraint.parseAll(task.placement).allow($0) }.map { swarm.name($0.id) }.sorted()
+        .filter { !$0.isInvalid && Constraint.parseAll(task.placement).allow($0) }.map { swarm.nodeName($0.id) }.sorted()
       if nodes.count <= 10 { suggestRemedy(nodes.map { .command(on: $0, ["mkdir", "-p"] + paths.map(\.source)) }) }
       for mount in paths { suggestUpdate(of: service, "--mount-rm", mount.target) }
     }

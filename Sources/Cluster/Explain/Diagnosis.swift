@@ -42,7 +42,7 @@ struct Diagnosis {
     if let manager { suggestRemedy([.command(on: manager, ["docker"] + words)]) }
   }
 
-  mutating func suggestUpdate(of node: Node, _ flags: String..., in swarm: SwarmRows) {
+  mutating func suggestUpdate(of node: Node, _ flags: String..., in swarm: SwarmRowBuilder) {
     let isUnique = swarm.store.nodes.values.count { $0.value.hostname == node.hostname } == 1
     suggestDockerCommand(["node", "update"] + flags + [isUnique ? node.hostname : node.id.description])
   }
@@ -50,7 +50,7 @@ struct Diagnosis {
   // MARK: Nodes
 
   /// Returns a machine's swarm node. If it has joined more than once, the newest node counts.
-  private static func swarmNode(_ host: HostID, in swarm: SwarmRows) -> Node? {
+  private static func swarmNode(_ host: HostID, in swarm: SwarmRowBuilder) -> Node? {
     let own = swarm.world[host].nodeID.flatMap { swarm.store.nodes[$0]?.value }
     let hostname = swarm.world[host].hostname
     return own
@@ -59,7 +59,7 @@ struct Diagnosis {
       }
   }
 
-  private mutating func diagnoseNode(_ host: HostID, in swarm: SwarmRows?) {
+  private mutating func diagnoseNode(_ host: HostID, in swarm: SwarmRowBuilder?) {
     name = world.name(of: host)
     state = "Node \(name) is in no swarm."
     diagnoseMachines([host])
@@ -78,7 +78,7 @@ struct Diagnosis {
     }
   }
 
-  private mutating func suggestJoining(_ host: HostID, _ swarm: SwarmRows?) {
+  private mutating func suggestJoining(_ host: HostID, _ swarm: SwarmRowBuilder?) {
     addCause("Its engine is not part of a swarm: it has left, was never joined, or has lost its disk.")
     let leader = manager.flatMap(world.host(named:))
     guard let leader, let token = swarm?.store.cluster?.value.joinTokens.worker else {
@@ -127,12 +127,12 @@ struct Diagnosis {
 
   // MARK: The quorum
 
-  private func managerHosts(of swarm: SwarmRows) -> [HostID] {
+  private func managerHosts(of swarm: SwarmRowBuilder) -> [HostID] {
     swarm.store.nodes.values.filter { $0.value.role == .manager }.compactMap { swarm.host(of: $0.value.id) }
       .filter(world.isPresent).sorted()
   }
 
-  private mutating func diagnoseQuorum(of swarm: SwarmRows) {
+  private mutating func diagnoseQuorum(of swarm: SwarmRowBuilder) {
     let hosts = managerHosts(of: swarm)
     let running = hosts.filter { world[$0].isManager && !world.isFrozen($0) }
     let count = swarm.store.nodes.values.count { $0.value.role == .manager }

@@ -25,7 +25,7 @@ enum ExplanationSubject {
     let services = swarms.flatMap { $0.store.services.values.map(\.value) }
     // Within a slot, prefer the task that is desired to run, and then the newest.
     let tasks = swarms.flatMap { swarm in
-      swarm.store.tasks.values.map { (task: $0.value, label: $0.value.label(on: $0.value.nodeID.map(swarm.name))) }
+      swarm.store.tasks.values.map { (task: $0.value, label: $0.value.label(on: $0.value.nodeID.map(swarm.nodeName))) }
     }.sorted { ($0.task.isWanted ? 1 : 0, $0.task.meta.createdAt) > ($1.task.isWanted ? 1 : 0, $1.task.meta.createdAt) }
     func subject(_ task: SwarmTask) -> ExplanationSubject? { task.serviceID.map { .service($0, task: task.id) } }
     let named =

@@ -46,7 +46,7 @@ extension PersistedNode {
   public static var new: PersistedNode { PersistedNode(engine: EngineDisk(), files: Disk(syncTime: .zero)) }
 
   /// Whether the disk holds a swarm identity.
-  public var isInSwarm: Bool { files.count(SwarmNode.identityFile) > 0 }
+  public var isInSwarm: Bool { files.recordCount(SwarmNode.identityFile) > 0 }
 
   /// Returns whether nothing has been written to one part since the copy `old` was made.
   public func isUnchanged(_ half: Part, since old: PersistedNode) -> Bool {

@@ -9,12 +9,12 @@ extension SwarmNode {
 
   mutating func startListening() { for address in listenAddresses { uplink.listen(at: address) } }
 
-  mutating func stopListening() { for address in listenAddresses { uplink.unlisten(at: address) } }
+  mutating func stopListening() { for address in listenAddresses { uplink.stopListening(at: address) } }
 
   private var listenAddresses: [NetAddress] {
     guard let identity = swarm?.identity, let first = NetAddress(identity.listenAddr, defaultPort: Self.managerPort)
     else { return [] }
-    let own = disk.count(Self.addressFile) > 0 ? NetAddress(ip: ip, port: first.port) : first
+    let own = disk.recordCount(Self.addressFile) > 0 ? NetAddress(ip: ip, port: first.port) : first
     // An advertised address that was never the machine's own is assumed to be translated by a router (NAT).
     guard hosted == nil, let advertised = NetAddress(identity.advertiseAddr, defaultPort: Self.managerPort),
       advertised.ip != ip, advertised.ip != first.ip

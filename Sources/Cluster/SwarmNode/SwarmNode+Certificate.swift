@@ -16,7 +16,7 @@ extension SwarmNode {
     let minutes = (certificate.notAfter - certificate.notBefore).seconds / 60
     let low = minutes / 2
     let high = minutes * 8 / 10
-    let drawn = low < high ? low + Int64(rng.below(UInt64(high - low))) : low
+    let drawn = low < high ? low + Int64(rng.nextBelow(UInt64(high - low))) : low
     swarm?.renewAt = max(now, certificate.notBefore + .minutes(drawn))
     swarm?.renewalFailures = 0
   }

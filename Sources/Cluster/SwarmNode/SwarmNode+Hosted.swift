@@ -86,7 +86,7 @@ extension SwarmNode {
       if !member.isFromDisk { return tearDownMembership(PendingLeave(request: nil, node: identity.node), at: now) }
     }
     closeConnections()
-    uplink.unlisten(at: address)
+    uplink.stopListening(at: address)
     var failed = SwarmMembership()
     failed.identity = identity
     failed.advertisedIP = member.advertisedIP

@@ -231,7 +231,7 @@ public struct SwarmNode: Sendable {
   public mutating func takeSyncRequest() -> Int? {
     guard swarm?.wantsSync == true else { return nil }
     swarm?.wantsSync = false
-    return disk.count(SwarmNode.walFile)
+    return disk.recordCount(SwarmNode.walFile)
   }
 
   // MARK: Events

@@ -33,7 +33,7 @@ extension SortedMap {
   func differences<Object: StoreObject>(from other: SortedMap) -> [(old: Object?, new: Object?)]
   where Value == Shared<Object> {
     var found: [(old: Object?, new: Object?)] = []
-    changes(since: other) { _, old, new in
+    forEachChange(since: other) { _, old, new in
       if old !== new, old?.value != new?.value { found.append((old?.value, new?.value)) }
     }
     return found

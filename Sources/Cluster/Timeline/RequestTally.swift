@@ -59,7 +59,7 @@ struct RequestTally: Sendable {
   }
 
   /// Counts a completed request, and returns a timeline event if it starts an outage.
-  mutating func count(_ exchange: Exchange, in world: World, stores: [Store]) -> [TimelineEvent] {
+  mutating func recordRequest(_ exchange: ObservedExchange, in world: World, stores: [Store]) -> [TimelineEvent] {
     let route = RequestRoute(exchange, in: world, stores)
     counts[route, default: 0] += 1
     guard let words = exchange.outcome.failureDescription else {
@@ -99,7 +99,7 @@ struct RequestTally: Sendable {
 }
 
 extension RequestRoute: Hashable {
-  fileprivate init(_ exchange: Exchange, in world: World, _ stores: [Store]) {
+  fileprivate init(_ exchange: ObservedExchange, in world: World, _ stores: [Store]) {
     func name(_ id: ContainerID, on host: HostID) -> String? {
       world[host].engine.container(id).map { $0.task?.value.serviceName ?? $0.name }
     }
@@ -134,7 +134,7 @@ extension SwarmModel.Endpoint {
   }
 }
 
-extension Exchange.Outcome {
+extension ObservedExchange.Outcome {
   fileprivate var failureDescription: String? {
     switch self {
     case .answered: nil

@@ -58,8 +58,8 @@ public struct TimelineRecorder: Sendable {
   public func fullFrame(at now: Instant) -> TimelineFrame { TimelineFrame(since: now, at: now, rows: scene.rows) }
 
   /// Returns each swarm's committed state.
-  package func swarms(in world: World) -> [SwarmRows] {
-    swarms.values.map { SwarmRows(store: $0.store, world: world, roster: roster) }
+  package func swarms(in world: World) -> [SwarmRowBuilder] {
+    swarms.values.map { SwarmRowBuilder(store: $0.store, world: world, roster: roster) }
   }
 
   /// The committed store of each swarm.
@@ -86,7 +86,7 @@ public struct TimelineRecorder: Sendable {
         closeFrame(world)
       }
       if world.run(until: limit, atMost: 1) == 0 { return handled }
-      observe(at: world)
+      recordChanges(at: world)
     }
     return events
   }
@@ -94,7 +94,7 @@ public struct TimelineRecorder: Sendable {
   /// Passes an input to the world, and records its effects.
   public mutating func accept(_ input: Input, into world: inout World) {
     world.accept(input)
-    observe(at: world)
+    recordChanges(at: world)
   }
 
   /// Returns the number of simulation events until the next notable timeline event, by running a copy of the world.
@@ -110,7 +110,7 @@ public struct TimelineRecorder: Sendable {
     return TimelineRecorder.longestStep
   }
 
-  private mutating func observe(at world: World) {
+  private mutating func recordChanges(at world: World) {
     if world.faults.active != faults || world.fleetRevision != fleetMark {
       record(FaultEventBuilder(world: world).events(since: faults), at: world.now)
       faults = world.faults.active
@@ -120,7 +120,7 @@ public struct TimelineRecorder: Sendable {
       observeMachine(at: host, in: world)
     }
     for case .exchanged(let exchange) in world.trafficObservations {
-      record(tally.count(exchange, in: world, stores: stores), at: world.now)
+      record(tally.recordRequest(exchange, in: world, stores: stores), at: world.now)
     }
     let recoveries = tally.takeRecoveries(at: world.now)
     if !recoveries.isEmpty { record(recoveries, at: world.now) }
@@ -173,12 +173,12 @@ public struct TimelineRecorder: Sendable {
 
   private mutating func closeFrame(_ world: World) {
     guard var frame = open.take() else { return }
-    let machines = MachineRows(world: world, roster: roster)
+    let machines = MachineRowBuilder(world: world, roster: roster)
     for host in staleNodes.sorted() where world.isPresent(host) {
       scene.set(.nodes, world.name(of: host), machines.row(of: host))
     }
     scene.replace(.faults, by: machines.faults)
-    if haveManagersMoved { describeSwarms(in: world) }
+    if haveManagersMoved { updateSwarmRows(in: world) }
     staleNodes = []
     haveManagersMoved = false
     frame.rows = scene.takeChanges()
@@ -186,13 +186,13 @@ public struct TimelineRecorder: Sendable {
     if frame.weight > 0 { frames.append(frame) }
   }
 
-  private mutating func describeSwarms(in world: World) {
+  private mutating func updateSwarmRows(in world: World) {
     var obstacles = SortedMap<String, JSON>()
     var beliefs = SortedMap<String, JSON>()
     for (cluster, agreed) in swarms {
       let isOver = !roster.hasMachines(in: cluster, world)
-      let rows = SwarmRows(store: isOver ? Store() : agreed.store, world: world, roster: roster)
-      rows.changes(since: shownStores[cluster] ?? Store()) { scene.set($0, $1, $2) }
+      let rows = SwarmRowBuilder(store: isOver ? Store() : agreed.store, world: world, roster: roster)
+      rows.forEachChangedRow(since: shownStores[cluster] ?? Store()) { scene.set($0, $1, $2) }
       rows.addObstacles(to: &obstacles)
       for (host, pulse) in pulses where pulse.raft.map({ $0.applied != agreed.index }) ?? false {
         if world[host].clusterID == cluster { rows.addDivergentRows(of: host, to: &beliefs) }

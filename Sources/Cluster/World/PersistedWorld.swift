@@ -38,24 +38,24 @@ public struct PersistedWorld: Sendable {
   public mutating func encodeChanges(in world: inout World) -> [[UInt8]] {
     while nodes.count < world.plan.nodes.count { nodes.append(PersistedNode()) }
     let touched = world.drainTouchedHosts().map { ($0, world[$0].kept) }
-    return update(to: world.now, world.faults, world.outside, world.fleet, world.outsideFiles, touched)
+    return updateAndEncodeDelta(to: world.now, world.faults, world.outside, world.fleet, world.outsideFiles, touched)
   }
 
   /// The full state, encoded for `applyChanges`.
   public var fullEncoding: [[UInt8]] {
     var blank = PersistedWorld(nodes: nodes.count)
-    return blank.update(to: now, faults, outside, fleet, outsideFiles, nodes.enumerated().map { (HostID($0), $1) })
+    return blank.updateAndEncodeDelta(to: now, faults, outside, fleet, outsideFiles, nodes.enumerated().map { (HostID($0), $1) })
   }
 
   /// Returns the names of the stored items that consist of these bytes, for a corruption report. `planned` holds the
   /// names of the lab's initial nodes.
-  public func users(of bytes: [UInt8], planned: [String]) -> [String] {
+  public func itemNames(of bytes: [UInt8], planned: [String]) -> [String] {
     zip(nodes, planned + fleet.added.map(\.name)).flatMap { node, name in
       node.objectsContaining(of: bytes).map { "\($0) on \(name)" }
     }
   }
 
-  private mutating func update(
+  private mutating func updateAndEncodeDelta(
     to time: Instant, _ newFaults: FaultTable, _ newOutside: RegistryCatalog, _ newFleet: Fleet, _ newFiles: FileTree,
     _ disks: [(host: HostID, disk: PersistedNode)]
   ) -> [[UInt8]] {

@@ -38,27 +38,27 @@ extension World {
       var node = WorldPlan.NodePlan(name: "daemon\(host.number)", ip: address.description, daemon: flags)
       node.hostname = hostname
       network.sharedAddresses = flags.hosted?.interfaces.values
-      changeFleet { $0.start(node, as: host, from: disk) }
+      changeFleet { $0.startDaemon(node, as: host, from: disk) }
     case .told(let word): stepNode(host, cause: 0) { slot, now, _ in slot.node.handleHostEvent(word, at: now) }
     case .stopping:
       recordClusterMembership()
       beginShutDown(of: host)
       stepNode(host, cause: 0) { slot, now, _ in slot.node.removeTaskContainers(at: now) }
-    case .ended: changeFleet { $0.remove(host) }
+    case .ended: changeFleet { $0.removeMachine(host) }
     }
   }
 
-  private mutating func start(_ node: WorldPlan.NodePlan, as host: HostID, from disk: PersistedNode) {
+  private mutating func startDaemon(_ node: WorldPlan.NodePlan, as host: HostID, from disk: PersistedNode) {
     if host.index == plan.nodes.count {
       plan.nodes.append(node)
-      install(node, as: host, kept: disk)
+      installNode(node, as: host, kept: disk)
     } else {
       plan.nodes[host.index] = node
       // Use a new RNG label, or the node would generate the same IDs again.
-      nodeSlots[host].node = machine(of: node, as: host, kept: disk, rng: "node/\(host.number)/\(nodeSlots[host].boot)")
+      nodeSlots[host].node = makeNode(of: node, as: host, kept: disk, rng: "node/\(host.number)/\(nodeSlots[host].boot)")
       fleet.gone.removeAll { $0 == host }
       attachToNetwork(host)
     }
-    start(host)
+    startMachine(host)
   }
 }

@@ -21,7 +21,7 @@ extension World {
     return files
   }
 
-  mutating func apply(_ changes: FileChanges, to host: HostID) {
+  mutating func applyFileChanges(_ changes: FileChanges, to host: HostID) {
     nodeSlots[host].node.applyFileChanges(changes)
     propagateFileChanges(at: host)
   }
@@ -30,7 +30,7 @@ extension World {
     var files = files(of: host)
     files.recordWrites()
     change(&files)
-    apply(files.takeWrites(), to: host)
+    applyFileChanges(files.takeWrites(), to: host)
   }
 
   /// Propagates file changes after a step. For the laptop, sends nodes the writes made through their containers. For a
@@ -40,19 +40,19 @@ extension World {
     guard let viewed = nodeSlots[host].filesInView, !viewed.isCopy(of: self[host].engine.machineFiles),
       let container = fleet.container(of: host)
     else { return }
-    showFiles(of: host, in: container)
+    refreshFileView(of: host, in: container)
   }
 
   /// Refreshes the view in a node's container, and syncs writes between the node and the container's mounts.
-  mutating func showFiles(of host: HostID, in container: ContainerID) {
-    renewView(of: host, in: container)
+  mutating func refreshFileView(of host: HostID, in container: ContainerID) {
+    replaceFileView(of: host, in: container)
     let now = now
     nodeSlots[laptop].node.changeFiles { $0.syncNodeMounts(of: container, at: now) }
     deliverNodeWrites()
   }
 
   /// Gives a node's container a view that includes the swarm state and the volumes under `/var/lib/docker`.
-  mutating func showDataRoot(in container: ContainerID) {
+  mutating func exposeDataRoot(in container: ContainerID) {
     guard let host = fleet.machines[container] else { return }
     let files = files(of: host)
     if self[laptop].engine.showsNodeFiles(files, in: container) { return }
@@ -60,12 +60,12 @@ extension World {
   }
 
   /// Calls `exposeDataRoot(in:)` for the container that a `docker cp` or `docker export` request refers to.
-  mutating func showDataRoot(copiedBy request: EngineRequest) {
+  mutating func exposeDataRoot(copiedBy request: EngineRequest) {
     let parts = request.target.prefix { $0 != "?" }.split(separator: "/").suffix(2)
     guard parts.last == "archive" || parts.last == "export", let name = parts.first,
       let container = try? self[laptop].engine.container(.typed(String(name)))
     else { return }
-    showDataRoot(in: container.id)
+    exposeDataRoot(in: container.id)
   }
 
   /// Moves aside a stale copy of the swarm state that lab format 5 may have left. See `SwarmNode.setAsideStaleCopy`.
@@ -78,7 +78,7 @@ extension World {
         + "/var/lib/docker/swarm in its place. That copy is now in \(path) on the node.")
   }
 
-  private mutating func renewView(of host: HostID, in container: ContainerID) {
+  private mutating func replaceFileView(of host: HostID, in container: ContainerID) {
     let files = self[host].engine.machineFiles
     nodeSlots[host].filesInView = files
     nodeSlots[laptop].node.changeFiles { $0.showNodeFiles(files, in: container) }
@@ -89,7 +89,7 @@ extension World {
     for (container, changes) in nodeSlots[laptop].node.changeFiles({ $0.drainNodeWrites() }) {
       guard let host = fleet.machines[container] else { continue }
       nodeSlots[host].node.applyFileChanges(changes)
-      renewView(of: host, in: container)
+      replaceFileView(of: host, in: container)
     }
   }
 }

@@ -20,16 +20,16 @@ extension World {
   public func isPresent(_ host: HostID) -> Bool { !fleet.gone.contains(host) }
 
   /// Returns the node that a container on the laptop represents; nil for any other container.
-  func machine(_ container: ContainerID, on host: HostID) -> HostID? {
+  func representedNode(_ container: ContainerID, on host: HostID) -> HostID? {
     host == laptop ? fleet.machines[container] : nil
   }
 
   /// Adds a running machine.
-  private mutating func add(_ node: WorldPlan.NodePlan) -> HostID {
+  private mutating func addMachine(_ node: WorldPlan.NodePlan) -> HostID {
     let host = HostID(plan.nodes.count)
     plan.nodes.append(node)
     fleet.added.append(node)
-    install(node, as: host, kept: nil)
+    installNode(node, as: host, kept: nil)
     nodeSlots[host].node.journal = EngineJournal(startedAt: now)
     return host
   }
@@ -41,7 +41,7 @@ extension World {
     if hasLaptop { return }
     let network = MachineNetwork(of: plan.nodes)
     let nodes = hosts.map { (host: $0, plan: plan.nodes[$0.index], isUp: isOn($0)) }
-    let laptop = add(WorldPlan.NodePlan(name: "laptop", ip: network.gateway.description))
+    let laptop = addMachine(WorldPlan.NodePlan(name: "laptop", ip: network.gateway.description))
     let now = now
     let containers = withUplink(laptop) { slot in
       slot.node.changeEngine(at: now) { engine, out in
@@ -55,8 +55,8 @@ extension World {
     }
     for (node, container) in zip(nodes, containers) {
       fleet.machines[container] = node.host
-      showFiles(of: node.host, in: container)
-      if !faults.active.isEmpty { updateCondition(of: node.host) }
+      refreshFileView(of: node.host, in: container)
+      if !faults.active.isEmpty { updateDiskAndClockFaults(of: node.host) }
       if isFrozen(node.host) { updateLaptopContainer(of: node.host, isFrozen: true) }
     }
   }
@@ -110,7 +110,7 @@ extension World {
     if machineEvents.isEmpty { return }
     let news = machineEvents.removeFirst()
     if isShuttingDown { return }
-    guard case .command(let container, let id, let words) = news else { return changeFleet { $0.handle(news) } }
+    guard case .command(let container, let id, let words) = news else { return changeFleet { $0.applyMachineEvent(news) } }
     nodeCommands[id] = fleet.machines[container].map { NodeCommand(words, on: $0) }
     continueNodeCommand(id)
   }
@@ -124,7 +124,7 @@ extension World {
     scheduleNetwork(cause: 0)
   }
 
-  private mutating func handle(_ event: MachineEvent) {
+  private mutating func applyMachineEvent(_ event: MachineEvent) {
     switch event {
     case .on(let container): switchOn(container)
     case .off(let container, let inGoodOrder):
@@ -135,16 +135,16 @@ extension World {
     case .halted(let container): if let host = fleet.machines[container] { freeze(host) }
     case .resumed(let container): if let host = fleet.machines[container] { thaw(host) }
     case .reload(let container): if let host = fleet.machines[container] { reloadDaemon(of: host) }
-    case .rewired(let container, let isConnected): rewire(container, isConnected: isConnected)
+    case .rewired(let container, let isConnected): applyNetworkAttachment(container, isConnected: isConnected)
     case .command: break
     case .gone(let container):
       nodeSlots[laptop].node.changeFiles { $0.removeNodeView(of: container) }
-      if let host = fleet.machines.removeValue(container) { remove(host) }
+      if let host = fleet.machines.removeValue(container) { removeMachine(host) }
     }
   }
 
   /// Removes a machine from the world and erases its disk.
-  mutating func remove(_ host: HostID) {
+  mutating func removeMachine(_ host: HostID) {
     switchOff(host, inGoodOrder: false)
     nodeSlots[host].node.wipeDisk()
     network.detach(host, ip: plan.nodes[host.index].ip)
@@ -159,7 +159,7 @@ extension World {
       if nodeSlots[host].isRewired || known.endpoints.first?.settings?.value.address != nil {
         adoptContainerAddress(of: host, known)
       }
-      if !isOn(host) { start(host) }
+      if !isOn(host) { startMachine(host) }
       return
     }
     let endpoint = known.endpoints.first { $0.address != nil }
@@ -168,18 +168,18 @@ extension World {
     if known.hostname != known.name { node.hostname = known.hostname }
     let words = self[laptop].engine.nodeDaemonFlags(of: container) ?? []
     node.daemon = (try? DaemonFlags(words, isLenient: true)) ?? DaemonFlags()
-    let host = add(node)
+    let host = addMachine(node)
     fleet.machines[container] = host
-    showFiles(of: host, in: container)
+    refreshFileView(of: host, in: container)
     // Restart the engine if the container's mounts supplied a `daemon.json` that changes its flags.
     if (try? node.daemon.mergingConfigFile(by: self[host].engine.machineFiles)) == node.daemon { return }
     switchOff(host, inGoodOrder: true)
-    start(host)
+    startMachine(host)
   }
 
   /// Applies `docker network connect` or `disconnect` to a machine: it takes the new address, or is cut off if it has
   /// no network left.
-  private mutating func rewire(_ container: ContainerID, isConnected: Bool) {
+  private mutating func applyNetworkAttachment(_ container: ContainerID, isConnected: Bool) {
     guard let host = fleet.machines[container], let known = self[laptop].engine.container(container) else { return }
     nodeSlots[host].isRewired = true
     if known.state.isRunning { adoptContainerAddress(of: host, known) }

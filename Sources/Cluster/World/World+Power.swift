@@ -9,14 +9,14 @@ import SwarmNode
 /// Starts, stops, crashes and freezes machines.
 extension World {
   /// Restores the faults of a persisted world, and starts the machines that are not meant to stay down.
-  mutating func restore(_ kept: FaultTable) {
+  mutating func restoreFaultsAndBoot(_ kept: FaultTable) {
     faults = kept
     for active in faults.active {
       updateFaultEffects(for: active.fault)
       if let until = active.until { queue.schedule(.faultEnds(active.id), at: max(until, now), causedBy: 0) }
     }
     for host in hosts where !faults.keepsDown(host) && !fleet.off.contains(host) {
-      start(host)
+      startMachine(host)
       nodeSlots[host].isFrozen = faults.contains(.freeze(host))
     }
     for host in machines where isOn(host) { updateLaptopContainer(of: host, isUp: true) }
@@ -74,12 +74,12 @@ extension World {
     if nodeSlots[host].isStopping { finishStop(of: host) }
     if nodeSlots[host].node.isUp { return }
     fleet.off.removeAll { $0 == host }
-    start(host)
+    startMachine(host)
     updateLaptopContainer(of: host, isUp: true)
   }
 
   /// Starts a machine, or only its engine, from its disk. If the engine fails to start, the machine runs without it.
-  mutating func start(_ host: HostID) {
+  mutating func startMachine(_ host: HostID) {
     let flags = plan.nodes[host.index].daemon
     if host != laptop, flags.hosted == nil {
       if !isOn(host) { bootFirewalld(of: host) }
@@ -91,14 +91,14 @@ extension World {
     traffic.endpoints.removeEndpoints(host, at: now)
     traffic.gossip.resetAfterRestart(host)
     traffic.balancer.reset(host)
-    if !faults.active.isEmpty { updateCondition(of: host) }
+    if !faults.active.isEmpty { updateDiskAndClockFaults(of: host) }
     stepNode(host, cause: 0) { slot, now, _ in
       slot.boot += 1
       slot.node.boot(at: now)
     }
   }
 
-  mutating func crash(_ host: HostID, losingPower: Bool) -> Bool {
+  mutating func crashMachine(_ host: HostID, losingPower: Bool) -> Bool {
     if !isOn(host) { return false }
     nodeSlots[host].runsWithoutEngine = false
     terminateProcesses(host, losingPower: losingPower)
@@ -144,8 +144,8 @@ extension World {
       switch waiting {
       case .notice(let notice): deliverNetworkNotice(host, notice, cause: 0)
       case .synced(let records, let boot): completeDiskSync(host, records: records, boot: boot, cause: 0)
-      case .input(let input): perform(input)
-      case .news(let program, let event): notify(.program(host, program), event, cause: 0)
+      case .input(let input): performInput(input)
+      case .news(let program, let event): deliverNetworkEvent(.program(host, program), event, cause: 0)
       }
     }
     stepNode(host, cause: 0) { slot, now, out in

@@ -12,8 +12,8 @@ extension World {
   /// Answers a node's pending registry calls until its engine makes no more.
   mutating func answerRegistryCalls(from host: HostID, into out: inout Outbox<EngineResponsePart>) {
     while self[host].engine.hasRegistryCalls {
-      for call in drainedRegistryCalls(of: host) {
-        let reply = reply(to: call, from: host)
+      for call in drainRegistryCalls(of: host) {
+        let reply = performRegistryCall(to: call, from: host)
         if reply == .elsewhere, requestRealFetch(call, from: host) { continue }
         let now = now
         withUplink(host) { slot in
@@ -27,7 +27,7 @@ extension World {
     }
   }
 
-  private mutating func reply(to call: RegistryCall, from host: HostID) -> RegistryReply {
+  private mutating func performRegistryCall(to call: RegistryCall, from host: HostID) -> RegistryReply {
     let parts = call.address.split(separator: ":", omittingEmptySubsequences: false)
     let name = parts.first.map(String.init) ?? ""
     if let refusal = registryFaultReply(of: call) { return refusal }
@@ -38,7 +38,7 @@ extension World {
       return name.contains(".") ? callExternalRegistry(call, from: host) : .unknownHost
     }
     // The engine connects like any other program on its machine.
-    let verdict = route(.node(host), to: SocketAddress(address, number), over: .tcp)
+    let verdict = routeConnection(.node(host), to: SocketAddress(address, number), over: .tcp)
     if case .outside = verdict { return callExternalRegistry(call, from: host) }
     guard case .reached(let listener, let way) = verdict, let container = listener.container, isPathOpen(way) else {
       return .refused
@@ -83,7 +83,7 @@ extension World {
     return reply == .absent ? .elsewhere : reply
   }
 
-  private mutating func drainedRegistryCalls(of host: HostID) -> [RegistryCall] {
+  private mutating func drainRegistryCalls(of host: HostID) -> [RegistryCall] {
     let now = now
     return withUplink(host) { slot in
       slot.node.changeEngine(at: now) { engine, _ in engine.drainRegistryCalls() }

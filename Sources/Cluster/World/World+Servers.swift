@@ -23,15 +23,15 @@ extension World {
 
   mutating func connectRequiredServers(of host: HostID) {
     for needs in nodeSlots[host].node.changeFiles({ $0.drainStartDependencies() }) {
-      let (failure, delay) = connect(needs, from: host)
+      let (failure, delay) = connectDependencies(needs, from: host)
       let due = now + delay
       nodeSlots[host].node.changeFiles { $0.resolveStart(of: needs.container, failure: failure, at: due) }
     }
   }
 
-  private mutating func connect(_ needs: StartDependencies, from host: HostID) -> (EngineError?, after: Duration) {
+  private mutating func connectDependencies(_ needs: StartDependencies, from host: HostID) -> (EngineError?, after: Duration) {
     for (volume, share) in needs.shares {
-      do { try mount(share, as: volume, on: host) } catch {
+      do { try mountShare(share, as: volume, on: host) } catch {
         return (self[host].engine.mountError(volume, error.reason), error.delay)
       }
     }
@@ -48,13 +48,13 @@ extension World {
   {
     var failure = ServerConnectionError(reason: "no such host")
     var address = IPv4Address(server.host)
-    if address == nil, case .addresses(let all) = resolve(DNSLookup(server.host), from: .node(host)).0 {
+    if address == nil, case .addresses(let all) = resolveName(DNSLookup(server.host), from: .node(host)).0 {
       address = all.first
     }
     if let address {
       // The kernel gives up on a silent peer after 127 s.
       failure = ServerConnectionError(reason: "connection timed out", delay: .seconds(127), address: address)
-      switch route(.node(host), to: SocketAddress(address, server.port), over: .tcp) {
+      switch routeConnection(.node(host), to: SocketAddress(address, server.port), over: .tcp) {
       case .reached(let listener, let way) where isPathOpen(way):
         missingServers[server.description] = nil
         return listener.container.map { .container(listener.host, $0) } ?? .node(listener.host)

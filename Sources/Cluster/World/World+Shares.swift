@@ -21,11 +21,11 @@ struct ShareMount: Sendable {
 /// **Differs from Docker:** nothing hangs while the server is unreachable; the node buffers writes and sends them
 /// later.
 extension World {
-  mutating func mount(_ share: NetworkShare, as volume: String, on host: HostID) throws(ServerConnectionError) {
+  mutating func mountShare(_ share: NetworkShare, as volume: String, on host: HostID) throws(ServerConnectionError) {
     let server = try locateServer(share.server, from: host)
     if shareMounts.contains(where: { $0.host == host && $0.volume == volume }) { return }
-    let path = try folder(of: share, at: server)
-    let files = files(at: server).subtree(at: path)
+    let path = try exportedPath(of: share, at: server)
+    let files = serverFiles(at: server).subtree(at: path)
     shareMounts.append(ShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files))
     nodeSlots[host].node.changeFiles { $0[mountedShare: volume] = files }
   }
@@ -35,11 +35,11 @@ extension World {
     for index in shareMounts.indices.reversed() where shareMounts[index].host == host {
       var mount = shareMounts[index]
       let own = self[host].engine[mountedShare: mount.volume]
-      if let own, fetching || !own.isCopy(of: mount.synced), reconnect(&mount) {
-        var files = files(at: mount.server).subtree(at: mount.path)
+      if let own, fetching || !own.isCopy(of: mount.synced), reconnectShare(&mount) {
+        var files = serverFiles(at: mount.server).subtree(at: mount.path)
         if !own.isCopy(of: mount.synced) {
           files.apply(FileChanges(from: mount.synced, to: own))
-          store(files, in: mount)
+          writeShareToServer(files, in: mount)
         }
         mount.synced = files
         nodeSlots[host].node.changeFiles { $0[mountedShare: mount.volume] = files }
@@ -60,17 +60,17 @@ extension World {
   }
 
   /// Returns whether the mount's server is reachable, switching to a replacement container if there is one.
-  private mutating func reconnect(_ mount: inout ShareMount) -> Bool {
+  private mutating func reconnectShare(_ mount: inout ShareMount) -> Bool {
     if reachesServer(mount) { return true }
     guard case .container = mount.server, let server = try? locateServer(mount.share.server, from: mount.host),
-      let path = try? folder(of: mount.share, at: server)
+      let path = try? exportedPath(of: mount.share, at: server)
     else { return false }
     mount.server = server
     mount.path = path
     return true
   }
 
-  private mutating func folder(of share: NetworkShare, at server: ServerLocation) throws(ServerConnectionError)
+  private mutating func exportedPath(of share: NetworkShare, at server: ServerLocation) throws(ServerConnectionError)
     -> String
   {
     let asked = FileTree.normalizedPath(share.path)
@@ -87,14 +87,14 @@ extension World {
       let targets = self[host].engine.container(id)?.mounts.map(\.target).filter { $0 != "/lib/modules" } ?? []
       paths = targets.map { $0 + asked } + [asked]
     }
-    let files = files(at: server)
+    let files = serverFiles(at: server)
     guard let path = paths.map(FileTree.normalizedPath).first(where: { $0 != "/" && files.isDirectory($0) }) else {
       throw ServerConnectionError(reason: "no such file or directory")
     }
     return path
   }
 
-  private mutating func files(at server: ServerLocation) -> FileTree {
+  private mutating func serverFiles(at server: ServerLocation) -> FileTree {
     let now = now
     switch server {
     case .outside: return outsideFiles
@@ -104,7 +104,7 @@ extension World {
     }
   }
 
-  private mutating func store(_ tree: FileTree, in mount: ShareMount) {
+  private mutating func writeShareToServer(_ tree: FileTree, in mount: ShareMount) {
     let now = now
     switch mount.server {
     case .outside: outsideFiles.replaceSubtree(tree, at: mount.path, at: now)

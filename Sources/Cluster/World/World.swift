@@ -137,7 +137,7 @@ public struct World: Sendable {
   var network: SimNetwork<NodeMessage>
   /// The nodes' IP addresses, indexed by host ID.
   var addresses: [IPv4Address] = []
-  var traffic: Traffic
+  var traffic: TrafficState
   var nodeSlots = NodeSlots()
   /// The images that were pushed to external registries.
   var outside = RegistryCatalog()
@@ -166,9 +166,9 @@ public struct World: Sendable {
     let rng = SeededRNG(seed: plan.seed, label: "world")
     network = SimNetwork(
       link: .init(latency: plan.linkLatency, jitter: plan.linkJitter), rng: rng.forked("network"))
-    traffic = Traffic(rng: rng)
+    traffic = TrafficState(rng: rng)
     for (number, node) in self.plan.nodes.enumerated() {
-      install(node, as: HostID(number), kept: persisted.flatMap { $0.node(number) })
+      installNode(node, as: HostID(number), kept: persisted.flatMap { $0.node(number) })
     }
     if let persisted {
       now = persisted.now
@@ -176,21 +176,21 @@ public struct World: Sendable {
       outsideFiles = persisted.outsideFiles
       for (container, host) in fleet.machines {
         setAsideStaleCopy(of: host, in: container)
-        showFiles(of: host, in: container)
+        refreshFileView(of: host, in: container)
       }
-      restore(persisted.faults)
+      restoreFaultsAndBoot(persisted.faults)
     }
   }
 
   /// Creates a machine's node slot and attaches the machine to the network.
-  mutating func install(_ node: WorldPlan.NodePlan, as host: HostID, kept: PersistedNode?) {
+  mutating func installNode(_ node: WorldPlan.NodePlan, as host: HostID, kept: PersistedNode?) {
     var node = node
     if let moved = kept?.address, node.daemon.hosted == nil {
       node.ip = moved
       plan.nodes[host.index].ip = moved
     }
     addresses.append(IPv4Address(node.ip) ?? .any)
-    let machine = machine(of: node, as: host, kept: kept, rng: "node/\(host.number)")
+    let machine = makeNode(of: node, as: host, kept: kept, rng: "node/\(host.number)")
     nodeSlots.append(NodeSlot(node: machine, service: EngineService()))
     if !fleet.gone.contains(host) { attachToNetwork(host) }
   }
@@ -203,7 +203,7 @@ public struct World: Sendable {
   }
 
   /// Creates the node that a plan describes, with an RNG derived from `label`.
-  func machine(of node: WorldPlan.NodePlan, as host: HostID, kept: PersistedNode?, rng label: String) -> SwarmNode {
+  func makeNode(of node: WorldPlan.NodePlan, as host: HostID, kept: PersistedNode?, rng label: String) -> SwarmNode {
     var engine = plan.engine
     engine.daemon = node.daemon
     (engine.cpus, engine.memory) = (node.daemon.cpus ?? engine.cpus, node.daemon.memoryBytes ?? engine.memory)
@@ -273,12 +273,12 @@ public struct World: Sendable {
     input.mixPayload(into: &hasher)
     input.mixDetails(into: &inputHasher)
     if !hasLaptop, input.host == laptop { createLaptop() }
-    perform(input)
+    performInput(input)
     scheduleTraffic(cause: 0)
   }
 
   /// Performs an input, or queues it if its node is frozen.
-  mutating func perform(_ input: Input) {
+  mutating func performInput(_ input: Input) {
     if let host = input.host ?? input.request.flatMap({ hostsByRequest[$0] }), nodeSlots[host].isFrozen {
       if case .request(let id, _, _) = input { hostsByRequest[id] = host }
       return nodeSlots[host].stash.append(.input(input))
@@ -286,8 +286,8 @@ public struct World: Sendable {
     if handleClientInput(input) { return }
     switch input {
     case .connect(let id, let origin, let target, let transport):
-      open(.caller(id), from: origin, to: target, over: transport)
-    case .run(let id, let origin, let words): run(words, for: id, at: origin)
+      openConnection(.caller(id), from: origin, to: target, over: transport)
+    case .run(let id, let origin, let words): startHostCommand(words, for: id, at: origin)
     case .request(let id, let host, let request):
       hostsByRequest[id] = host
       if !nodeSlots[host].node.isUp || nodeSlots[host].isStopping {
@@ -297,7 +297,7 @@ public struct World: Sendable {
       if request.target.hasSuffix("/swarm/init"), (try? JSON.parse(request.body))?["ForceNewCluster"].bool == true {
         forcedClusters += 1
       }
-      if host == laptop { showDataRoot(copiedBy: request) }
+      if host == laptop { exposeDataRoot(copiedBy: request) }
       let request = resolvingManagerNames(in: request, at: host)
       stepNode(host, cause: 0) { slot, now, out in
         slot.service.beginRequest(id, request, on: &slot.node, at: now, into: &out)
@@ -321,7 +321,7 @@ public struct World: Sendable {
       applyFault(FaultParser.TimedFault(fault: fault, duration: duration, selectors: selectors))
     case .daemon(let host, let event): handleDaemonEvent(event, host)
     case .real(let host, let report): handleRealReport(report, at: host)
-    case .files(let host, let changes): apply(changes, to: host)
+    case .files(let host, let changes): applyFileChanges(changes, to: host)
     }
   }
 
@@ -333,7 +333,7 @@ public struct World: Sendable {
     var handled = 0
     while handled < events, let entry = queue.popFirst(upTo: limit) {
       now = Instant(nanoseconds: entry.instant)
-      handle(entry)
+      handleEvent(entry)
       handled += 1
     }
     if handled < events && now < limit { now = limit }
@@ -352,7 +352,7 @@ public struct World: Sendable {
   /// Marks all nodes as modified for `drainTouchedHosts`.
   mutating func touchAllHosts() { nodeSlots.touchAll() }
 
-  private mutating func handle(_ entry: EventQueue<Event>.Entry) {
+  private mutating func handleEvent(_ entry: EventQueue<Event>.Entry) {
     handledEvents += 1
     last = entry.event
     if !traffic.observations.isEmpty { traffic.observations.removeAll(keepingCapacity: true) }
@@ -360,7 +360,7 @@ public struct World: Sendable {
     switch entry.event {
     case .wake(let host):
       hasher.mix(1 << 32 | UInt64(host.number))
-      wake(host, entry)
+      wakeNode(host, entry)
     case .network(let event):
       hasher.mix(2 << 32)
       if let (host, notice) = network.handle(event, at: now) {
@@ -380,7 +380,7 @@ public struct World: Sendable {
       continueStop(of: host, boot: boot)
     case .traffic(let event):
       hasher.mix(5 << 32)
-      handle(event, cause: entry.sequence)
+      handleTrafficEvent(event, cause: entry.sequence)
     case .machine:
       hasher.mix(6 << 32)
       handleMachineEvents()
@@ -391,12 +391,12 @@ public struct World: Sendable {
     scheduleTraffic(cause: entry.sequence)
   }
 
-  private mutating func handle(_ event: TrafficEvent, cause: UInt64) {
+  private mutating func handleTrafficEvent(_ event: TrafficEvent, cause: UInt64) {
     switch event {
     case .synDue(let id): sendSYN(id)
     case .arrive(let id): receiveSYN(id)
     case .deliver(let index): completeDelivery(traffic.deliveries.remove(index), cause: cause)
-    case .resend(let id, let fromCaller): resend(id, fromCaller: fromCaller)
+    case .resend(let id, let fromCaller): retransmit(id, fromCaller: fromCaller)
     case .hostCommandDue(let id): wakeHostCommand(id)
     case .asked(let id): deliverGuestInput(id)
     }
@@ -418,7 +418,7 @@ public struct World: Sendable {
     }
   }
 
-  private mutating func wake(_ host: HostID, _ entry: EventQueue<Event>.Entry) {
+  private mutating func wakeNode(_ host: HostID, _ entry: EventQueue<Event>.Entry) {
     // Ignore a wake-up that an earlier one has superseded.
     if nodeSlots[host].armed != now { return }
     nodeSlots[host].armed = nil
@@ -446,7 +446,7 @@ public struct World: Sendable {
     _ host: HostID, cause: UInt64,
     _ body: (inout NodeSlot, Instant, inout Outbox<EngineResponsePart>) -> Void
   ) {
-    if host == laptop { for container in self[host].engine.containersWithExecs { showDataRoot(in: container) } }
+    if host == laptop { for container in self[host].engine.containersWithExecs { exposeDataRoot(in: container) } }
     if !shareMounts.isEmpty { syncShares(of: host, fetching: true) }
     touchedHost = host
     var out = Outbox<EngineResponsePart>()
@@ -465,7 +465,7 @@ public struct World: Sendable {
     if self[host].engine.hasRealActions { collectRealActions(of: host) }
     if host == laptop, self[host].engine.hasMachineEvents { queueMachineEvents() }
     propagateFileChanges(at: host)
-    publish(&out)
+    publishOutputs(&out)
     scheduleNetwork(cause: cause)
     if let records = nodeSlots[host].node.takeSyncRequest() {
       let event = Event.synced(host, records: UInt32(records), boot: nodeSlots[host].boot)
@@ -477,7 +477,7 @@ public struct World: Sendable {
   /// Runs `body` on a node with its uplink attached, then performs the network operations that the node requested.
   @discardableResult
   mutating func withUplink<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result {
-    network.prepare(&nodeSlots[host].node.uplink)
+    network.prepareUplink(&nodeSlots[host].node.uplink)
     let result = body(&nodeSlots[host])
     network.performActions(&nodeSlots[host].node.uplink, of: host, at: now)
     return result
@@ -500,7 +500,7 @@ public struct World: Sendable {
     network.clearSchedule()
   }
 
-  private mutating func publish(_ out: inout Outbox<EngineResponsePart>) {
+  private mutating func publishOutputs(_ out: inout Outbox<EngineResponsePart>) {
     for output in out.drain() {
       output.mix(into: &hasher)
       if output.isLast { hostsByRequest[output.request] = nil }
@@ -514,7 +514,7 @@ public struct World: Sendable {
   }
 
   /// Emits an output that does not belong to an Engine API request.
-  mutating func post(_ output: EngineResponsePart) {
+  mutating func emitOutput(_ output: EngineResponsePart) {
     output.mix(into: &hasher)
     outputs.append(output)
   }

@@ -27,7 +27,7 @@ public struct WorldPlan: Sendable {
   /// The seed of all RNGs in the world.
   public var seed: UInt64
   /// The key source for the engines' certificates, which survive a reset of the lab; nil to derive them from the seed.
-  public var authority: DockerAuthority.KeySource?
+  public var authority: DockerCertificateAuthority.KeySource?
   /// The nodes, in order of host ID.
   public var nodes: [NodePlan]
   /// The one-way latency of a link.

@@ -1,7 +1,7 @@
 extension CompressionFormat {
   /// Wraps bytes in a gzip file without compressing them. Compressed output differs between zlib versions, and the
   /// simulation must be reproducible. Source: RFC 1952; RFC 1951, 3.2.4.
-  public static func storedGzip(_ bytes: [UInt8]) -> [UInt8] {
+  public static func gzipWithoutCompression(_ bytes: [UInt8]) -> [UInt8] {
     func littleEndian(_ number: Int, _ count: Int) -> [UInt8] {
       (0..<count).map { UInt8(truncatingIfNeeded: number >> (8 * $0)) }
     }

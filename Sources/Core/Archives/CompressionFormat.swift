@@ -53,9 +53,9 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
   }
 
   /// Returns up to `count` leading decompressed bytes, ignoring corrupt data. Throws only if the library is missing.
-  public static func head(of bytes: [UInt8], count: Int) throws(DecompressionError) -> [UInt8] {
+  public static func decompressPrefix(of bytes: [UInt8], count: Int) throws(DecompressionError) -> [UInt8] {
     guard let format = CompressionFormat(of: bytes) else { return Array(bytes.prefix(count)) }
-    _ = try SystemDecoder(format)
+    _ = try SystemDecompressor(format)
     var head: [UInt8] = []
     try? format.decode(bytes) {
       head += $0.prefix(count - head.count)
@@ -68,9 +68,9 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
   private func decode(_ bytes: [UInt8], take: (ArraySlice<UInt8>) -> Bool) throws(DecompressionError) {
     var rest = bytes[...]
     var buffer = [UInt8](repeating: 0, count: 1 << 18)
-    var decoder = try SystemDecoder(self)
+    var decoder = try SystemDecompressor(self)
     while true {
-      let step = rest.withUnsafeBytes { input in buffer.withUnsafeMutableBytes { decoder.step(input, $0) } }
+      let step = rest.withUnsafeBytes { input in buffer.withUnsafeMutableBytes { decoder.decompressChunk(input, $0) } }
       rest = rest.dropFirst(step.read)
       if !take(buffer[..<step.written]) { return }
       switch step.status {
@@ -80,7 +80,7 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
         // tar pads what it writes to a pipe with zeros.
         rest = rest.drop { $0 == 0 }
         if rest.isEmpty { return }
-        decoder = try SystemDecoder(self)
+        decoder = try SystemDecompressor(self)
       }
     }
   }

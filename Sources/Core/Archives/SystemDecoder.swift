@@ -5,7 +5,7 @@
 #endif
 
 /// Decompresses one stream with zlib, libbz2, liblzma or libzstd, loaded at run time so that a build needs no headers.
-final class SystemDecoder {
+final class SystemDecompressor {
   enum Status { case more, finished, failed }
 
   private typealias Pointer = UnsafeMutableRawPointer
@@ -35,17 +35,17 @@ final class SystemDecoder {
     // A decoder that could not be set up fails its first step.
     switch format {
     case .gzip:
-      let start: @convention(c) (Pointer?, Int32, UnsafePointer<CChar>, Int32) -> Int32 = function("inflateInit2_")
+      let start: @convention(c) (Pointer?, Int32, UnsafePointer<CChar>, Int32) -> Int32 = loadSymbol("inflateInit2_")
       let (gzipWindowBits, streamSize): (Int32, Int32) = (31, 112)
       _ = start(stream, gzipWindowBits, "1", streamSize)
     case .bzip2:
-      let start: @convention(c) (Pointer?, Int32, Int32) -> Int32 = function("BZ2_bzDecompressInit")
+      let start: @convention(c) (Pointer?, Int32, Int32) -> Int32 = loadSymbol("BZ2_bzDecompressInit")
       _ = start(stream, 0, 0)
     case .xz:
-      let start: @convention(c) (Pointer?, _ memoryLimit: UInt64, UInt32) -> Int32 = function("lzma_stream_decoder")
+      let start: @convention(c) (Pointer?, _ memoryLimit: UInt64, UInt32) -> Int32 = loadSymbol("lzma_stream_decoder")
       _ = start(stream, 1 << 30, 0)
     case .zstd:
-      let start: @convention(c) () -> Pointer? = function("ZSTD_createDStream")
+      let start: @convention(c) () -> Pointer? = loadSymbol("ZSTD_createDStream")
       stream = start()
     }
   }
@@ -58,17 +58,17 @@ final class SystemDecoder {
       case .xz: "lzma_end"
       case .zstd: "ZSTD_freeDStream"
       }
-    let end: @convention(c) (Pointer?) -> Void = function(name)
+    let end: @convention(c) (Pointer?) -> Void = loadSymbol(name)
     end(stream)
     if format != .zstd { free(stream) }
   }
 
-  func step(
+  func decompressChunk(
     _ input: UnsafeRawBufferPointer, _ output: UnsafeMutableRawBufferPointer
   ) -> (read: Int, written: Int, status: Status) {
     guard let stream else { return (0, 0, .failed) }
     if format == .zstd {
-      let decode: @convention(c) (Pointer, Pointer, Pointer) -> Int = function("ZSTD_decompressStream")
+      let decode: @convention(c) (Pointer, Pointer, Pointer) -> Int = loadSymbol("ZSTD_decompressStream")
       // `ZSTD_inBuffer` and `ZSTD_outBuffer`: an address, a size and a position.
       var source = [Int(bitPattern: input.baseAddress), input.count, 0]
       var target = [Int(bitPattern: output.baseAddress), output.count, 0]
@@ -83,10 +83,10 @@ final class SystemDecoder {
     availableOut.storeBytes(of: UInt32(output.count), as: UInt32.self)
     let code: Int32
     if format == .bzip2 {
-      let decode: @convention(c) (Pointer) -> Int32 = function("BZ2_bzDecompress")
+      let decode: @convention(c) (Pointer) -> Int32 = loadSymbol("BZ2_bzDecompress")
       code = decode(stream)
     } else {
-      let decode: @convention(c) (Pointer, Int32) -> Int32 = function(format == .gzip ? "inflate" : "lzma_code")
+      let decode: @convention(c) (Pointer, Int32) -> Int32 = loadSymbol(format == .gzip ? "inflate" : "lzma_code")
       code = decode(stream, 0)
     }
     let streamEnd: Int32 = format == .bzip2 ? 4 : 1
@@ -96,5 +96,5 @@ final class SystemDecoder {
     )
   }
 
-  private func function<Function>(_ name: String) -> Function { unsafeBitCast(dlsym(library, name), to: Function.self) }
+  private func loadSymbol<Function>(_ name: String) -> Function { unsafeBitCast(dlsym(library, name), to: Function.self) }
 }

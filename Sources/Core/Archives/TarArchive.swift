@@ -62,11 +62,11 @@ public struct TarArchive: Sendable {
       let name = item.path + (item.isDirectory ? "/" : "")
       bytes += longNameEntry(name, "L")
       switch item.kind {
-      case .directory: bytes += header(name, "5", item, size: 0)
-      case .link(let target): bytes += longNameEntry(target, "K") + header(name, "2", item, size: 0, target: target)
-      case .hardLink(let target): bytes += longNameEntry(target, "K") + header(name, "1", item, size: 0, target: target)
+      case .directory: bytes += encodeHeader(name, "5", item, size: 0)
+      case .link(let target): bytes += longNameEntry(target, "K") + encodeHeader(name, "2", item, size: 0, target: target)
+      case .hardLink(let target): bytes += longNameEntry(target, "K") + encodeHeader(name, "1", item, size: 0, target: target)
       case .file(let content):
-        bytes += header(name, "0", item, size: content.count)
+        bytes += encodeHeader(name, "0", item, size: content.count)
         bytes += content
         bytes += padding(after: content)
       }
@@ -80,7 +80,7 @@ public struct TarArchive: Sendable {
     if name.utf8.count <= 100 { return [] }
     let item = Item(path: "", kind: .directory, mode: 0)
     let content = Array(name.utf8) + [0]
-    return header("././@LongLink", kind, item, size: content.count) + content + padding(after: content)
+    return encodeHeader("././@LongLink", kind, item, size: content.count) + content + padding(after: content)
   }
 
   /// Returns the zeros that pad the content to a whole 512-byte block.
@@ -88,7 +88,7 @@ public struct TarArchive: Sendable {
     [UInt8](repeating: 0, count: (512 - content.count % 512) % 512)
   }
 
-  private func header(
+  private func encodeHeader(
     _ name: String, _ kind: Unicode.Scalar, _ item: Item, size: Int, target: String = ""
   ) -> [UInt8] {
     var block = [UInt8](repeating: 0, count: 512)
@@ -138,7 +138,7 @@ public struct TarArchive: Sendable {
 
   /// Whether a block is the header of an entry.
   public static func isHeader(_ block: [UInt8]) -> Bool {
-    block.count == 512 && number(block[148..<156]) == checksum(block)
+    block.count == 512 && parseOctal(block[148..<156]) == checksum(block)
   }
 
   /// Parses an archive; nil if it is corrupt or compressed. Accepts sparse files, because stored layers use this.
@@ -147,11 +147,11 @@ public struct TarArchive: Sendable {
   /// Reads an archive that is not compressed.
   public init(reading bytes: [UInt8], refusingSparseFiles: Bool = true) throws(ReadError) {
     var offset = 0
-    var records = Records()
+    var records = EntryOverrides()
     while offset + 512 <= bytes.count {
       let block = Array(bytes[offset..<offset + 512])
       if block.allSatisfy({ $0 == 0 }) { return }
-      guard TarArchive.isHeader(block), let size = TarArchive.number(block[124..<136]).map(Int.init), size >= 0
+      guard TarArchive.isHeader(block), let size = TarArchive.parseOctal(block[124..<136]).map(Int.init), size >= 0
       else { throw .badHeader }
       if offset + 512 + size > bytes.count { throw .short }
       if refusingSparseFiles, records.isSparse || block[156] == UInt8(ascii: "S") {
@@ -161,13 +161,13 @@ public struct TarArchive: Sendable {
       offset += 512 + (size + 511) / 512 * 512
       let kind = Unicode.Scalar(block[156])
       switch kind {
-      case "L": records.path = TarArchive.text(content[...])
-      case "K": records.target = TarArchive.text(content[...])
-      case "x": records.read(content)
+      case "L": records.path = TarArchive.parseCString(content[...])
+      case "K": records.target = TarArchive.parseCString(content[...])
+      case "x": records.parsePaxRecords(content)
       case "g": break
       default:
-        if let item = TarArchive.item(records, kind, block, content) { add(item) }
-        records = Records()
+        if let item = TarArchive.parseEntry(records, kind, block, content) { add(item) }
+        records = EntryOverrides()
       }
     }
     // The trailing zero blocks and the last file's padding may be missing: writers need not emit them.
@@ -175,7 +175,7 @@ public struct TarArchive: Sendable {
   }
 
   /// The pax and GNU long-name overrides that apply to the next entry.
-  private struct Records {
+  private struct EntryOverrides {
     var path: String?
     var target: String?
     var user: UInt32?
@@ -183,7 +183,7 @@ public struct TarArchive: Sendable {
     var isSparse: Bool = false
 
     /// Parses pax extended header records such as `12 path=some/file`, one per line.
-    mutating func read(_ content: [UInt8]) {
+    mutating func parsePaxRecords(_ content: [UInt8]) {
       var rest = content[...]
       while let space = rest.firstIndex(of: UInt8(ascii: " ")) {
         guard let length = Int(String(decoding: rest[..<space], as: UTF8.self)), length <= rest.count,
@@ -205,15 +205,15 @@ public struct TarArchive: Sendable {
   }
 
   /// Parses one entry; nil for unsupported types such as devices.
-  private static func item(
-    _ records: Records, _ kind: Unicode.Scalar, _ block: [UInt8], _ content: [UInt8]
+  private static func parseEntry(
+    _ records: EntryOverrides, _ kind: Unicode.Scalar, _ block: [UInt8], _ content: [UInt8]
   ) -> Item? {
-    let path = normalizedPath(records.path ?? name(of: block))
-    let target = records.target ?? text(block[157..<257])
-    let mode = UInt16(truncatingIfNeeded: number(block[100..<108]) ?? 0o644) & 0o7777
-    var item = Item(path: path, kind: .directory, mode: mode, seconds: number(block[136..<148]) ?? 0)
-    item.user = records.user ?? owner(block[108..<116])
-    item.group = records.group ?? owner(block[116..<124])
+    let path = normalizedPath(records.path ?? entryName(of: block))
+    let target = records.target ?? parseCString(block[157..<257])
+    let mode = UInt16(truncatingIfNeeded: parseOctal(block[100..<108]) ?? 0o644) & 0o7777
+    var item = Item(path: path, kind: .directory, mode: mode, seconds: parseOctal(block[136..<148]) ?? 0)
+    item.user = records.user ?? parseOwnerID(block[108..<116])
+    item.group = records.group ?? parseOwnerID(block[116..<124])
     switch kind {
     case "0", "7", "\0": item.kind = .file(content)
     case "1": item.kind = .hardLink(normalizedPath(target))
@@ -233,27 +233,27 @@ public struct TarArchive: Sendable {
     return "/" + parts.joined(separator: "/")
   }
 
-  private static func name(of block: [UInt8]) -> String {
-    let prefix = text(block[345..<500])
-    let name = text(block[0..<100])
+  private static func entryName(of block: [UInt8]) -> String {
+    let prefix = parseCString(block[345..<500])
+    let name = parseCString(block[0..<100])
     let isPOSIX = Array(block[257..<263]) == Array("ustar\0".utf8)
     return isPOSIX && !prefix.isEmpty ? "\(prefix)/\(name)" : name
   }
 
-  private static func text(_ bytes: ArraySlice<UInt8>) -> String {
+  private static func parseCString(_ bytes: ArraySlice<UInt8>) -> String {
     String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
   }
 
-  private static func number(_ bytes: ArraySlice<UInt8>) -> Int64? {
-    let digits = text(bytes).trimmed()
+  private static func parseOctal(_ bytes: ArraySlice<UInt8>) -> Int64? {
+    let digits = parseCString(bytes).trimmed()
     return digits.isEmpty ? 0 : Int64(digits, radix: 8)
   }
 
   /// Parses a user or group ID. GNU tar uses a binary form for IDs too large for the octal field, such as those of
   /// domain users.
-  private static func owner(_ bytes: ArraySlice<UInt8>) -> UInt32 {
+  private static func parseOwnerID(_ bytes: ArraySlice<UInt8>) -> UInt32 {
     if bytes.first == 0x80 { return bytes.suffix(4).reduce(0) { $0 << 8 | UInt32($1) } }
-    return UInt32(truncatingIfNeeded: number(bytes) ?? 0)
+    return UInt32(truncatingIfNeeded: parseOctal(bytes) ?? 0)
   }
 
   private static func checksum(_ block: [UInt8]) -> Int64 {

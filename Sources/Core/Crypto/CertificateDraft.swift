@@ -36,7 +36,7 @@ public struct CertificateDraft {
   public func signed(by key: P256.PrivateKey) -> String {
     let body = DER.sequence(
       DER.tagged(0xA0, DER.integer([2])), DER.integer(serial), DER.sequence(DER.ecdsaWithSHA256), issuer,
-      DER.sequence(DER.time(notBefore), DER.time(notAfter)), subject, CertificateDraft.keyInfo(publicKey),
+      DER.sequence(DER.time(notBefore), DER.time(notAfter)), subject, CertificateDraft.encodePublicKeyInfo(publicKey),
       DER.tagged(0xA3, DER.sequence(extensions.flatMap { $0 })))
     return CertificateDraft.signed("CERTIFICATE", body, by: key)
   }
@@ -45,16 +45,16 @@ public struct CertificateDraft {
   public static func signed(_ label: String, _ body: [UInt8], by key: P256.PrivateKey) -> String {
     let (r, s) = key.signature(ofDigest: SHA256.digest(body))
     let signature = DER.sequence(DER.integer(r), DER.integer(s))
-    return PEM.text(label, DER.sequence(body, DER.sequence(DER.ecdsaWithSHA256), DER.bitString(signature)))
+    return PEM.encode(label, DER.sequence(body, DER.sequence(DER.ecdsaWithSHA256), DER.bitString(signature)))
   }
 
   /// Encodes a distinguished name that has only a common name.
-  public static func name(_ commonName: String) -> [UInt8] {
-    DER.sequence(DER.set(DER.sequence(DER.commonName, DER.printable(commonName))))
+  public static func encodeDistinguishedName(_ commonName: String) -> [UInt8] {
+    DER.sequence(DER.set(DER.sequence(DER.commonName, DER.printableString(commonName))))
   }
 
   /// Encodes a public key as a DER `SubjectPublicKeyInfo`.
-  public static func keyInfo(_ publicKey: [UInt8]) -> [UInt8] {
+  public static func encodePublicKeyInfo(_ publicKey: [UInt8]) -> [UInt8] {
     DER.sequence(DER.sequence(DER.ecPublicKey, DER.prime256v1), DER.bitString(publicKey))
   }
 
@@ -63,9 +63,9 @@ public struct CertificateDraft {
     // Certificate Sign, CRL Sign.
     let usage = DER.bitString([0x06], unusedBits: 1)
     return [
-      DER.sequence(DER.keyUsage, DER.booleanTrue, DER.octets(usage)),
-      DER.sequence(DER.basicConstraints, DER.booleanTrue, DER.octets(DER.sequence(DER.booleanTrue))),
-      DER.sequence(DER.subjectKeyIdentifier, DER.octets(DER.octets(keyIdentifier(publicKey)))),
+      DER.sequence(DER.keyUsage, DER.booleanTrue, DER.octetString(usage)),
+      DER.sequence(DER.basicConstraints, DER.booleanTrue, DER.octetString(DER.sequence(DER.booleanTrue))),
+      DER.sequence(DER.subjectKeyIdentifier, DER.octetString(DER.octetString(keyIdentifier(publicKey)))),
     ]
   }
 
@@ -73,7 +73,7 @@ public struct CertificateDraft {
   public static func keyIdentifier(_ publicKey: [UInt8]) -> [UInt8] { Array(SHA256.digest(publicKey).prefix(20)) }
 
   /// Returns a deterministic certificate serial number, derived from the SHA-256 of the bytes.
-  public static func serial(of bytes: [UInt8]) -> [UInt8] {
+  public static func serialNumber(of bytes: [UInt8]) -> [UInt8] {
     var serial = Array(SHA256.digest(bytes).prefix(20))
     serial[0] &= 0x7F
     return serial

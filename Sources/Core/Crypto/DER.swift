@@ -32,9 +32,9 @@ public enum DER {
   /// Encodes a SET. The caller must sort the values.
   public static func set(_ parts: [UInt8]...) -> [UInt8] { tagged(0x31, parts.flatMap { $0 }) }
   /// Encodes a PrintableString.
-  public static func printable(_ text: String) -> [UInt8] { tagged(0x13, Array(text.utf8)) }
+  public static func printableString(_ text: String) -> [UInt8] { tagged(0x13, Array(text.utf8)) }
   /// Encodes an OCTET STRING.
-  public static func octets(_ bytes: [UInt8]) -> [UInt8] { tagged(0x04, bytes) }
+  public static func octetString(_ bytes: [UInt8]) -> [UInt8] { tagged(0x04, bytes) }
   /// The encoding of the BOOLEAN true.
   public static let booleanTrue: [UInt8] = [0x01, 1, 0xFF]
   /// Encodes a BIT STRING whose last `unusedBits` bits are padding.

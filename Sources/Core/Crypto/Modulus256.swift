@@ -97,8 +97,8 @@ struct Modulus256: Sendable {
     square = power
   }
 
-  func montgomery(_ x: UInt256) -> UInt256 { product(reduced(x), square) }
-  func plain(_ x: UInt256) -> UInt256 { product(x, .one) }
+  func toMontgomery(_ x: UInt256) -> UInt256 { product(reduced(x), square) }
+  func fromMontgomery(_ x: UInt256) -> UInt256 { product(x, .one) }
 
   /// Reduces a number below 2^256 modulo m.
   func reduced(_ x: UInt256) -> UInt256 { x.isBelow(value) ? x : x.subtracting(value).difference }

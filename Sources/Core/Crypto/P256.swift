@@ -21,7 +21,7 @@ public enum P256 {
       guard bytes.count == 32, !number.isZero, number.isBelow(order.value) else { return nil }
       self.bytes = bytes
       self.number = number
-      publicKey = Point.base(times: number).uncompressed
+      publicKey = Point.generatorMultiple(times: number).uncompressed
     }
 
     /// Generates a key from the seeded RNG.
@@ -41,17 +41,17 @@ public enum P256 {
       while true {
         let nonce = UInt256(bigEndian: nonces.next())
         guard !nonce.isZero, nonce.isBelow(order.value) else { continue }
-        guard let x = Point.base(times: nonce).affine?.x else { continue }
-        let r = order.reduced(field.plain(x))
-        let sum = order.sum(order.montgomery(message), order.product(order.montgomery(r), order.montgomery(number)))
-        let s = order.plain(order.product(order.inverse(order.montgomery(nonce)), sum))
+        guard let x = Point.generatorMultiple(times: nonce).affine?.x else { continue }
+        let r = order.reduced(field.fromMontgomery(x))
+        let sum = order.sum(order.toMontgomery(message), order.product(order.toMontgomery(r), order.toMontgomery(number)))
+        let s = order.fromMontgomery(order.product(order.inverse(order.toMontgomery(nonce)), sum))
         if !r.isZero && !s.isZero { return (r.bigEndianBytes, s.bigEndianBytes) }
       }
     }
   }
 
   /// Verifies a digest's signature against an uncompressed public key.
-  public static func isValid(
+  public static func isValidSignature(
     r rBytes: [UInt8], s sBytes: [UInt8], ofDigest digest: [UInt8], by publicKey: [UInt8]
   ) -> Bool {
     let r = UInt256(bigEndian: rBytes)
@@ -59,12 +59,12 @@ public enum P256 {
     guard rBytes.count <= 32, sBytes.count <= 32, !r.isZero, !s.isZero, r.isBelow(order.value), s.isBelow(order.value),
       let key = Point(uncompressed: publicKey)
     else { return false }
-    let inverse = order.inverse(order.montgomery(s))
-    let message = order.montgomery(UInt256(bigEndian: digest))
-    let u1 = order.plain(order.product(message, inverse))
-    let u2 = order.plain(order.product(order.montgomery(r), inverse))
-    guard let x = (Point.base(times: u1) + key.times(u2)).affine?.x else { return false }
-    return order.reduced(field.plain(x)) == r
+    let inverse = order.inverse(order.toMontgomery(s))
+    let message = order.toMontgomery(UInt256(bigEndian: digest))
+    let u1 = order.fromMontgomery(order.product(message, inverse))
+    let u2 = order.fromMontgomery(order.product(order.toMontgomery(r), inverse))
+    guard let x = (Point.generatorMultiple(times: u1) + key.multiplied(u2)).affine?.x else { return false }
+    return order.reduced(field.fromMontgomery(x)) == r
   }
 
   static let field = Modulus256(

@@ -9,13 +9,13 @@ extension P256 {
 
     static let infinity = Point(x: field.one, y: field.one, z: .zero)
     static let generator = Point(
-      x: field.montgomery(
+      x: field.toMontgomery(
         UInt256(0xf4a1_3945_d898_c296, 0x7703_7d81_2deb_33a0, 0xf8bc_e6e5_63a4_40f2, 0x6b17_d1f2_e12c_4247)),
-      y: field.montgomery(
+      y: field.toMontgomery(
         UInt256(0xcbb6_4068_37bf_51f5, 0x2bce_3357_6b31_5ece, 0x8ee7_eb4a_7c0f_9e16, 0x4fe3_42e2_fe1a_7f9b)),
       z: field.one)
 
-    private static let b = field.montgomery(
+    private static let b = field.toMontgomery(
       UInt256(0x3bce_3c3e_27d2_604b, 0x651d_06b0_cc53_b0f6, 0xb3eb_bd55_7698_86bc, 0x5ac6_35d8_aa3a_93e7))
 
     init(x: UInt256, y: UInt256, z: UInt256) {
@@ -30,8 +30,8 @@ extension P256 {
       let plainX = UInt256(bigEndian: bytes[1..<33])
       let plainY = UInt256(bigEndian: bytes[33...])
       guard plainX.isBelow(field.value), plainY.isBelow(field.value) else { return nil }
-      x = field.montgomery(plainX)
-      y = field.montgomery(plainY)
+      x = field.toMontgomery(plainX)
+      y = field.toMontgomery(plainY)
       z = field.one
       // y² = x³ - 3x + b
       let cube = field.product(field.product(x, x), x)
@@ -52,7 +52,7 @@ extension P256 {
     /// The uncompressed encoding: the byte 4, then x and y. Not valid for the point at infinity.
     var uncompressed: [UInt8] {
       guard let (x, y) = affine else { return [0] }
-      return [4] + field.plain(x).bigEndianBytes + field.plain(y).bigEndianBytes
+      return [4] + field.fromMontgomery(x).bigEndianBytes + field.fromMontgomery(y).bigEndianBytes
     }
 
     func doubled() -> Point {
@@ -94,7 +94,7 @@ extension P256 {
     }
 
     /// Multiplies this point by a scalar, using double-and-add.
-    func times(_ number: UInt256) -> Point {
+    func multiplied(_ number: UInt256) -> Point {
       var result = Point.infinity
       for place in stride(from: 255, through: 0, by: -1) {
         result = result.doubled()
@@ -123,7 +123,7 @@ extension P256 {
     }()
 
     /// Multiplies the generator by a scalar.
-    static func base(times number: UInt256) -> Point {
+    static func generatorMultiple(times number: UInt256) -> Point {
       var result = Point.infinity
       for place in stride(from: spacing - 1, through: 0, by: -1) {
         result = result.doubled()

@@ -3,9 +3,9 @@ import SimBase
 /// Encodes and parses PEM blocks. Source: RFC 7468.
 public enum PEM {
   /// Encodes one PEM block, with a trailing newline.
-  public static func text(_ label: String, _ bytes: [UInt8]) -> String {
+  public static func encode(_ label: String, _ bytes: [UInt8]) -> String {
     var lines = ["-----BEGIN \(label)-----"]
-    var rest = Base64.text(bytes)[...]
+    var rest = Base64.encode(bytes)[...]
     while !rest.isEmpty {
       lines.append(String(rest.prefix(64)))
       rest = rest.dropFirst(64)
@@ -15,15 +15,15 @@ public enum PEM {
   }
 
   /// Parses the PEM blocks in a text, in order, skipping anything between them.
-  public static func blocks(in text: String) -> [(label: String, bytes: [UInt8])] {
+  public static func parseBlocks(in text: String) -> [(label: String, bytes: [UInt8])] {
     var found: [(label: String, bytes: [UInt8])] = []
     var open: (label: String, body: String)?
     for line in text.split(whereSeparator: \.isNewline) {
       let line = String(line).trimmed()
-      if let label = line.enclosed("-----BEGIN ", "-----") {
+      if let label = line.textBetween("-----BEGIN ", "-----") {
         open = (label, "")
-      } else if let (label, body) = open, line.enclosed("-----END ", "-----") == label {
-        if let bytes = Base64.bytes(body) { found.append((label, bytes)) }
+      } else if let (label, body) = open, line.textBetween("-----END ", "-----") == label {
+        if let bytes = Base64.decode(body) { found.append((label, bytes)) }
         open = nil
       } else if !line.includes(":") {
         open?.body += line
@@ -36,13 +36,13 @@ public enum PEM {
   ///
   /// Source: moby/swarmkit `ca/certificates.go` (`NormalizePEMs`).
   public static func normalized(_ text: String) -> String {
-    blocks(in: text).map { PEM.text($0.label, $0.bytes) }.joined()
+    parseBlocks(in: text).map { PEM.encode($0.label, $0.bytes) }.joined()
   }
 }
 
 extension String {
   /// Returns the text between the prefix and the suffix; nil if either is missing.
-  fileprivate func enclosed(_ prefix: String, _ suffix: String) -> String? {
+  fileprivate func textBetween(_ prefix: String, _ suffix: String) -> String? {
     guard hasPrefix(prefix), hasSuffix(suffix), count >= prefix.count + suffix.count else { return nil }
     return String(dropFirst(prefix.count).dropLast(suffix.count))
   }

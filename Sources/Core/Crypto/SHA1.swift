@@ -23,7 +23,7 @@ public enum SHA1 {
     }
     for index in 16..<80 {
       let mixed = schedule[index - 3] ^ schedule[index - 8] ^ schedule[index - 14] ^ schedule[index - 16]
-      schedule.append(mixed.rotated(by: 1))
+      schedule.append(mixed.rotatedLeft(by: 1))
     }
     var a = state[0]
     var b = state[1]
@@ -38,13 +38,13 @@ public enum SHA1 {
         case ..<60: (b & c | b & d | c & d, 0x8f1b_bcdc)
         default: (b ^ c ^ d, 0xca62_c1d6)
         }
-      let next = a.rotated(by: 5) &+ mixed &+ e &+ constant &+ word
-      (a, b, c, d, e) = (next, a, b.rotated(by: 30), c, d)
+      let next = a.rotatedLeft(by: 5) &+ mixed &+ e &+ constant &+ word
+      (a, b, c, d, e) = (next, a, b.rotatedLeft(by: 30), c, d)
     }
     for (index, word) in [a, b, c, d, e].enumerated() { state[index] &+= word }
   }
 }
 
 extension UInt32 {
-  fileprivate func rotated(by bits: UInt32) -> UInt32 { self << bits | self >> (32 - bits) }
+  fileprivate func rotatedLeft(by bits: UInt32) -> UInt32 { self << bits | self >> (32 - bits) }
 }

@@ -53,7 +53,7 @@ public struct SHA256: Sendable {
   }
 
   /// The digest of the text's UTF-8 bytes as 64 hexadecimal digits.
-  public static func hex(_ text: String) -> String { hexText(digest(text.utf8)) }
+  public static func hexDigest(_ text: String) -> String { hexText(digest(text.utf8)) }
 
   /// Compresses all whole blocks and buffers the remainder.
   private mutating func absorb(_ bytes: UnsafeBufferPointer<UInt8>) {
@@ -84,7 +84,7 @@ public struct SHA256: Sendable {
     constants.withUnsafeBufferPointer { constants in
       withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 64) { words in
         for start in stride(from: 0, to: blocks.count, by: 64) {
-          schedule(blocks, start, constants, words)
+          computeMessageSchedule(blocks, start, constants, words)
           var a = s0
           var b = s1
           var c = s2
@@ -119,7 +119,7 @@ public struct SHA256: Sendable {
 
   /// Computes a block's 64-word message schedule, with the round constants already added.
   @inline(__always)
-  private static func schedule(
+  private static func computeMessageSchedule(
     _ blocks: UnsafeBufferPointer<UInt8>, _ start: Int, _ constants: UnsafeBufferPointer<UInt32>,
     _ words: UnsafeMutableBufferPointer<UInt32>
   ) {
@@ -128,8 +128,8 @@ public struct SHA256: Sendable {
     for i in 16..<64 {
       let early = words[i &- 15]
       let late = words[i &- 2]
-      let s0 = rotate(early, 7) ^ rotate(early, 18) ^ (early &>> 3)
-      let s1 = rotate(late, 17) ^ rotate(late, 19) ^ (late &>> 10)
+      let s0 = rotateRight(early, 7) ^ rotateRight(early, 18) ^ (early &>> 3)
+      let s1 = rotateRight(late, 17) ^ rotateRight(late, 19) ^ (late &>> 10)
       words[i] = words[i &- 16] &+ s0 &+ words[i &- 7] &+ s1
     }
     for i in 0..<64 { words[i] &+= constants[i] }
@@ -140,13 +140,13 @@ public struct SHA256: Sendable {
     _ a: UInt32, _ b: UInt32, _ c: UInt32, _ d: inout UInt32, _ e: UInt32, _ f: UInt32, _ g: UInt32,
     _ h: inout UInt32, _ word: UInt32
   ) {
-    let t1 = h &+ (rotate(e, 6) ^ rotate(e, 11) ^ rotate(e, 25)) &+ (g ^ (e & (f ^ g))) &+ word
+    let t1 = h &+ (rotateRight(e, 6) ^ rotateRight(e, 11) ^ rotateRight(e, 25)) &+ (g ^ (e & (f ^ g))) &+ word
     d = d &+ t1
-    h = t1 &+ (rotate(a, 2) ^ rotate(a, 13) ^ rotate(a, 22)) &+ ((a & b) | (c & (a | b)))
+    h = t1 &+ (rotateRight(a, 2) ^ rotateRight(a, 13) ^ rotateRight(a, 22)) &+ ((a & b) | (c & (a | b)))
   }
 
   @inline(__always)
-  private static func rotate(_ word: UInt32, _ n: UInt32) -> UInt32 { (word &>> n) | (word &<< (32 &- n)) }
+  private static func rotateRight(_ word: UInt32, _ n: UInt32) -> UInt32 { (word &>> n) | (word &<< (32 &- n)) }
 
   private static let constants: [UInt32] = [
     0x428a_2f98, 0x7137_4491, 0xb5c0_fbcf, 0xe9b5_dba5, 0x3956_c25b, 0x59f1_11f1, 0x923f_82a4, 0xab1c_5ed5,

@@ -6,7 +6,7 @@ import SimBase
 /// `24h`, which already counts from the engine's now and stays as it is.
 ///
 /// Source: moby/moby `api/types/time/timestamp.go` (`GetTimestamp`, `ParseTimestamps`).
-public enum DateRewriting {
+public enum RequestDateRewriter {
   /// The request with its dates as seconds of virtual time.
   public static func rewrite(_ request: EngineRequest, with epoch: Epoch) -> EngineRequest {
     guard let mark = request.target.firstIndex(of: "?") else { return request }
@@ -16,7 +16,7 @@ public enum DateRewriting {
     // An interval that ends before it begins is refused with the numbers that the client sent.
     let sent = query.split(separator: "&", omittingEmptySubsequences: false)
     let ends = ["since=", "until="].map { name in
-      sent.first { $0.hasPrefix(name) }.flatMap { unixSeconds(String($0.dropFirst(name.count))) }
+      sent.first { $0.hasPrefix(name) }.flatMap { parseUnixSeconds(String($0.dropFirst(name.count))) }
     }
     if let since = ends[0], let until = ends[1], until.unixNanoseconds < since.unixNanoseconds { return request }
     // A `since` before the world began is its beginning, unless the `until` is earlier still.
@@ -32,16 +32,16 @@ public enum DateRewriting {
     let value = part[part.index(after: equals)...]
     switch name {
     case "since", "until":
-      let moved = unixSeconds(String(value)).map { max(epoch.instant($0), earliest) }
-      return "\(name)=\(moved.map(text) ?? String(value))"
+      let moved = parseUnixSeconds(String(value)).map { max(epoch.instant($0), earliest) }
+      return "\(name)=\(moved.map(formatSeconds) ?? String(value))"
     case "filters":
-      return "\(name)=\(filters(String(value), epoch) ?? String(value))"
+      return "\(name)=\(rewriteFilters(String(value), epoch) ?? String(value))"
     default: return String(part)
     }
   }
 
   /// Converts the `until` dates in a `filters` query value to virtual time; nil if the value has no such date.
-  private static func filters(_ value: String, _ epoch: Epoch) -> String? {
+  private static func rewriteFilters(_ value: String, _ epoch: Epoch) -> String? {
     guard let document = try? JSON.parse(percentDecoded(value)), case .object(var fields) = document else { return nil }
     var changed = false
     for index in fields.indices where fields[index].key == "until" {
@@ -49,14 +49,14 @@ public enum DateRewriting {
       case .array(let values):
         fields[index].value = .array(
           values.map { value in
-            guard let text = value.string, let moved = seconds(of: text, epoch) else { return value }
+            guard let text = value.string, let moved = virtualSeconds(of: text, epoch) else { return value }
             changed = true
             return .string(moved)
           })
       case .object(let values):
         fields[index].value = .object(
           values.map { field in
-            guard let moved = seconds(of: field.key, epoch) else { return field }
+            guard let moved = virtualSeconds(of: field.key, epoch) else { return field }
             changed = true
             return JSON.Field(moved, field.value)
           })
@@ -67,12 +67,12 @@ public enum DateRewriting {
   }
 
   /// Converts a filter's absolute date to seconds of virtual time; nil for a duration or an invalid date.
-  private static func seconds(of value: String, _ epoch: Epoch) -> String? {
-    (Timestamp(rfc3339: value) ?? unixSeconds(value)).map { text(epoch.instant($0)) }
+  private static func virtualSeconds(of value: String, _ epoch: Epoch) -> String? {
+    (Timestamp(rfc3339: value) ?? parseUnixSeconds(value)).map { formatSeconds(epoch.instant($0)) }
   }
 
   /// Parses Unix seconds such as `1795231401.25`; nil for zero, which means "no limit", and for invalid input.
-  private static func unixSeconds(_ text: String) -> Timestamp? {
+  private static func parseUnixSeconds(_ text: String) -> Timestamp? {
     let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
     guard let whole = parts.first.flatMap({ Int64($0) }), whole != 0, whole.magnitude < 9_000_000_000 else {
       return nil
@@ -85,7 +85,7 @@ public enum DateRewriting {
   }
 
   /// Formats an instant as seconds with nine decimals.
-  private static func text(_ instant: Instant) -> String {
+  private static func formatSeconds(_ instant: Instant) -> String {
     instant < .zero ? "-\(Instant(nanoseconds: -instant.nanoseconds))" : instant.description
   }
 

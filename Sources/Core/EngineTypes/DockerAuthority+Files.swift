@@ -1,7 +1,7 @@
 import Crypto
 import SimBase
 
-extension DockerAuthority {
+extension DockerCertificateAuthority {
   /// One of the files that a `docker:dind` keeps its certificates in.
   public struct File: Sendable, Equatable {
     /// The path below `DOCKER_TLS_CERTDIR`: `client/ca.pem`.
@@ -16,35 +16,35 @@ extension DockerAuthority {
   /// Names and addresses are those of `serverCredentials(names:addresses:)`.
   ///
   /// Source: docker-library/docker `dockerd-entrypoint.sh` (`_tls_generate_certs`).
-  public func files(names: [String], addresses: [IPv4Address]) -> [File] {
-    let all = DockerAuthority.subjectAlternativeNames(names, addresses)
+  public func certificateFiles(names: [String], addresses: [IPv4Address]) -> [File] {
+    let all = DockerCertificateAuthority.subjectAlternativeNames(names, addresses)
     let called = all.names.map { "DNS:\($0)" } + all.addresses.map { "IP:\($0)" }
     let authority = [File("ca/key.pem", privateKey, mode: 0o600), File("ca/cert.pem", certificate)]
     return authority
-      + files("server", server(names: names, addresses: addresses), "subjectAltName = " + called.joined(separator: ","))
-      + files("client", client, "extendedKeyUsage = clientAuth")
+      + certificateFiles("server", serverCredentials(names: names, addresses: addresses), "subjectAltName = " + called.joined(separator: ","))
+      + certificateFiles("client", client, "extendedKeyUsage = clientAuth")
   }
 
-  private func files(_ role: String, _ credentials: DockerCredentials, _ purpose: String) -> [File] {
+  private func certificateFiles(_ role: String, _ credentials: DockerCredentials, _ purpose: String) -> [File] {
     [
       // The client key is world-readable so that users can copy it.
       File("\(role)/key.pem", credentials.privateKey, mode: role == "client" ? 0o644 : 0o600),
-      File("\(role)/csr.pem", request(role)), File("\(role)/openssl.cnf", "[ x509_exts ]\n\(purpose)\n"),
+      File("\(role)/csr.pem", signingRequest(role)), File("\(role)/openssl.cnf", "[ x509_exts ]\n\(purpose)\n"),
       File("\(role)/cert.pem", credentials.certificate), File("\(role)/ca.pem", credentials.authority),
     ]
   }
 
   /// Returns the certificate signing request for a role. Source: RFC 2986.
-  private func request(_ role: String) -> String {
+  private func signingRequest(_ role: String) -> String {
     let key = key(of: role)
     let body = DER.sequence(
-      DER.integer([]), CertificateDraft.name("docker:dind \(role)"), CertificateDraft.keyInfo(key.publicKey),
+      DER.integer([]), CertificateDraft.encodeDistinguishedName("docker:dind \(role)"), CertificateDraft.encodePublicKeyInfo(key.publicKey),
       DER.tagged(0xA0, []))
     return CertificateDraft.signed("CERTIFICATE REQUEST", body, by: key)
   }
 }
 
-extension DockerAuthority.File {
+extension DockerCertificateAuthority.File {
   fileprivate init(_ path: String, _ text: String, mode: UInt16 = 0o644) {
     self.path = path
     self.text = text

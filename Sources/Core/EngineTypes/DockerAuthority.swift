@@ -9,7 +9,7 @@ import SimBase
 ///
 /// **Differs from Docker:** keys are on P-256 instead of RSA's, and live for a century instead of 825 days.
 /// Source: docker-library/docker `dockerd-entrypoint.sh` (`_tls_generate_certs`).
-public struct DockerAuthority: Sendable, Equatable {
+public struct DockerCertificateAuthority: Sendable, Equatable {
   /// The CA certificate as PEM: the contents of every `ca.pem`.
   public let certificate: String
   private let key: P256.PrivateKey
@@ -26,45 +26,45 @@ public struct DockerAuthority: Sendable, Equatable {
   /// The authority whose keys come from this source.
   public init(_ source: KeySource) {
     self.source = source
-    key = DockerAuthority.key("ca", source)
-    let name = CertificateDraft.name("docker:dind CA")
+    key = DockerCertificateAuthority.deriveKey("ca", source)
+    let name = CertificateDraft.encodeDistinguishedName("docker:dind CA")
     certificate = CertificateDraft(
-      serial: CertificateDraft.serial(of: key.publicKey), issuer: name, subject: name,
-      notBefore: DockerAuthority.start, notAfter: DockerAuthority.end, publicKey: key.publicKey,
+      serial: CertificateDraft.serialNumber(of: key.publicKey), issuer: name, subject: name,
+      notBefore: DockerCertificateAuthority.start, notAfter: DockerCertificateAuthority.end, publicKey: key.publicKey,
       extensions: CertificateDraft.authorityExtensions(key.publicKey)
     ).signed(by: key)
   }
 
   /// The CA's private key as PEM.
-  public var privateKey: String { DockerAuthority.pem(key) }
+  public var privateKey: String { DockerCertificateAuthority.encodePrivateKey(key) }
 
   /// Issues server credentials for `localhost`, `docker`, 127.0.0.1 and the given names and addresses.
   /// `docker --tlsverify` rejects any other address.
-  public func server(names: [String], addresses: [IPv4Address]) -> DockerCredentials {
-    issue("server", DockerAuthority.serverExtension(names, addresses))
+  public func serverCredentials(names: [String], addresses: [IPv4Address]) -> DockerCredentials {
+    issueCredentials("server", DockerCertificateAuthority.serverExtension(names, addresses))
   }
 
   /// Client credentials, accepted by every server of this authority.
   public var client: DockerCredentials {
-    issue("client", DER.sequence(DER.extendedKeyUsage, DER.octets(DER.sequence(DER.clientAuthentication))))
+    issueCredentials("client", DER.sequence(DER.extendedKeyUsage, DER.octetString(DER.sequence(DER.clientAuthentication))))
   }
 
-  private func issue(_ role: String, _ purpose: [UInt8]) -> DockerCredentials {
+  private func issueCredentials(_ role: String, _ purpose: [UInt8]) -> DockerCredentials {
     let own = key(of: role)
     let draft = CertificateDraft(
-      serial: CertificateDraft.serial(of: own.publicKey + purpose), issuer: CertificateDraft.name("docker:dind CA"),
-      subject: CertificateDraft.name("docker:dind \(role)"), notBefore: DockerAuthority.start,
-      notAfter: DockerAuthority.end, publicKey: own.publicKey,
+      serial: CertificateDraft.serialNumber(of: own.publicKey + purpose), issuer: CertificateDraft.encodeDistinguishedName("docker:dind CA"),
+      subject: CertificateDraft.encodeDistinguishedName("docker:dind \(role)"), notBefore: DockerCertificateAuthority.start,
+      notAfter: DockerCertificateAuthority.end, publicKey: own.publicKey,
       extensions: [
         purpose,
         DER.sequence(
-          DER.subjectKeyIdentifier, DER.octets(DER.octets(CertificateDraft.keyIdentifier(own.publicKey)))),
+          DER.subjectKeyIdentifier, DER.octetString(DER.octetString(CertificateDraft.keyIdentifier(own.publicKey)))),
         DER.sequence(
           DER.authorityKeyIdentifier,
-          DER.octets(DER.sequence(DER.tagged(0x80, CertificateDraft.keyIdentifier(key.publicKey))))),
+          DER.octetString(DER.sequence(DER.tagged(0x80, CertificateDraft.keyIdentifier(key.publicKey))))),
       ])
     return DockerCredentials(
-      authority: certificate, certificate: draft.signed(by: key), privateKey: DockerAuthority.pem(own))
+      authority: certificate, certificate: draft.signed(by: key), privateKey: DockerCertificateAuthority.encodePrivateKey(own))
   }
 
   /// Returns the server's subject alternative names.
@@ -77,33 +77,33 @@ public struct DockerAuthority: Sendable, Equatable {
   private static func serverExtension(_ names: [String], _ addresses: [IPv4Address]) -> [UInt8] {
     let (names, addresses) = subjectAlternativeNames(names, addresses)
     let all = names.map { DER.tagged(0x82, Array($0.utf8)) } + addresses.map { DER.tagged(0x87, $0.octets) }
-    return DER.sequence(DER.subjectAlternativeName, DER.octets(DER.sequence(all.flatMap { $0 })))
+    return DER.sequence(DER.subjectAlternativeName, DER.octetString(DER.sequence(all.flatMap { $0 })))
   }
 
   private static let start = Timestamp(year: 2020, month: 1, day: 1)
   private static let end = Timestamp(year: 2120, month: 1, day: 1)
 
   /// The private key of the `server` or the `client`.
-  func key(of role: String) -> P256.PrivateKey { DockerAuthority.key(role, source) }
+  func key(of role: String) -> P256.PrivateKey { DockerCertificateAuthority.deriveKey(role, source) }
 
-  private static func key(_ role: String, _ source: KeySource) -> P256.PrivateKey {
+  private static func deriveKey(_ role: String, _ source: KeySource) -> P256.PrivateKey {
     switch source {
     case .seed(let seed):
       var rng = SeededRNG(seed: seed, label: "tls/docker").forked(role)
       return P256.PrivateKey(rng: &rng)
     case .secret(let secret):
       // One digest in four billion is no valid key.
-      return P256.PrivateKey(SHA256.digest("\(role)/\(secret)".utf8)) ?? key(role + "+", source)
+      return P256.PrivateKey(SHA256.digest("\(role)/\(secret)".utf8)) ?? deriveKey(role + "+", source)
     }
   }
 
   /// Encodes a private key as PKCS #8 PEM, which openssl writes and Go reads. Source: RFC 5208; RFC 5915.
-  public static func pem(_ key: P256.PrivateKey) -> String {
+  public static func encodePrivateKey(_ key: P256.PrivateKey) -> String {
     let inner = DER.sequence(
-      DER.integer([1]), DER.octets(key.bytes), DER.tagged(0xA1, DER.bitString(key.publicKey)))
-    return PEM.text(
+      DER.integer([1]), DER.octetString(key.bytes), DER.tagged(0xA1, DER.bitString(key.publicKey)))
+    return PEM.encode(
       "PRIVATE KEY",
-      DER.sequence(DER.integer([]), DER.sequence(DER.ecPublicKey, DER.prime256v1), DER.octets(inner)))
+      DER.sequence(DER.integer([]), DER.sequence(DER.ecPublicKey, DER.prime256v1), DER.octetString(inner)))
   }
 }
 

@@ -61,7 +61,7 @@ public struct ImageReference: Hashable, Sendable {
     }
     if domain == "docker.io" && !path.contains("/") && !path.isEmpty { path = "library/" + path }
     if path.lowercased() != path { throw .upperCase(path) }
-    guard ImageReference.isPath(path), ImageReference.isDomain(domain) else { throw .malformed }
+    guard ImageReference.isValidPath(path), ImageReference.isDomain(domain) else { throw .malformed }
   }
 
   /// The empty `scratch` image, also used as a placeholder when decoding an archive.
@@ -107,26 +107,26 @@ public struct ImageReference: Hashable, Sendable {
   }
 
   private static func isTag(_ text: String) -> Bool {
-    guard let first = text.utf8.first, isWord(first) else { return false }
-    return text.utf8.count <= 128 && text.utf8.allSatisfy { isWord($0) || $0 == 45 || $0 == 46 }
+    guard let first = text.utf8.first, isWordCharacter(first) else { return false }
+    return text.utf8.count <= 128 && text.utf8.allSatisfy { isWordCharacter($0) || $0 == 45 || $0 == 46 }
   }
 
-  private static func isWord(_ byte: UInt8) -> Bool {
+  private static func isWordCharacter(_ byte: UInt8) -> Bool {
     48...57 ~= byte || 65...90 ~= byte || 97...122 ~= byte || byte == 95
   }
 
   private static func isDomain(_ text: String) -> Bool {
-    text.utf8.allSatisfy { isWord($0) || [45, 46, 58, 91, 93].contains($0) } && !text.isEmpty
+    text.utf8.allSatisfy { isWordCharacter($0) || [45, 46, 58, 91, 93].contains($0) } && !text.isEmpty
   }
 
   /// Returns whether the text is a valid repository path: components of lower-case letters and digits, in which one
   /// `.`, one or two `_`, or any number of `-` may separate words.
-  private static func isPath(_ text: String) -> Bool {
+  private static func isValidPath(_ text: String) -> Bool {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)
-    return text.utf8.count <= 255 && parts.allSatisfy { isComponent(Array($0.utf8)) }
+    return text.utf8.count <= 255 && parts.allSatisfy { isValidPathComponent(Array($0.utf8)) }
   }
 
-  private static func isComponent(_ bytes: [UInt8]) -> Bool {
+  private static func isValidPathComponent(_ bytes: [UInt8]) -> Bool {
     func isPlain(_ byte: UInt8) -> Bool { 48...57 ~= byte || 97...122 ~= byte }
     guard let first = bytes.first, let last = bytes.last, isPlain(first), isPlain(last) else { return false }
     var separators: [UInt8] = []

@@ -25,7 +25,7 @@ extension JSON {
   /// Reads one document; white space around it is allowed, anything else after it is not.
   public static func parse(_ bytes: [UInt8]) throws(JSONError) -> JSON {
     var parser = JSONParser(bytes: bytes)
-    let value = try parser.value()
+    let value = try parser.parseValue()
     parser.skipWhitespace()
     if !parser.isAtEnd { throw .trailing }
     return value
@@ -40,7 +40,7 @@ extension JSON {
     var values: [JSON] = []
     while true {
       parser.skipWhitespace()
-      guard !parser.isAtEnd, let value = try? parser.value() else { return values }
+      guard !parser.isAtEnd, let value = try? parser.parseValue() else { return values }
       values.append(value)
     }
   }
@@ -60,20 +60,20 @@ private struct JSONParser {
     while offset < bytes.count, [0x20, 0x09, 0x0A, 0x0D].contains(bytes[offset]) { offset += 1 }
   }
 
-  mutating func value() throws(JSONError) -> JSON {
+  mutating func parseValue() throws(JSONError) -> JSON {
     skipWhitespace()
     guard offset < bytes.count else { throw .unexpectedEnd }
     depth += 1
     defer { depth -= 1 }
     if depth > 512 { throw .invalidCharacter(character, context: "exceeded max depth") }
     switch bytes[offset] {
-    case UInt8(ascii: "{"): return try object()
-    case UInt8(ascii: "["): return try list()
+    case UInt8(ascii: "{"): return try parseObject()
+    case UInt8(ascii: "["): return try parseArray()
     case UInt8(ascii: "\""): return .string(try parseString())
     case UInt8(ascii: "t"): return try parseLiteral("true", .bool(true))
     case UInt8(ascii: "f"): return try parseLiteral("false", .bool(false))
     case UInt8(ascii: "n"): return try parseLiteral("null", .null)
-    case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return try number()
+    case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return try parseNumber()
     default: throw .invalidCharacter(character, context: "looking for beginning of value")
     }
   }
@@ -96,7 +96,7 @@ private struct JSONParser {
     return value
   }
 
-  private mutating func object() throws(JSONError) -> JSON {
+  private mutating func parseObject() throws(JSONError) -> JSON {
     offset += 1
     var fields: [JSON.Field] = []
     skipWhitespace()
@@ -117,14 +117,14 @@ private struct JSONParser {
         throw .invalidCharacter(character, context: "after object key")
       }
       offset += 1
-      fields.append(JSON.Field(key, try value()))
+      fields.append(JSON.Field(key, try parseValue()))
       if try !consumeSeparator(closing: UInt8(ascii: "}"), context: "after object key:value pair") {
         return .object(fields)
       }
     }
   }
 
-  private mutating func list() throws(JSONError) -> JSON {
+  private mutating func parseArray() throws(JSONError) -> JSON {
     offset += 1
     var elements: [JSON] = []
     skipWhitespace()
@@ -133,7 +133,7 @@ private struct JSONParser {
       return .array([])
     }
     while true {
-      elements.append(try value())
+      elements.append(try parseValue())
       if try !consumeSeparator(closing: UInt8(ascii: "]"), context: "after array element") { return .array(elements) }
     }
   }
@@ -148,7 +148,7 @@ private struct JSONParser {
     throw .invalidCharacter(character, context: context)
   }
 
-  private mutating func number() throws(JSONError) -> JSON {
+  private mutating func parseNumber() throws(JSONError) -> JSON {
     let start = offset
     while offset < bytes.count, "+-.eE0123456789".utf8.contains(bytes[offset]) { offset += 1 }
     let digits = String(decoding: bytes[start..<offset], as: UTF8.self)
@@ -173,7 +173,7 @@ private struct JSONParser {
       case UInt8(ascii: "\\"):
         raw += bytes[plain..<offset]
         offset += 1
-        try escape(into: &raw)
+        try parseEscape(into: &raw)
         plain = offset
       case 0..<0x20: throw .invalidCharacter("\\x\(hexText([byte]))", context: "in string literal")
       default: offset += 1
@@ -182,7 +182,7 @@ private struct JSONParser {
     throw .unexpectedEnd
   }
 
-  private mutating func escape(into raw: inout [UInt8]) throws(JSONError) {
+  private mutating func parseEscape(into raw: inout [UInt8]) throws(JSONError) {
     guard offset < bytes.count else { throw .unexpectedEnd }
     let byte = bytes[offset]
     offset += 1
@@ -194,12 +194,12 @@ private struct JSONParser {
     case UInt8(ascii: "f"): raw.append(0x0C)
     case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): raw.append(byte)
     case UInt8(ascii: "u"):
-      var code = try hexadecimal()
+      var code = try parseHexCodeUnit()
       if (0xD800..<0xDC00).contains(code), offset + 1 < bytes.count, bytes[offset] == UInt8(ascii: "\\"),
         bytes[offset + 1] == UInt8(ascii: "u")
       {
         offset += 2
-        let low = try hexadecimal()
+        let low = try parseHexCodeUnit()
         code = 0x10000 + (code - 0xD800) << 10 + (low &- 0xDC00) & 0x3FF
       }
       raw.append(contentsOf: String(Unicode.Scalar(code) ?? "\u{FFFD}").utf8)
@@ -209,7 +209,7 @@ private struct JSONParser {
     }
   }
 
-  private mutating func hexadecimal() throws(JSONError) -> UInt32 {
+  private mutating func parseHexCodeUnit() throws(JSONError) -> UInt32 {
     guard offset + 4 <= bytes.count else { throw .unexpectedEnd }
     let digits = String(decoding: bytes[offset..<offset + 4], as: UTF8.self)
     guard let code = UInt32(digits, radix: 16) else {

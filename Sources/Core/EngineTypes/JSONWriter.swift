@@ -27,11 +27,11 @@ public struct JSONWriter: Sendable {
 
   /// Writes an object whose fields `body` writes.
   public mutating func object(_ body: (inout JSONWriter) -> Void) {
-    if sortsKeys { sortedObject(body) } else { nest("{", "}", body) }
+    if sortsKeys { writeSortedObject(body) } else { writeEnclosed("{", "}", body) }
   }
 
   /// Writes an array whose elements `body` writes.
-  public mutating func array(_ body: (inout JSONWriter) -> Void) { nest("[", "]", body) }
+  public mutating func array(_ body: (inout JSONWriter) -> Void) { writeEnclosed("[", "]", body) }
 
   /// Writes an array, calling `element` for each value.
   public mutating func array<S: Sequence>(_ values: S, _ element: (inout JSONWriter, S.Element) -> Void) {
@@ -43,7 +43,7 @@ public struct JSONWriter: Sendable {
   /// Writes a field whose value `body` writes.
   public mutating func field(_ key: StaticString, _ body: (inout JSONWriter) -> Void) {
     if sortsKeys { return bufferField("\(key)", body) }
-    separate()
+    writeCommaIfNeeded()
     content.append(UInt8(ascii: "\""))
     key.withUTF8Buffer { content.append($0) }
     content.append(UInt8(ascii: "\""))
@@ -56,8 +56,8 @@ public struct JSONWriter: Sendable {
   /// Writes a field whose name is only known at run time, such as a label or a network name.
   public mutating func field(named key: String, _ body: (inout JSONWriter) -> Void) {
     if sortsKeys { return bufferField(key, body) }
-    separate()
-    quote(key)
+    writeCommaIfNeeded()
+    writeQuoted(key)
     content.append(UInt8(ascii: ":"))
     needsComma = false
     body(&self)
@@ -67,7 +67,7 @@ public struct JSONWriter: Sendable {
   public mutating func field(_ key: StaticString, _ value: String) { field(key) { $0.string(value) } }
   public mutating func field(_ key: StaticString, _ value: Int) { field(key) { $0.int(Int64(value)) } }
   public mutating func field(_ key: StaticString, _ value: Int64) { field(key) { $0.int(value) } }
-  public mutating func field(_ key: StaticString, _ value: UInt64) { field(key) { $0.raw(String(value)) } }
+  public mutating func field(_ key: StaticString, _ value: UInt64) { field(key) { $0.writeRaw(String(value)) } }
   public mutating func field(_ key: StaticString, _ value: Double) { field(key) { $0.double(value) } }
   public mutating func field(_ key: StaticString, _ value: Bool) { field(key) { $0.bool(value) } }
   /// Writes a date field, which the server later formats as RFC 3339.
@@ -81,7 +81,7 @@ public struct JSONWriter: Sendable {
     field(key) { $0.map(values) }
   }
   /// Writes a field with the value `null`.
-  public mutating func null(_ key: StaticString) { field(key) { $0.raw("null") } }
+  public mutating func null(_ key: StaticString) { field(key) { $0.writeRaw("null") } }
 
   /// Writes a string map as an object.
   public mutating func map(_ values: SortedMap<String, String>) {
@@ -91,30 +91,30 @@ public struct JSONWriter: Sendable {
   }
 
   public mutating func string(_ value: String) {
-    separate()
-    quote(value)
+    writeCommaIfNeeded()
+    writeQuoted(value)
     needsComma = true
   }
 
-  public mutating func int(_ value: Int64) { raw(String(value)) }
+  public mutating func int(_ value: Int64) { writeRaw(String(value)) }
 
   /// Writes a number in the shortest form that round-trips. Whole numbers have no decimal point.
   public mutating func double(_ value: Double) {
-    if let whole = Int64(exactly: value) { raw(String(whole)) } else { raw(value.description) }
+    if let whole = Int64(exactly: value) { writeRaw(String(whole)) } else { writeRaw(value.description) }
   }
 
   /// Writes a date, by default as a quoted RFC 3339 string.
   public mutating func date(_ instant: Instant, as form: DatedBytes.Form = .quoted) {
-    separate()
+    writeCommaIfNeeded()
     content.append(instant, as: form)
     needsComma = true
   }
 
-  public mutating func bool(_ value: Bool) { raw(value ? "true" : "false") }
+  public mutating func bool(_ value: Bool) { writeRaw(value ? "true" : "false") }
 
   /// Writes text that is already valid JSON.
-  public mutating func raw(_ text: String) {
-    separate()
+  public mutating func writeRaw(_ text: String) {
+    writeCommaIfNeeded()
     content.append(text.utf8)
     needsComma = true
   }
@@ -128,7 +128,7 @@ public struct JSONWriter: Sendable {
   /// Writes any JSON value.
   public mutating func value(_ json: JSON) {
     switch json {
-    case .null: raw("null")
+    case .null: writeRaw("null")
     case .bool(let value): bool(value)
     case .int(let value): int(value)
     case .double(let value): double(value)
@@ -141,8 +141,8 @@ public struct JSONWriter: Sendable {
     }
   }
 
-  private mutating func nest(_ open: Unicode.Scalar, _ close: Unicode.Scalar, _ body: (inout JSONWriter) -> Void) {
-    separate()
+  private mutating func writeEnclosed(_ open: Unicode.Scalar, _ close: Unicode.Scalar, _ body: (inout JSONWriter) -> Void) {
+    writeCommaIfNeeded()
     content.append(UInt8(ascii: open))
     needsComma = false
     body(&self)
@@ -157,13 +157,13 @@ public struct JSONWriter: Sendable {
   }
 
   /// Writes an object with its fields sorted by name, as Go does for maps.
-  public mutating func sortedObject(_ body: (inout JSONWriter) -> Void) {
+  public mutating func writeSortedObject(_ body: (inout JSONWriter) -> Void) {
     var inner = JSONWriter(escapingHTML: escapesHTML, sortingKeys: true)
     body(&inner)
-    nest("{", "}") { writer in
+    writeEnclosed("{", "}") { writer in
       for field in inner.fields.sorted(by: { $0.key < $1.key }) {
-        writer.separate()
-        writer.quote(field.key)
+        writer.writeCommaIfNeeded()
+        writer.writeQuoted(field.key)
         writer.content.append(UInt8(ascii: ":"))
         writer.content.append(field.value)
         writer.needsComma = true
@@ -171,12 +171,12 @@ public struct JSONWriter: Sendable {
     }
   }
 
-  private mutating func separate() {
+  private mutating func writeCommaIfNeeded() {
     if needsComma { content.append(UInt8(ascii: ",")) }
     needsComma = false
   }
 
-  private mutating func quote(_ text: String) {
+  private mutating func writeQuoted(_ text: String) {
     content.append(UInt8(ascii: "\""))
     var text = text
     text.withUTF8 { bytes in
@@ -184,7 +184,7 @@ public struct JSONWriter: Sendable {
       var run = bytes.startIndex
       for place in bytes.indices where needsEscape(bytes[place]) {
         content.append(UnsafeBufferPointer(rebasing: bytes[run..<place]))
-        escape(bytes[place])
+        writeEscaped(bytes[place])
         run = place + 1
       }
       content.append(UnsafeBufferPointer(rebasing: bytes[run...]))
@@ -200,7 +200,7 @@ public struct JSONWriter: Sendable {
     }
   }
 
-  private mutating func escape(_ byte: UInt8) {
+  private mutating func writeEscaped(_ byte: UInt8) {
     switch byte {
     case UInt8(ascii: "\""): content.append("\\\"".utf8)
     case UInt8(ascii: "\\"): content.append("\\\\".utf8)

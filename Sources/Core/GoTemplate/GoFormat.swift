@@ -9,7 +9,7 @@ public func goFormat(_ format: String, _ arguments: [GoValue]) -> String {
     result += rest[..<percent]
     rest = rest[rest.index(after: percent)...]
     var spec = FormatSpec()
-    spec.read(from: &rest)
+    spec.parse(from: &rest)
     guard let verb = rest.first else {
       result += "%!(NOVERB)"
       break
@@ -39,7 +39,7 @@ private struct FormatSpec {
   var width = 0
   var precision: Int?
 
-  mutating func read(from rest: inout Substring) {
+  mutating func parse(from rest: inout Substring) {
     while let flag = rest.first, "+-# 0".contains(flag) {
       flags.insert(flag)
       rest.removeFirst()
@@ -56,7 +56,7 @@ private struct FormatSpec {
   }
 
   func apply(_ verb: Character, _ value: GoValue) -> String {
-    guard let text = text(verb, value) else { return "%!\(verb)(\(value.typeName)=\(value.printed))" }
+    guard let text = formatUnpadded(verb, value) else { return "%!\(verb)(\(value.typeName)=\(value.printed))" }
     let missing = max(0, width - text.count)
     if flags.contains("-") { return text + String(repeating: " ", count: missing) }
     let isNumber = value.integer != nil || verb == "f"
@@ -68,7 +68,7 @@ private struct FormatSpec {
   }
 
   /// Formats the value for a verb, without padding; nil if the verb does not apply to the value.
-  private func text(_ verb: Character, _ value: GoValue) -> String? {
+  private func formatUnpadded(_ verb: Character, _ value: GoValue) -> String? {
     let type = value.typeName
     let value = value.plain
     switch verb {
@@ -77,11 +77,11 @@ private struct FormatSpec {
       // A pointer's target is prefixed with `&`. The `+` flag adds struct field names.
       if case .pointer(_, let target?) = value {
         switch target {
-        case .record, .slice, .map: return "&" + target.text(named: flags.contains("+"))
+        case .record, .slice, .map: return "&" + target.formatted(named: flags.contains("+"))
         default: break
         }
       }
-      return flags.contains("+") && value.integer == nil ? value.text(named: true) : value.printed
+      return flags.contains("+") && value.integer == nil ? value.formatted(named: true) : value.printed
     case "s":
       let text: String
       switch value {
@@ -112,8 +112,8 @@ private struct FormatSpec {
     case "b": return value.integer.map { String($0, radix: 2) }
     case "t": if case .bool(let truth) = value { return String(truth) } else { return nil }
     case "c": return value.integer.flatMap { Unicode.Scalar(UInt32(clamping: $0)) }.map { String($0) }
-    case "f": if case .float(let number) = value { return fixed(number, precision ?? 6) } else { return nil }
-    case "g": if case .float(let number) = value { return goFloat(number) } else { return nil }
+    case "f": if case .float(let number) = value { return formatFixedPoint(number, precision ?? 6) } else { return nil }
+    case "g": if case .float(let number) = value { return formatGoFloat(number) } else { return nil }
     case "T": return type
     default: return nil
     }
@@ -121,12 +121,12 @@ private struct FormatSpec {
 }
 
 /// Formats a number with exactly `decimals` places, rounding half to even on its binary value like C's `%.*f`.
-public func fixed(_ value: Double, _ decimals: Int) -> String {
-  if !value.isFinite { return goFloat(value) }
+public func formatFixedPoint(_ value: Double, _ decimals: Int) -> String {
+  if !value.isFinite { return formatGoFloat(value) }
   var scale = 1.0
   for _ in 0..<decimals { scale *= 10 }
   let scaled = (value.magnitude * scale).rounded(.toNearestOrEven)
-  guard scaled < 9e18 else { return goFloat(value, exponentFrom: .max) }
+  guard scaled < 9e18 else { return formatGoFloat(value, exponentFrom: .max) }
   var digits = String(UInt64(scaled))
   while digits.count <= decimals { digits = "0" + digits }
   let sign = value < 0 ? "-" : ""

@@ -19,56 +19,56 @@ extension GoValue {
   }
 
   /// The value as Go's `%v` prints it when nested in another value.
-  public var verbV: String { text(named: false) }
+  public var verbV: String { formatted(named: false) }
 
   /// Formats a nested value like `%v`, or like `%+v` with struct field names if `named` is true.
-  public func text(named: Bool) -> String {
+  public func formatted(named: Bool) -> String {
     switch self {
     case .none: "<nil>"
     case .bool(let value): String(value)
     case .int(let value): String(value)
     case .uint(let value): String(value)
-    case .float(let value): goFloat(value)
+    case .float(let value): formatGoFloat(value)
     case .string(let text): text
     case .bytes(let bytes): "[" + bytes.map { String($0) }.joined(separator: " ") + "]"
-    case .time(let date): goTime(date)
+    case .time(let date): formatGoTime(date)
     case .duration(let duration): duration.description
-    case .fileMode(let bits): goFileMode(bits)
-    case .slice(_, let elements): "[" + (elements ?? []).map { $0.text(named: named) }.joined(separator: " ") + "]"
+    case .fileMode(let bits): formatGoFileMode(bits)
+    case .slice(_, let elements): "[" + (elements ?? []).map { $0.formatted(named: named) }.joined(separator: " ") + "]"
     case .map(_, let entries):
-      "map[" + (entries.map { $0.map { "\($0.key):\($0.value.text(named: named))" } } ?? []).joined(separator: " ")
+      "map[" + (entries.map { $0.map { "\($0.key):\($0.value.formatted(named: named))" } } ?? []).joined(separator: " ")
         + "]"
     // The only struct here that has its own `String` method.
     case .record(let type, let values) where type.name == "swarm.Version": values.first?.verbV ?? ""
     case .record(let type, let values):
       "{"
-        + zip(type.fields, values).map { (named ? $0.name + ":" : "") + $1.text(named: named) }.joined(separator: " ")
+        + zip(type.fields, values).map { (named ? $0.name + ":" : "") + $1.formatted(named: named) }.joined(separator: " ")
         + "}"
     // Times and durations use their `String` method even through a pointer.
-    case .pointer(_, let target?) where target.hasStringMethod: target.text(named: named)
+    case .pointer(_, let target?) where target.hasStringMethod: target.formatted(named: named)
     // Go prints an address that varies between runs; a fixed one is printed instead.
     case .pointer(_, let target): target == nil ? "<nil>" : "0xc000010000"
-    case .named(_, let value): value.text(named: named)
+    case .named(_, let value): value.formatted(named: named)
     case .object(let object): "{" + object.typeName + "}"
     }
   }
 }
 
 /// A date as Go's `time.Time` prints itself: `2026-11-21 10:28:38.796626641 +0000 UTC`.
-public func goTime(_ date: Timestamp?) -> String {
+public func formatGoTime(_ date: Timestamp?) -> String {
   guard let date else { return "0001-01-01 00:00:00 +0000 UTC" }
   let text = date.rfc3339.replacing("T", with: " ")
   return text.dropLast() + " +0000 UTC"
 }
 
 /// A file's mode as Go's `fs.FileMode` prints itself: `-r--r--r--`.
-func goFileMode(_ bits: UInt32) -> String {
+func formatGoFileMode(_ bits: UInt32) -> String {
   let letters = Array("rwxrwxrwx")
   return "-" + letters.enumerated().map { bits & (1 << UInt32(8 - $0)) != 0 ? String($1) : "-" }.joined()
 }
 
 /// Formats a float like Go's `%v`: the shortest round-trip form, with an exponent from 1e6 up and below 1e-4.
-public func goFloat(_ value: Double, exponentFrom limit: Int = 6) -> String {
+public func formatGoFloat(_ value: Double, exponentFrom limit: Int = 6) -> String {
   if value.isNaN { return "NaN" }
   if value.isInfinite { return value < 0 ? "-Inf" : "+Inf" }
   if value == 0 { return "0" }
@@ -80,7 +80,7 @@ public func goFloat(_ value: Double, exponentFrom limit: Int = 6) -> String {
     let first = String(decoding: digits.prefix(1), as: UTF8.self)
     return "\(sign)\(first)\(fraction)e\(exponent < 0 ? "-" : "+")\(power < 10 ? "0" : "")\(power)"
   }
-  return sign + plainDecimal(digits, exponent)
+  return sign + formatPlainDecimal(digits, exponent)
 }
 
 /// The shortest digits that read back as `value`, and the power of ten of the first.
@@ -99,7 +99,7 @@ private func decimalDigits(_ value: Double) -> (digits: [UInt8], exponent: Int) 
   return (digits, exponent)
 }
 
-private func plainDecimal(_ digits: [UInt8], _ exponent: Int) -> String {
+private func formatPlainDecimal(_ digits: [UInt8], _ exponent: Int) -> String {
   if exponent < 0 {
     return "0." + String(repeating: "0", count: -exponent - 1) + String(decoding: digits, as: UTF8.self)
   }

@@ -23,25 +23,25 @@ public struct Template: Sendable {
 
   /// Executes the template on `value` and returns the output. `missingKeyIsError` makes an absent map key an error.
   public func run(on value: GoValue, missingKeyIsError: Bool = false) throws(TemplateError) -> String {
-    var run = TemplateRun(
+    var run = TemplateExecutor(
       source: text, title: name, name: name, missingKeyIsError: missingKeyIsError, functions: functions,
       definitions: definitions, variables: [("$", value)])
-    _ = try run.walk(nodes, dot: value)
+    _ = try run.executeNodes(nodes, dot: value)
     return run.output
   }
 
   /// Executes the template with substitute functions and returns the output up to the first error.
-  public func prefix(on value: GoValue, functions: any TemplateFunctions) -> String {
-    var run = TemplateRun(
+  public func partialOutput(on value: GoValue, functions: any TemplateFunctions) -> String {
+    var run = TemplateExecutor(
       source: text, title: name, name: name, missingKeyIsError: false, functions: functions,
       definitions: definitions, variables: [("$", value)])
-    _ = try? run.walk(nodes, dot: value)
+    _ = try? run.executeNodes(nodes, dot: value)
     return run.output
   }
 }
 
 /// The state of one execution of a template: its variables, output and position.
-private struct TemplateRun {
+private struct TemplateExecutor {
   let source: String
   /// The template's name in error messages.
   let title: String
@@ -57,12 +57,12 @@ private struct TemplateRun {
   var depth: Int = 0
   var steps: Int = 0
 
-  enum Flow { case on, breakLoop, continueLoop }
+  enum ControlFlow { case on, breakLoop, continueLoop }
 
-  mutating func walk(_ nodes: [TemplateNode], dot: GoValue) throws(TemplateError) -> Flow {
+  mutating func executeNodes(_ nodes: [TemplateNode], dot: GoValue) throws(TemplateError) -> ControlFlow {
     depth += 1
     defer { depth -= 1 }
-    if depth > InputLimits.nesting { throw error("exceeded maximum template depth (\(InputLimits.nesting))") }
+    if depth > InputLimits.nesting { throw executionError("exceeded maximum template depth (\(InputLimits.nesting))") }
     try countSteps(1 + nodes.count)
     for node in nodes {
       try checkSize(of: output)
@@ -72,23 +72,23 @@ private struct TemplateRun {
         let value = try evaluate(pipeline, dot: dot)
         if pipeline.variables.isEmpty { output += (value ?? .none).printed }
       case .branch(let pipeline, let then, let otherwise):
-        let flow = try scoped { (run: inout TemplateRun) throws(TemplateError) -> Flow in
+        let flow = try withVariableScope { (run: inout TemplateExecutor) throws(TemplateError) -> ControlFlow in
           let isTrue = (try run.evaluate(pipeline, dot: dot) ?? .none).isTrue
-          return try run.walk(isTrue ? then : otherwise, dot: dot)
+          return try run.executeNodes(isTrue ? then : otherwise, dot: dot)
         }
         if flow != .on { return flow }
       case .with(let pipeline, let then, let otherwise):
-        let flow = try scoped { (run: inout TemplateRun) throws(TemplateError) -> Flow in
+        let flow = try withVariableScope { (run: inout TemplateExecutor) throws(TemplateError) -> ControlFlow in
           let value = try run.evaluate(pipeline, dot: dot) ?? .none
-          return try value.isTrue ? run.walk(then, dot: value) : run.walk(otherwise, dot: dot)
+          return try value.isTrue ? run.executeNodes(then, dot: value) : run.executeNodes(otherwise, dot: dot)
         }
         if flow != .on { return flow }
       case .range(let pipeline, let body, let otherwise):
-        let flow = try scoped { (run: inout TemplateRun) throws(TemplateError) -> Flow in
-          try run.loop(pipeline, body, otherwise, dot: dot)
+        let flow = try withVariableScope { (run: inout TemplateExecutor) throws(TemplateError) -> ControlFlow in
+          try run.executeRange(pipeline, body, otherwise, dot: dot)
         }
         if flow != .on { return flow }
-      case .call(let name, let pipeline, let offset): try call(name, pipeline, offset: offset, dot: dot)
+      case .call(let name, let pipeline, let offset): try invokeTemplate(name, pipeline, offset: offset, dot: dot)
       case .breakLoop: return .breakLoop
       case .continueLoop: return .continueLoop
       }
@@ -97,45 +97,45 @@ private struct TemplateRun {
   }
 
   /// Runs `body` and then forgets the variables that it declared.
-  private mutating func scoped(
-    _ body: (inout TemplateRun) throws(TemplateError) -> Flow
-  ) throws(TemplateError) -> Flow {
+  private mutating func withVariableScope(
+    _ body: (inout TemplateExecutor) throws(TemplateError) -> ControlFlow
+  ) throws(TemplateError) -> ControlFlow {
     let depth = variables.count
     let flow = try body(&self)
     variables.removeSubrange(depth...)
     return flow
   }
 
-  private mutating func call(
+  private mutating func invokeTemplate(
     _ called: String, _ pipeline: TemplateNode.Pipeline?, offset: Int, dot: GoValue
   ) throws(TemplateError) {
     let argument = pipeline.map { " " + $0.text } ?? ""
     place = ("{{template \(called.goQuoted)\(argument)}}", offset)
-    guard let nodes = definitions[called] else { throw error("template \(called.goQuoted) not defined") }
+    guard let nodes = definitions[called] else { throw executionError("template \(called.goQuoted) not defined") }
     let value = try pipeline.map { (pipeline) throws(TemplateError) in try evaluate(pipeline, dot: dot) } ?? nil
     let outer = (name, variables)
     name = called
     variables = [("$", value ?? .none)]
-    _ = try walk(nodes, dot: value ?? .none)
+    _ = try executeNodes(nodes, dot: value ?? .none)
     (name, variables) = outer
   }
 
   private mutating func countSteps(_ more: Int) throws(TemplateError) {
     steps = steps.saturatingAdd(more)
     if steps > InputLimits.templateSteps {
-      throw error("takes more than the limit of \(InputLimits.templateSteps) steps")
+      throw executionError("takes more than the limit of \(InputLimits.templateSteps) steps")
     }
   }
 
   private func checkSize(of text: String) throws(TemplateError) {
     if text.utf8.count > InputLimits.jsonBytes {
-      throw error("prints more than the limit of \(InputLimits.jsonBytes >> 20) MiB")
+      throw executionError("prints more than the limit of \(InputLimits.jsonBytes >> 20) MiB")
     }
   }
 
-  private mutating func loop(
+  private mutating func executeRange(
     _ pipeline: TemplateNode.Pipeline, _ body: [TemplateNode], _ otherwise: [TemplateNode], dot: GoValue
-  ) throws(TemplateError) -> Flow {
+  ) throws(TemplateError) -> ControlFlow {
     var head = pipeline
     head.variables = []
     let value = try evaluate(head, dot: dot) ?? .none
@@ -148,15 +148,15 @@ private struct TemplateRun {
       try countSteps(Int(clamping: max(0, count)))
       items = (0..<max(0, count)).map { (.int($0), .int($0)) }
     case .none: break
-    default: throw error("range can't iterate over \(value.printed)")
+    default: throw executionError("range can't iterate over \(value.printed)")
     }
-    if items.isEmpty { return try walk(otherwise, dot: dot) }
+    if items.isEmpty { return try executeNodes(otherwise, dot: dot) }
     let names = pipeline.variables
     for (key, item) in items {
       let depth = variables.count
       if names.count == 2 { variables += [(names[0], key), (names[1], item)] }
       if names.count == 1 { variables.append((names[0], item)) }
-      let flow = try walk(body, dot: item)
+      let flow = try executeNodes(body, dot: item)
       variables.removeSubrange(depth...)
       if flow == .breakLoop { break }
     }
@@ -194,9 +194,9 @@ private struct TemplateRun {
     case .function(let name, _):
       place = (first.text, first.offset)
       if name == "and" || name == "or" {
-        return try shortCircuit(name, command.words.dropFirst(), dot: dot, final: final)
+        return try evaluateAndOr(name, command.words.dropFirst(), dot: dot, final: final)
       }
-      return try call(name, command, dot: dot, final: final)
+      return try callFunction(name, command, dot: dot, final: final)
     case .field(let names, _):
       place = (first.text, first.offset)
       return try evaluateFieldChain(names, from: dot, command, dot: dot, final: final)
@@ -204,13 +204,13 @@ private struct TemplateRun {
       place = (first.text, first.offset)
       let value = variables.last { $0.name == names[0] }?.value ?? .none
       if names.count == 1 {
-        if hasArguments { throw error("can't give argument to non-function \(first.text)") }
+        if hasArguments { throw executionError("can't give argument to non-function \(first.text)") }
         return value
       }
       return try evaluateFieldChain(Array(names.dropFirst()), from: value, command, dot: dot, final: final)
     case .nested(let pipeline, let fields, _):
       if fields.isEmpty {
-        if hasArguments { throw error("can't give argument to non-function \(first.text)") }
+        if hasArguments { throw executionError("can't give argument to non-function \(first.text)") }
         return try evaluate(pipeline, dot: dot) ?? .none
       }
       place = (first.text, first.offset)
@@ -218,14 +218,14 @@ private struct TemplateRun {
       return try evaluateFieldChain(fields, from: value, command, dot: dot, final: final)
     case .dot, .null, .constant:
       place = (first.text, first.offset)
-      if hasArguments { throw error("can't give argument to non-function \(first.text)") }
-      if case .null = first { throw error("nil is not a command") }
+      if hasArguments { throw executionError("can't give argument to non-function \(first.text)") }
+      if case .null = first { throw executionError("nil is not a command") }
       return try evaluate(first, dot: dot)
     }
   }
 
   /// Calls a built-in Go template function or one of Docker's template functions.
-  private mutating func call(
+  private mutating func callFunction(
     _ name: String, _ command: TemplateNode.Command, dot: GoValue, final: GoValue?
   ) throws(TemplateError) -> GoValue {
     let first = command.words[0]
@@ -237,24 +237,24 @@ private struct TemplateRun {
       if TemplateBuiltins.names.contains(name) { return try TemplateBuiltins.result(of: call) }
       return try functions.result(of: call)
     } catch {
-      let message = error.text(calling: name)
+      let message = error.fullMessage(calling: name)
       if let number = error.argument, command.words.indices.contains(number + 1) {
         let word = command.words[number + 1]
         place = (word.text, word.offset)
         if case .constant = word, let wanted = error.wanted {
-          throw self.error("expected \(wanted); found \(word.text)")
+          throw self.executionError("expected \(wanted); found \(word.text)")
         }
-        throw self.error(message)
+        throw self.executionError(message)
       }
       place = error.isCallError ? (command.text, command.offset) : (first.text, first.offset)
-      throw self.error(message)
+      throw self.executionError(message)
     }
   }
 
-  private mutating func shortCircuit(
+  private mutating func evaluateAndOr(
     _ name: String, _ words: ArraySlice<TemplateNode.Operand>, dot: GoValue, final: GoValue?
   ) throws(TemplateError) -> GoValue {
-    if words.isEmpty, final == nil { throw error("wrong number of args for \(name): want at least 1 got 0") }
+    if words.isEmpty, final == nil { throw executionError("wrong number of args for \(name): want at least 1 got 0") }
     var result = GoValue.none
     for word in words {
       result = try evaluate(word, dot: dot)
@@ -282,58 +282,58 @@ private struct TemplateRun {
     _ names: [String], from start: GoValue, _ command: TemplateNode.Command, dot: GoValue, final: GoValue?
   ) throws(TemplateError) -> GoValue {
     var value = start
-    for name in names.dropLast() { value = try member(name, of: value) }
+    for name in names.dropLast() { value = try evaluateMember(name, of: value) }
     guard let last = names.last else { return value }
-    guard command.words.count > 1 || final != nil else { return try member(last, of: value) }
+    guard command.words.count > 1 || final != nil else { return try evaluateMember(last, of: value) }
     if case .object(let object) = value.target ?? .none {
       let here = place
       var arguments: [GoValue] = []
       for word in command.words.dropFirst() { arguments.append(try evaluate(word, dot: dot)) }
       if let final { arguments.append(final) }
       place = here
-      return try member(last, of: .object(object), arguments: arguments)
+      return try evaluateMember(last, of: .object(object), arguments: arguments)
     }
-    _ = try member(last, of: value)
-    if case .map = value.target ?? .none { throw error("\(last) is not a method but has arguments") }
-    throw error("\(last) has arguments but cannot be invoked as function")
+    _ = try evaluateMember(last, of: value)
+    if case .map = value.target ?? .none { throw executionError("\(last) is not a method but has arguments") }
+    throw executionError("\(last) has arguments but cannot be invoked as function")
   }
 
-  private func member(
+  private func evaluateMember(
     _ name: String, of value: GoValue, arguments: [GoValue] = []
   ) throws(TemplateError) -> GoValue {
     switch value {
     case .none:
-      if missingKeyIsError { throw error("nil data; no entry for key \(name.goQuoted)") }
+      if missingKeyIsError { throw executionError("nil data; no entry for key \(name.goQuoted)") }
       return .none
     case .pointer(let target, nil):
       // Go reports a nil pointer only if the field exists.
       if case .structure = target, target.zero.member(name) != nil {
-        throw error("nil pointer evaluating \(value.typeName).\(name)")
+        throw executionError("nil pointer evaluating \(value.typeName).\(name)")
       }
-      throw error("can't evaluate field \(name) in type \(value.typeName)")
+      throw executionError("can't evaluate field \(name) in type \(value.typeName)")
     case .pointer(_, let target?):
       // Go names the pointer's type where what it points to has no such field.
       if case .record = target, target.member(name) == nil {
-        throw error("can't evaluate field \(name) in type \(value.typeName)")
+        throw executionError("can't evaluate field \(name) in type \(value.typeName)")
       }
-      return try member(name, of: target, arguments: arguments)
+      return try evaluateMember(name, of: target, arguments: arguments)
     case .object(let object):
       if let found = object.member(name, arguments) { return found }
-      throw error("can't evaluate field \(name) in type \(value.typeName)")
+      throw executionError("can't evaluate field \(name) in type \(value.typeName)")
     case .map(_, let entries):
       if let found = entries?[name] { return found }
-      if missingKeyIsError { throw error("map has no entry for key \(name.goQuoted)") }
+      if missingKeyIsError { throw executionError("map has no entry for key \(name.goQuoted)") }
       return .none
     case .time(let date) where name == "IsZero": return .bool(date == nil)
     case .time(let date) where name == "Unix": return .int((date?.unixNanoseconds ?? 0) / 1_000_000_000)
     case .time where name == "String": return .string(value.printed)
     default:
       if let found = value.member(name) { return found }
-      throw error("can't evaluate field \(name) in type \(value.typeName)")
+      throw executionError("can't evaluate field \(name) in type \(value.typeName)")
     }
   }
 
-  private func error(_ message: String) -> TemplateError {
+  private func executionError(_ message: String) -> TemplateError {
     let before = source.utf8.prefix(place.offset)
     let line = 1 + before.count { $0 == UInt8(ascii: "\n") }
     let column = before.lastIndex(of: UInt8(ascii: "\n")).map { before.distance(from: $0, to: before.endIndex) - 1 }

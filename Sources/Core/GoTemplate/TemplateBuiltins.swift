@@ -12,7 +12,7 @@ enum TemplateBuiltins {
   static func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
     let arguments = call.arguments
     switch call.name {
-    case "print": return .string(spaced(arguments))
+    case "print": return .string(joinLikeGoPrint(arguments))
     case "println": return .string(arguments.map(\.printed).joined(separator: " ") + "\n")
     case "printf":
       guard let format = arguments.first?.string else { throw call.argumentCountError(atLeast: 1) }
@@ -22,9 +22,9 @@ enum TemplateBuiltins {
     case "index": return try index(call)
     case "slice": return try slice(call)
     case "eq", "ne", "lt", "le", "gt", "ge": return try compare(call)
-    case "html": return .string(escapedHTML(spaced(arguments)))
-    case "js": return .string(spaced(arguments).replacing("\\", with: "\\\\").replacing("'", with: "\\'"))
-    case "urlquery": return .string(queryEscaped(spaced(arguments)))
+    case "html": return .string(escapedHTML(joinLikeGoPrint(arguments)))
+    case "js": return .string(joinLikeGoPrint(arguments).replacing("\\", with: "\\\\").replacing("'", with: "\\'"))
+    case "urlquery": return .string(queryEscaped(joinLikeGoPrint(arguments)))
     default:
       guard let value = call.arguments.first else { throw call.argumentCountError(atLeast: 1) }
       let word = call.words.first ?? ""
@@ -53,9 +53,9 @@ enum TemplateBuiltins {
         }
         value = entries?[key] ?? element.zero
       case .slice(_, let elements):
-        value = try at(key, of: elements ?? [])
-      case .bytes(let bytes): value = try at(key, of: bytes.map { .uint(UInt64($0)) })
-      case .string(let text): value = try at(key, of: text.utf8.map { .uint(UInt64($0)) })
+        value = try indexedElement(key, of: elements ?? [])
+      case .bytes(let bytes): value = try indexedElement(key, of: bytes.map { .uint(UInt64($0)) })
+      case .string(let text): value = try indexedElement(key, of: text.utf8.map { .uint(UInt64($0)) })
       case .none: throw TemplateFunctionError(message: "index of untyped nil")
       default: throw TemplateFunctionError(message: "can't index item of type \(value.typeName)")
       }
@@ -63,7 +63,7 @@ enum TemplateBuiltins {
     return value
   }
 
-  private static func at(_ key: GoValue, of elements: [GoValue]) throws(TemplateFunctionError) -> GoValue {
+  private static func indexedElement(_ key: GoValue, of elements: [GoValue]) throws(TemplateFunctionError) -> GoValue {
     guard let place = key.integer else {
       throw TemplateFunctionError(message: "cannot index slice/array with type \(key.typeName)")
     }
@@ -106,21 +106,21 @@ enum TemplateBuiltins {
     let first = arguments[0]
     switch call.name {
     case "eq":
-      for other in arguments.dropFirst() where try equal(first, other) { return .bool(true) }
+      for other in arguments.dropFirst() where try areEqual(first, other) { return .bool(true) }
       return .bool(false)
-    case "ne": return .bool(try !equal(first, arguments[1]))
+    case "ne": return .bool(try !areEqual(first, arguments[1]))
     case "lt": return .bool(try less(first, arguments[1]))
     case "le":
       let isLess = try less(first, arguments[1])
-      return .bool(isLess ? true : try equal(first, arguments[1]))
+      return .bool(isLess ? true : try areEqual(first, arguments[1]))
     case "gt":
       let isLess = try less(first, arguments[1])
-      return .bool(isLess ? false : try !equal(first, arguments[1]))
+      return .bool(isLess ? false : try !areEqual(first, arguments[1]))
     default: return .bool(try !less(first, arguments[1]))
     }
   }
 
-  private static func equal(_ a: GoValue, _ b: GoValue) throws(TemplateFunctionError) -> Bool {
+  private static func areEqual(_ a: GoValue, _ b: GoValue) throws(TemplateFunctionError) -> Bool {
     switch (a.plain, b.plain) {
     case (.none, .none), (.none, .pointer(_, nil)), (.pointer(_, nil), .none): return true
     case (.none, _), (_, .none): return false
@@ -145,7 +145,7 @@ enum TemplateBuiltins {
 }
 
 /// Joins operands like Go's `print`: with a space between two operands when neither is a string.
-private func spaced(_ values: [GoValue]) -> String {
+private func joinLikeGoPrint(_ values: [GoValue]) -> String {
   var result = ""
   for (place, value) in values.enumerated() {
     if place > 0, value.string == nil, values[place - 1].string == nil { result += " " }

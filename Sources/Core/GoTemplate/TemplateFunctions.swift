@@ -25,7 +25,7 @@ public struct TemplateFunctionError: Error {
     self.wanted = wanted
   }
 
-  func text(calling name: String) -> String { isCallError ? "error calling \(name): \(message)" : message }
+  func fullMessage(calling name: String) -> String { isCallError ? "error calling \(name): \(message)" : message }
 }
 
 /// A call to a template function, with argument accessors that throw Go's errors.
@@ -44,10 +44,10 @@ public struct TemplateCall: Sendable {
   }
 
   /// The only argument.
-  public func singleArgument() throws(TemplateFunctionError) -> GoValue { try exactly(1)[0] }
+  public func singleArgument() throws(TemplateFunctionError) -> GoValue { try requireArguments(1)[0] }
 
   /// Returns the arguments, or throws unless there are exactly `n`.
-  public func exactly(_ n: Int) throws(TemplateFunctionError) -> [GoValue] {
+  public func requireArguments(_ n: Int) throws(TemplateFunctionError) -> [GoValue] {
     if arguments.count == n { return arguments }
     throw TemplateFunctionError(
       message: "wrong number of args for \(name): want \(n) got \(arguments.count)", isCallError: false)
@@ -60,21 +60,21 @@ public struct TemplateCall: Sendable {
   }
 
   /// Returns the error for an argument of the wrong type.
-  public func wrongType(_ wanted: String, at place: Int) -> TemplateFunctionError {
+  public func wrongTypeError(_ wanted: String, at place: Int) -> TemplateFunctionError {
     TemplateFunctionError(
       message: "wrong type for value; expected \(wanted); got \(arguments[place].typeName)", isCallError: false,
       argument: place, wanted: wanted == "int" ? "integer" : wanted)
   }
 
   /// Returns a string argument, or throws if it has another type.
-  public func text(_ place: Int = 0) throws(TemplateFunctionError) -> String {
-    guard case .string(let text) = arguments[place] else { throw wrongType("string", at: place) }
+  public func stringArgument(_ place: Int = 0) throws(TemplateFunctionError) -> String {
+    guard case .string(let text) = arguments[place] else { throw wrongTypeError("string", at: place) }
     return text
   }
 
   /// Returns an integer argument, clamped to zero or more. Throws if it has another type.
   public func nonNegativeInteger(_ place: Int) throws(TemplateFunctionError) -> Int {
-    guard case .int(let number) = arguments[place] else { throw wrongType("int", at: place) }
+    guard case .int(let number) = arguments[place] else { throw wrongTypeError("int", at: place) }
     return Int(max(0, number))
   }
 }

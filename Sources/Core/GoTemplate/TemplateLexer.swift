@@ -53,20 +53,20 @@ struct TemplateLexer: Sendable {
     if hasFailed { return TemplateToken(kind: .end, text: "", offset: offset) }
     while true {
       start = offset
-      if let token = isInAction ? insideAction() : scanText() { return token }
+      if let token = isInAction ? scanActionToken() : scanText() { return token }
     }
   }
 
   /// Returns the 1-based line number of a byte offset.
-  func line(of place: Int) -> Int { 1 + bytes[..<min(place, bytes.count)].count { $0 == UInt8(ascii: "\n") } }
+  func lineNumber(of place: Int) -> Int { 1 + bytes[..<min(place, bytes.count)].count { $0 == UInt8(ascii: "\n") } }
 
   // MARK: Text
 
   /// Scans text or an action's opening delimiter; nil if there is no token, as when trimming leaves the text empty.
   private mutating func scanText() -> TemplateToken? {
-    guard !starts("{{") else { return opening() }
-    while offset < bytes.count, !starts("{{") { offset += 1 }
-    if offset >= bytes.count, start == offset { return emit(.end) }
+    guard !nextBytesMatch("{{") else { return scanLeftDelimiter() }
+    while offset < bytes.count, !nextBytesMatch("{{") { offset += 1 }
+    if offset >= bytes.count, start == offset { return makeToken(.end) }
     var end = offset
     if trimsLeft(after: offset + 2) { while end > start, isSpace(bytes[end - 1]) { end -= 1 } }
     guard end > start else { return nil }
@@ -77,20 +77,20 @@ struct TemplateLexer: Sendable {
     place + 1 < bytes.count && bytes[place] == UInt8(ascii: "-") && isSpace(bytes[place + 1])
   }
 
-  private mutating func opening() -> TemplateToken? {
+  private mutating func scanLeftDelimiter() -> TemplateToken? {
     let marker = trimsLeft(after: offset + 2) ? 2 : 0
     let inside = offset + 2 + marker
     if bytes[min(inside, bytes.count)...].starts(with: "/*".utf8) {
       offset = inside + 2
-      while offset < bytes.count, !starts("*/") { offset += 1 }
-      guard offset < bytes.count else { return failure("unclosed comment") }
+      while offset < bytes.count, !nextBytesMatch("*/") { offset += 1 }
+      guard offset < bytes.count else { return errorToken("unclosed comment") }
       offset += 2
-      guard let trims = closing() else { return failure("comment ends before closing delimiter") }
-      close(trimming: trims)
+      guard let trims = peekRightDelimiter() else { return errorToken("comment ends before closing delimiter") }
+      consumeRightDelimiter(trimming: trims)
       return nil
     }
     offset += 2
-    let token = emit(.leftDelimiter)
+    let token = makeToken(.leftDelimiter)
     offset = inside
     isInAction = true
     parenDepth = 0
@@ -98,16 +98,16 @@ struct TemplateLexer: Sendable {
   }
 
   /// Returns nil unless an action ends here; otherwise, whether it trims the following whitespace.
-  private func closing() -> Bool? {
+  private func peekRightDelimiter() -> Bool? {
     if offset + 1 < bytes.count, isSpace(bytes[offset]), bytes[offset + 1] == UInt8(ascii: "-"),
       bytes[min(offset + 2, bytes.count)...].starts(with: "}}".utf8)
     {
       return true
     }
-    return starts("}}") ? false : nil
+    return nextBytesMatch("}}") ? false : nil
   }
 
-  private mutating func close(trimming: Bool) {
+  private mutating func consumeRightDelimiter(trimming: Bool) {
     offset += trimming ? 4 : 2
     if trimming { while offset < bytes.count, isSpace(bytes[offset]) { offset += 1 } }
     isInAction = false
@@ -115,83 +115,83 @@ struct TemplateLexer: Sendable {
 
   // MARK: Actions
 
-  private mutating func insideAction() -> TemplateToken? {
-    if let trims = closing() {
-      guard parenDepth == 0 else { return failure("unclosed left paren") }
+  private mutating func scanActionToken() -> TemplateToken? {
+    if let trims = peekRightDelimiter() {
+      guard parenDepth == 0 else { return errorToken("unclosed left paren") }
       let token = TemplateToken(kind: .rightDelimiter, text: "}}", offset: trims ? offset + 2 : offset)
-      close(trimming: trims)
+      consumeRightDelimiter(trimming: trims)
       return token
     }
-    guard offset < bytes.count else { return failure("unclosed action") }
+    guard offset < bytes.count else { return errorToken("unclosed action") }
     let byte = bytes[offset]
     switch byte {
-    case _ where isSpace(byte): return space()
-    case _ where isLetter(byte): return identifier()
-    case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "+"), UInt8(ascii: "-"): return number()
+    case _ where isSpace(byte): return scanSpace()
+    case _ where isLetter(byte): return scanIdentifier()
+    case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "+"), UInt8(ascii: "-"): return scanNumber()
     default: break
     }
     offset += 1
     switch byte {
-    case UInt8(ascii: "="): return emit(.assign)
+    case UInt8(ascii: "="): return makeToken(.assign)
     case UInt8(ascii: ":"):
-      guard starts("=") else { return failure("expected :=") }
+      guard nextBytesMatch("=") else { return errorToken("expected :=") }
       offset += 1
-      return emit(.declare)
-    case UInt8(ascii: "|"): return emit(.pipe)
-    case UInt8(ascii: "\""): return quoted(byte, .string, "unterminated quoted string")
-    case UInt8(ascii: "'"): return quoted(byte, .characterConstant, "unterminated character constant")
+      return makeToken(.declare)
+    case UInt8(ascii: "|"): return makeToken(.pipe)
+    case UInt8(ascii: "\""): return scanQuoted(byte, .string, "unterminated quoted string")
+    case UInt8(ascii: "'"): return scanQuoted(byte, .characterConstant, "unterminated character constant")
     case UInt8(ascii: "`"):
       while offset < bytes.count, bytes[offset] != byte { offset += 1 }
-      guard offset < bytes.count else { return failure("unterminated raw quoted string") }
+      guard offset < bytes.count else { return errorToken("unterminated raw quoted string") }
       offset += 1
-      return emit(.rawString)
-    case UInt8(ascii: "$"): return name(.variable, alone: .variable)
+      return makeToken(.rawString)
+    case UInt8(ascii: "$"): return scanFieldOrVariable(.variable, alone: .variable)
     case UInt8(ascii: "."):
       // A dot that is not followed by a digit is a field or a lone dot, except at the end of the text.
-      if offset < bytes.count, !(48...57).contains(bytes[offset]) { return name(.field, alone: .dot) }
+      if offset < bytes.count, !(48...57).contains(bytes[offset]) { return scanFieldOrVariable(.field, alone: .dot) }
       offset -= 1
-      return number()
+      return scanNumber()
     case UInt8(ascii: "("):
       parenDepth += 1
-      return emit(.leftParen)
+      return makeToken(.leftParen)
     case UInt8(ascii: ")"):
       parenDepth -= 1
-      return parenDepth < 0 ? failure("unexpected right paren") : emit(.rightParen)
-    case 32..<127: return emit(.character)
-    default: return failure("unrecognized character in action: \(unicode(at: start))")
+      return parenDepth < 0 ? errorToken("unexpected right paren") : makeToken(.rightParen)
+    case 32..<127: return makeToken(.character)
+    default: return errorToken("unrecognized character in action: \(describeCodePoint(at: start))")
     }
   }
 
-  private mutating func space() -> TemplateToken? {
+  private mutating func scanSpace() -> TemplateToken? {
     while offset < bytes.count, isSpace(bytes[offset]) {
       // The space before `-}}` is part of that delimiter.
-      if offset + 1 < bytes.count, bytes[offset + 1] == UInt8(ascii: "-"), closing() == true { break }
+      if offset + 1 < bytes.count, bytes[offset + 1] == UInt8(ascii: "-"), peekRightDelimiter() == true { break }
       offset += 1
     }
-    return offset > start ? emit(.space) : nil
+    return offset > start ? makeToken(.space) : nil
   }
 
-  private mutating func identifier() -> TemplateToken {
+  private mutating func scanIdentifier() -> TemplateToken {
     skipName()
-    guard isAtTerminator else { return failure("bad character \(unicode(at: offset))") }
+    guard isAtTerminator else { return errorToken("bad character \(describeCodePoint(at: offset))") }
     let word = text(start..<offset)
-    if TemplateLexer.keywords.contains(word) { return emit(.keyword) }
+    if TemplateLexer.keywords.contains(word) { return makeToken(.keyword) }
     switch word {
-    case "nil": return emit(.null)
-    case "true", "false": return emit(.boolean)
-    default: return emit(.identifier)
+    case "nil": return makeToken(.null)
+    case "true", "false": return makeToken(.boolean)
+    default: return makeToken(.identifier)
     }
   }
 
   // Scans the name after a dot or a dollar sign.
-  private mutating func name(_ kind: TemplateToken.Kind, alone: TemplateToken.Kind) -> TemplateToken {
-    if isAtTerminator { return emit(alone) }
+  private mutating func scanFieldOrVariable(_ kind: TemplateToken.Kind, alone: TemplateToken.Kind) -> TemplateToken {
+    if isAtTerminator { return makeToken(alone) }
     skipName()
-    guard isAtTerminator else { return failure("bad character \(unicode(at: offset))") }
-    return emit(kind)
+    guard isAtTerminator else { return errorToken("bad character \(describeCodePoint(at: offset))") }
+    return makeToken(kind)
   }
 
-  private mutating func number() -> TemplateToken {
+  private mutating func scanNumber() -> TemplateToken {
     accept("+-")
     var digits = "0123456789_"
     if accept("0") {
@@ -212,37 +212,37 @@ struct TemplateLexer: Sendable {
     accept("i")
     if offset < bytes.count, isLetter(bytes[offset]) {
       offset += 1
-      return failure("bad number syntax: \(text(start..<offset).goQuoted)")
+      return errorToken("bad number syntax: \(text(start..<offset).goQuoted)")
     }
-    return emit(.number)
+    return makeToken(.number)
   }
 
-  private mutating func quoted(_ quote: UInt8, _ kind: TemplateToken.Kind, _ message: String) -> TemplateToken {
+  private mutating func scanQuoted(_ quote: UInt8, _ kind: TemplateToken.Kind, _ message: String) -> TemplateToken {
     while offset < bytes.count, bytes[offset] != quote, bytes[offset] != UInt8(ascii: "\n") {
       if bytes[offset] == UInt8(ascii: "\\"), offset + 1 < bytes.count, bytes[offset + 1] != UInt8(ascii: "\n") {
         offset += 1
       }
       offset += 1
     }
-    guard offset < bytes.count, bytes[offset] == quote else { return failure(message) }
+    guard offset < bytes.count, bytes[offset] == quote else { return errorToken(message) }
     offset += 1
-    return emit(kind)
+    return makeToken(kind)
   }
 
   // MARK: Bytes
 
-  private func emit(_ kind: TemplateToken.Kind) -> TemplateToken {
+  private func makeToken(_ kind: TemplateToken.Kind) -> TemplateToken {
     TemplateToken(kind: kind, text: text(start..<offset), offset: start)
   }
 
-  private mutating func failure(_ message: String) -> TemplateToken {
+  private mutating func errorToken(_ message: String) -> TemplateToken {
     hasFailed = true
     return TemplateToken(kind: .error, text: message, offset: start)
   }
 
   private func text(_ range: Range<Int>) -> String { String(decoding: bytes[range], as: UTF8.self) }
 
-  private func starts(_ text: String) -> Bool { bytes[min(offset, bytes.count)...].starts(with: text.utf8) }
+  private func nextBytesMatch(_ text: String) -> Bool { bytes[min(offset, bytes.count)...].starts(with: text.utf8) }
 
   @discardableResult
   private mutating func accept(_ characters: String) -> Bool {
@@ -257,10 +257,10 @@ struct TemplateLexer: Sendable {
 
   private var isAtTerminator: Bool {
     guard offset < bytes.count else { return true }
-    return isSpace(bytes[offset]) || ".,|:()".utf8.contains(bytes[offset]) || starts("}}")
+    return isSpace(bytes[offset]) || ".,|:()".utf8.contains(bytes[offset]) || nextBytesMatch("}}")
   }
 
-  private func unicode(at place: Int) -> String {
+  private func describeCodePoint(at place: Int) -> String {
     let rest = String(decoding: bytes[min(place, bytes.count)...], as: UTF8.self)
     guard let scalar = rest.unicodeScalars.first else { return "U+FFFFFFFFFFFFFFFF" }
     let digits = String(scalar.value, radix: 16, uppercase: true)

@@ -20,11 +20,11 @@ struct TemplateParser {
   /// The templates declared with `define` and `block`.
   private var definitions = SortedMap<String, [TemplateNode]>()
 
-  private enum Ending: String { case end, otherwise = "else" }
+  private enum BlockTerminator: String { case end, otherwise = "else" }
 
-  private enum Item {
+  private enum ParsedItem {
     case node(TemplateNode)
-    case ending(Ending)
+    case ending(BlockTerminator)
   }
 
   /// Parses a template that may call `functions`. Returns its nodes and the templates that it defines.
@@ -38,12 +38,12 @@ struct TemplateParser {
         let delimiter = parser.next()
         let word = parser.nextNonSpace()
         if word.kind == .keyword, word.text == "define" {
-          try parser.definition()
+          try parser.parseDefinition()
           continue
         }
         parser.ahead += [word, delimiter]
       }
-      switch try parser.textOrAction() {
+      switch try parser.parseTextOrAction() {
       case .node(let node): nodes.append(node)
       case .ending(let ending): throw parser.parseError("unexpected {{\(ending.rawValue)}}")
       }
@@ -86,32 +86,32 @@ struct TemplateParser {
 
   private mutating func expect(_ kind: TemplateToken.Kind, _ context: String) throws(TemplateError) {
     let token = nextNonSpace()
-    if token.kind != kind { throw unexpected(token, context) }
+    if token.kind != kind { throw unexpectedTokenError(token, context) }
   }
 
-  private mutating func descend() throws(TemplateError) {
+  private mutating func enterNestingLevel() throws(TemplateError) {
     depth += 1
     if depth > InputLimits.nesting { throw parseError(InputLimits.tooDeep) }
   }
 
   private func parseError(_ message: String) -> TemplateError {
-    TemplateError(message: "template: \(title):\(lexer.line(of: lastOffset)): \(message)")
+    TemplateError(message: "template: \(title):\(lexer.lineNumber(of: lastOffset)): \(message)")
   }
 
-  private func unexpected(_ token: TemplateToken, _ context: String) -> TemplateError {
+  private func unexpectedTokenError(_ token: TemplateToken, _ context: String) -> TemplateError {
     guard token.kind == .error else { return parseError("unexpected \(token.quoted) in \(context)") }
-    guard let actionLine, actionLine != lexer.line(of: token.offset) else { return parseError(token.text) }
+    guard let actionLine, actionLine != lexer.lineNumber(of: token.offset) else { return parseError(token.text) }
     let started = " started at \(title):\(actionLine)"
     return parseError(token.text + (token.text.hasSuffix(" action") ? started : " in action" + started))
   }
 
   // MARK: Nodes
 
-  private mutating func definition() throws(TemplateError) {
+  private mutating func parseDefinition() throws(TemplateError) {
     let context = "define clause"
-    let name = try templateName(context)
+    let name = try parseTemplateName(context)
     try expect(.rightDelimiter, context)
-    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.list()
+    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.parseNodeList()
     }
     if ending != .end { throw parseError("unexpected {{else}} in \(context)") }
     definitions[name] = nodes
@@ -132,17 +132,17 @@ struct TemplateParser {
     return try read(&self)
   }
 
-  private mutating func templateName(_ context: String) throws(TemplateError) -> String {
+  private mutating func parseTemplateName(_ context: String) throws(TemplateError) -> String {
     let token = nextNonSpace()
-    guard token.kind == .string || token.kind == .rawString else { throw unexpected(token, context) }
+    guard token.kind == .string || token.kind == .rawString else { throw unexpectedTokenError(token, context) }
     return try unquoted(token)
   }
 
   /// Parses nodes up to the next `{{end}}` or `{{else}}`.
-  private mutating func list() throws(TemplateError) -> ([TemplateNode], Ending) {
+  private mutating func parseNodeList() throws(TemplateError) -> ([TemplateNode], BlockTerminator) {
     var nodes: [TemplateNode] = []
     while peekNonSpace().kind != .end {
-      switch try textOrAction() {
+      switch try parseTextOrAction() {
       case .node(let node): nodes.append(node)
       case .ending(let ending): return (nodes, ending)
       }
@@ -150,19 +150,19 @@ struct TemplateParser {
     throw parseError("unexpected EOF")
   }
 
-  private mutating func textOrAction() throws(TemplateError) -> Item {
+  private mutating func parseTextOrAction() throws(TemplateError) -> ParsedItem {
     let token = nextNonSpace()
     switch token.kind {
     case .text: return .node(.text(token.text))
     case .leftDelimiter:
-      actionLine = lexer.line(of: token.offset)
+      actionLine = lexer.lineNumber(of: token.offset)
       defer { actionLine = nil }
-      return try action()
-    default: throw unexpected(token, "input")
+      return try parseAction()
+    default: throw unexpectedTokenError(token, "input")
     }
   }
 
-  private mutating func action() throws(TemplateError) -> Item {
+  private mutating func parseAction() throws(TemplateError) -> ParsedItem {
     let token = nextNonSpace()
     switch token.kind == .keyword ? token.text : "" {
     case "end":
@@ -173,64 +173,64 @@ struct TemplateParser {
       let isChain = following.kind == .keyword && (following.text == "if" || following.text == "with")
       if !isChain { try expect(.rightDelimiter, "else") }
       return .ending(.otherwise)
-    case "if": return .node(try control("if") { .branch($0, then: $1, otherwise: $2) })
-    case "with": return .node(try control("with") { .with($0, then: $1, otherwise: $2) })
-    case "range": return .node(try control("range") { .range($0, body: $1, otherwise: $2) })
+    case "if": return .node(try parseControlStructure("if") { .branch($0, then: $1, otherwise: $2) })
+    case "with": return .node(try parseControlStructure("with") { .with($0, then: $1, otherwise: $2) })
+    case "range": return .node(try parseControlStructure("range") { .range($0, body: $1, otherwise: $2) })
     case "break", "continue":
       let end = nextNonSpace()
-      if end.kind != .rightDelimiter { throw unexpected(end, "{{\(token.text)}}") }
+      if end.kind != .rightDelimiter { throw unexpectedTokenError(end, "{{\(token.text)}}") }
       if rangeDepth == 0 { throw parseError("{{\(token.text)}} outside {{range}}") }
       return .node(token.text == "break" ? .breakLoop : .continueLoop)
-    case "template": return .node(try templateCall())
-    case "block": return .node(try block(at: token.offset))
+    case "template": return .node(try parseTemplateCall())
+    case "block": return .node(try parseBlock(at: token.offset))
     default:
       ahead.append(token)
-      return .node(.action(try pipeline("command", end: .rightDelimiter)))
+      return .node(.action(try parsePipeline("command", end: .rightDelimiter)))
     }
   }
 
-  private mutating func control(
+  private mutating func parseControlStructure(
     _ word: String, _ make: (TemplateNode.Pipeline, [TemplateNode], [TemplateNode]) -> TemplateNode
   ) throws(TemplateError) -> TemplateNode {
-    try descend()
+    try enterNestingLevel()
     defer { depth -= 1 }
     let scope = variables.count
     defer { variables.removeSubrange(scope...) }
-    let head = try pipeline(word, end: .rightDelimiter)
+    let head = try parsePipeline(word, end: .rightDelimiter)
     if word == "range" { rangeDepth += 1 }
-    let (body, ending) = try list()
+    let (body, ending) = try parseNodeList()
     if word == "range" { rangeDepth -= 1 }
     guard ending == .otherwise else { return make(head, body, []) }
     if word != "range", peek().kind == .keyword, peek().text == word {
       _ = next()
-      let inner = try control(word) {
+      let inner = try parseControlStructure(word) {
         word == "if" ? .branch($0, then: $1, otherwise: $2) : .with($0, then: $1, otherwise: $2)
       }
       return make(head, body, [inner])
     }
-    let (other, last) = try list()
+    let (other, last) = try parseNodeList()
     if last != .end { throw parseError("expected end; found {{else}}") }
     return make(head, body, other)
   }
 
-  private mutating func templateCall() throws(TemplateError) -> TemplateNode {
+  private mutating func parseTemplateCall() throws(TemplateError) -> TemplateNode {
     let context = "template clause"
     let place = peekNonSpace().offset
-    let name = try templateName(context)
+    let name = try parseTemplateName(context)
     guard peekNonSpace().kind != .rightDelimiter else {
       _ = nextNonSpace()
       return .call(name, nil, offset: place)
     }
-    return .call(name, try pipeline(context, end: .rightDelimiter), offset: place)
+    return .call(name, try parsePipeline(context, end: .rightDelimiter), offset: place)
   }
 
-  private mutating func block(at place: Int) throws(TemplateError) -> TemplateNode {
-    try descend()
+  private mutating func parseBlock(at place: Int) throws(TemplateError) -> TemplateNode {
+    try enterNestingLevel()
     defer { depth -= 1 }
     let context = "block clause"
-    let name = try templateName(context)
-    let argument = try pipeline(context, end: .rightDelimiter)
-    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.list()
+    let name = try parseTemplateName(context)
+    let argument = try parsePipeline(context, end: .rightDelimiter)
+    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.parseNodeList()
     }
     if ending != .end { throw parseError("unexpected {{else}} in \(context)") }
     definitions[name] = nodes
@@ -240,11 +240,11 @@ struct TemplateParser {
   // MARK: Pipelines
 
   /// Parses a pipeline. `context` names the enclosing construct in error messages.
-  private mutating func pipeline(
+  private mutating func parsePipeline(
     _ context: String, end: TemplateToken.Kind
   ) throws(TemplateError) -> TemplateNode.Pipeline {
     var result = TemplateNode.Pipeline(offset: peekNonSpace().offset)
-    try declarations(context, into: &result)
+    try parseDeclarations(context, into: &result)
     while true {
       let token = nextNonSpace()
       switch token.kind {
@@ -257,13 +257,13 @@ struct TemplateParser {
       case .boolean, .characterConstant, .dot, .field, .identifier, .number, .null, .rawString, .string, .variable,
         .leftParen:
         ahead.append(token)
-        result.commands.append(try command())
-      default: throw unexpected(token, context)
+        result.commands.append(try parseCommand())
+      default: throw unexpectedTokenError(token, context)
       }
     }
   }
 
-  private mutating func declarations(
+  private mutating func parseDeclarations(
     _ context: String, into result: inout TemplateNode.Pipeline
   ) throws(TemplateError) {
     while peekNonSpace().kind == .variable {
@@ -296,17 +296,17 @@ struct TemplateParser {
     }
   }
 
-  private mutating func command() throws(TemplateError) -> TemplateNode.Command {
+  private mutating func parseCommand() throws(TemplateError) -> TemplateNode.Command {
     var result = TemplateNode.Command(words: [], offset: peekNonSpace().offset)
     while true {
       _ = peekNonSpace()
-      if let operand = try operand() { result.words.append(operand) }
+      if let operand = try parseOperand() { result.words.append(operand) }
       let token = next()
       switch token.kind {
       case .space: continue
       case .rightDelimiter, .rightParen: ahead.append(token)
       case .pipe: break
-      default: throw unexpected(token, "operand")
+      default: throw unexpectedTokenError(token, "operand")
       }
       if result.words.isEmpty { throw parseError("empty command") }
       return result
@@ -314,8 +314,8 @@ struct TemplateParser {
   }
 
   /// Parses a term and the fields that follow it; nil if no term starts here.
-  private mutating func operand() throws(TemplateError) -> TemplateNode.Operand? {
-    guard let term = try term() else { return nil }
+  private mutating func parseOperand() throws(TemplateError) -> TemplateNode.Operand? {
+    guard let term = try parseTerm() else { return nil }
     guard peek().kind == .field else { return term }
     let place = peek().offset
     var names: [String] = []
@@ -333,7 +333,7 @@ struct TemplateParser {
     }
   }
 
-  private mutating func term() throws(TemplateError) -> TemplateNode.Operand? {
+  private mutating func parseTerm() throws(TemplateError) -> TemplateNode.Operand? {
     let token = nextNonSpace()
     let text = token.text
     let place = token.offset
@@ -348,13 +348,13 @@ struct TemplateParser {
       return .variable([text], offset: place)
     case .field: return .field([String(text.dropFirst())], offset: place)
     case .boolean: return .constant(.bool(text == "true"), text: text, offset: place)
-    case .number: return .constant(try number(text), text: text, offset: place)
-    case .characterConstant: return .constant(try character(token), text: text, offset: place)
+    case .number: return .constant(try parseNumber(text), text: text, offset: place)
+    case .characterConstant: return .constant(try parseCharacterConstant(token), text: text, offset: place)
     case .string, .rawString: return .constant(.string(try unquoted(token)), text: text, offset: place)
     case .leftParen:
-      try descend()
+      try enterNestingLevel()
       defer { depth -= 1 }
-      let inner = try pipeline("parenthesized pipeline", end: .rightParen)
+      let inner = try parsePipeline("parenthesized pipeline", end: .rightParen)
       return .nested(inner, fields: [], offset: place)
     default:
       ahead.append(token)
@@ -364,7 +364,7 @@ struct TemplateParser {
 
   // MARK: Constants
 
-  private func number(_ text: String) throws(TemplateError) -> GoValue {
+  private func parseNumber(_ text: String) throws(TemplateError) -> GoValue {
     let plain = text.replacing("_", with: "").lowercased()
     if let whole = Int64(plain.hasPrefix("+") ? String(plain.dropFirst()) : plain) {
       // A leading zero is an octal number.
@@ -385,7 +385,7 @@ struct TemplateParser {
     throw parseError("illegal number syntax: \(text.goQuoted)")
   }
 
-  private func character(_ token: TemplateToken) throws(TemplateError) -> GoValue {
+  private func parseCharacterConstant(_ token: TemplateToken) throws(TemplateError) -> GoValue {
     let content = token.text.dropFirst().dropLast()
     guard let plain = String.goUnquoted(content, quote: "'") else { throw parseError("invalid syntax") }
     let scalars = plain.unicodeScalars

@@ -3,13 +3,13 @@ extension Archive {
   ///
   /// This lets a store on disk be a snapshot plus deltas; a whole map is its delta from an empty one. `value` writes an
   /// entry's difference from its old value (or `blank`), and reads it into the existing entry (or a blank one).
-  public mutating func changes<K, V>(
+  public mutating func mapChanges<K, V>(
     of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, _ blankKey: K, _ blank: V,
     isSame: (V, V) -> Bool, key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V, V) -> Void
   ) {
     var changed: [(key: K, old: V?, new: V?)] = []
     if !isReading {
-      table.changes(since: old) { key, old, new in
+      table.forEachChange(since: old) { key, old, new in
         if let old, let new, isSame(old, new) { return }
         changed.append((key, old, new))
       }
@@ -31,11 +31,11 @@ extension Archive {
   }
 
   /// Archives a map's changes, writing each changed value in full.
-  public mutating func changes<K, V: Equatable>(
+  public mutating func mapChanges<K, V: Equatable>(
     of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, _ blankKey: K, _ blank: V,
     key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V) -> Void
   ) {
-    changes(of: &table, since: old, blankKey, blank, isSame: ==, key: key) { archive, entry, _ in
+    mapChanges(of: &table, since: old, blankKey, blank, isSame: ==, key: key) { archive, entry, _ in
       value(&archive, &entry)
     }
   }

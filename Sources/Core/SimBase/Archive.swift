@@ -41,7 +41,7 @@ public struct Archive: Sendable {
   private var unreadCount: Int { bytes.count - offset + sealedCount }
 
   /// Advances to the next chunk once the current chunk has been read. No field spans two chunks.
-  private mutating func loadPiece() {
+  private mutating func loadNextChunk() {
     while offset == bytes.count, let next = sealed.popLast() {
       bytes = next
       offset = 0
@@ -80,7 +80,7 @@ public struct Archive: Sendable {
   /// Archives an unsigned integer as LEB128.
   public mutating func field(_ value: inout UInt64) {
     if isReading {
-      value = readNumber()
+      value = readVarint()
     } else {
       var rest = value
       while rest >= 0x80 {
@@ -287,7 +287,7 @@ public struct Archive: Sendable {
 
   /// Reads `count` bytes. If fewer remain, marks the archive as corrupt and returns none.
   private mutating func readBytes(_ count: UInt64) -> ArraySlice<UInt8> {
-    loadPiece()
+    loadNextChunk()
     guard count <= UInt64(bytes.count - offset) else {
       isBroken = true
       return []
@@ -296,8 +296,8 @@ public struct Archive: Sendable {
     return bytes[offset..<offset + Int(count)]
   }
 
-  private mutating func readNumber() -> UInt64 {
-    loadPiece()
+  private mutating func readVarint() -> UInt64 {
+    loadNextChunk()
     var value: UInt64 = 0
     var shift: UInt64 = 0
     while offset < bytes.count && shift < 64 {

@@ -3,7 +3,7 @@ public enum Base64 {
   private static let standard = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
 
   /// Encodes bytes in the standard alphabet, padded with `=` by default.
-  public static func text(_ bytes: some Collection<UInt8>, padded: Bool = true) -> String {
+  public static func encode(_ bytes: some Collection<UInt8>, padded: Bool = true) -> String {
     var text: [UInt8] = []
     text.reserveCapacity((bytes.count + 2) / 3 * 4)
     var (word, bits): (UInt32, UInt32) = (0, 0)
@@ -21,14 +21,14 @@ public enum Base64 {
   }
 
   /// Decodes standard or URL-safe base64, with or without padding; nil if the text is invalid.
-  public static func bytes(_ text: String) -> [UInt8]? {
+  public static func decode(_ text: String) -> [UInt8]? {
     var bytes: [UInt8] = []
     var (word, bits): (UInt32, UInt32) = (0, 0)
     var digits = text.utf8[...]
     while digits.last == UInt8(ascii: "=") { digits.removeLast() }
     if digits.count % 4 == 1 { return nil }
     for digit in digits {
-      guard let value = value(of: digit) else { return nil }
+      guard let value = sextetValue(of: digit) else { return nil }
       word = word << 6 | UInt32(value)
       bits += 6
       if bits >= 8 {
@@ -49,7 +49,7 @@ public enum Base64 {
   /// start of its last group of four characters.
   ///
   /// Source: Go `encoding/base64` (`decodeQuantum`).
-  public static func strictBytes(_ text: String) throws(CorruptInputError) -> [UInt8] {
+  public static func decodeStrictly(_ text: String) throws(CorruptInputError) -> [UInt8] {
     let isBreak = { (byte: UInt8) in byte == UInt8(ascii: "\n") || byte == UInt8(ascii: "\r") }
     let text = Array(text.utf8)
     let pad = UInt8(ascii: "=")
@@ -62,7 +62,7 @@ public enum Base64 {
       let digit = text[next]
       next += 1
       if isBreak(digit) { continue }
-      if let value = value(of: digit), digit != UInt8(ascii: "-"), digit != UInt8(ascii: "_") {
+      if let value = sextetValue(of: digit), digit != UInt8(ascii: "-"), digit != UInt8(ascii: "_") {
         word = word << 6 | UInt32(value)
         held += 1
         if held == 4 {
@@ -89,7 +89,7 @@ public enum Base64 {
     return bytes
   }
 
-  private static func value(of digit: UInt8) -> UInt8? {
+  private static func sextetValue(of digit: UInt8) -> UInt8? {
     switch digit {
     case UInt8(ascii: "A")...UInt8(ascii: "Z"): digit - UInt8(ascii: "A")
     case UInt8(ascii: "a")...UInt8(ascii: "z"): digit - UInt8(ascii: "a") + 26

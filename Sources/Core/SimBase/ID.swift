@@ -14,8 +14,8 @@ public struct ID<Tag>: Hashable, Comparable, Sendable {
   /// Generates a random ID.
   public init(drawnFrom rng: inout SeededRNG) {
     var number: UInt128 = 0
-    for _ in 0..<24 { number = number * 36 + UInt128(rng.below(36)) }
-    raw = number * 15 + UInt128(rng.below(15))
+    for _ in 0..<24 { number = number * 36 + UInt128(rng.nextBelow(36)) }
+    raw = number * 15 + UInt128(rng.nextBelow(15))
   }
 
   /// Parses an ID; nil unless the simulator could have generated it.

@@ -53,7 +53,7 @@ public struct NetworkAddress: Equatable, Sendable {
     var address: UInt32 = 0
     for part in parts {
       // Leading zeros once meant octal, so Go refuses them.
-      guard let byte = number(part, radix: 10, digits: 3), byte < 256, part.count == 1 || part.first != "0" else {
+      guard let byte = parseUnsigned(part, radix: 10, digits: 3), byte < 256, part.count == 1 || part.first != "0" else {
         return nil
       }
       address = address << 8 | byte
@@ -62,18 +62,18 @@ public struct NetworkAddress: Equatable, Sendable {
   }
 
   private static func parseIPv6(_ text: String) -> UInt128? {
-    guard let gap = gap(in: text) else {
-      guard let groups = groups(text), groups.count == 8 else { return nil }
-      return join(groups)
+    guard let gap = doubleColonRange(in: text) else {
+      guard let groups = parseIPv6Groups(text), groups.count == 8 else { return nil }
+      return combineGroups(groups)
     }
-    guard let left = groups(String(text[..<gap.lowerBound])), let right = groups(String(text[gap.upperBound...])),
+    guard let left = parseIPv6Groups(String(text[..<gap.lowerBound])), let right = parseIPv6Groups(String(text[gap.upperBound...])),
       left.count + right.count < 8
     else { return nil }
-    return join(left + Array(repeating: 0, count: 8 - left.count - right.count) + right)
+    return combineGroups(left + Array(repeating: 0, count: 8 - left.count - right.count) + right)
   }
 
   /// Returns the range of `::` in the text.
-  private static func gap(in text: String) -> Range<String.Index>? {
+  private static func doubleColonRange(in text: String) -> Range<String.Index>? {
     var last: String.Index?
     for index in text.indices {
       if text[index] == ":", let last { return last..<text.index(after: index) }
@@ -83,7 +83,7 @@ public struct NetworkAddress: Equatable, Sendable {
   }
 
   /// Parses an IPv6 address's 16-bit groups. The last two may be in IPv4 notation, and empty text gives no groups.
-  private static func groups(_ text: String) -> [UInt32]? {
+  private static func parseIPv6Groups(_ text: String) -> [UInt32]? {
     if text.isEmpty { return [] }
     var parts = text.split(separator: ":", omittingEmptySubsequences: false)
     var tail: [UInt32] = []
@@ -94,18 +94,18 @@ public struct NetworkAddress: Equatable, Sendable {
     }
     var groups: [UInt32] = []
     for part in parts {
-      guard let group = number(part, radix: 16, digits: 4) else { return nil }
+      guard let group = parseUnsigned(part, radix: 16, digits: 4) else { return nil }
       groups.append(group)
     }
     return groups + tail
   }
 
-  private static func number(_ text: Substring, radix: Int, digits: Int) -> UInt32? {
+  private static func parseUnsigned(_ text: Substring, radix: Int, digits: Int) -> UInt32? {
     guard (1...digits).contains(text.utf8.count), text.first != "+" else { return nil }
     return UInt32(text, radix: radix)
   }
 
-  private static func join(_ groups: [UInt32]) -> UInt128 { groups.reduce(0) { $0 << 16 | UInt128($1) } }
+  private static func combineGroups(_ groups: [UInt32]) -> UInt128 { groups.reduce(0) { $0 << 16 | UInt128($1) } }
 }
 
 /// A subnet in CIDR form.

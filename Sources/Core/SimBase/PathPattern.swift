@@ -3,7 +3,7 @@
 ///
 /// Source: moby/patternmatcher `patternmatcher.go`; Go's `path/filepath` (`Match`).
 public struct PathPattern: Sendable {
-  private enum Piece: Sendable {
+  private enum PatternElement: Sendable {
     case exactly(Unicode.Scalar)
     case any
     case many
@@ -11,7 +11,7 @@ public struct PathPattern: Sendable {
     case oneOf([ClosedRange<Unicode.Scalar>], isNegated: Bool)
   }
 
-  private var pieces: [Piece] = []
+  private var pieces: [PatternElement] = []
 
   /// Parses a glob pattern.
   public init(_ text: String) {
@@ -28,14 +28,14 @@ public struct PathPattern: Sendable {
         if rest.first == "/" { rest = rest.dropFirst() }
         pieces.append(.anywhere)
       case "?": pieces.append(.any)
-      case "[": pieces.append(PathPattern.set(&rest) ?? .exactly("["))
+      case "[": pieces.append(PathPattern.parseCharacterClass(&rest) ?? .exactly("["))
       case "\\": pieces.append(.exactly(rest.popFirst() ?? "\\"))
       default: pieces.append(.exactly(next))
       }
     }
   }
 
-  private static func set(_ rest: inout ArraySlice<Unicode.Scalar>) -> Piece? {
+  private static func parseCharacterClass(_ rest: inout ArraySlice<Unicode.Scalar>) -> PatternElement? {
     guard let end = rest.dropFirst().firstIndex(of: "]") else { return nil }
     var inner = rest[..<end]
     rest = rest[(end + 1)...]
@@ -88,12 +88,12 @@ public struct PathPattern: Sendable {
 /// **Differs from Docker:** a UTF-16 file, as some Windows editors write, is honoured; Docker silently ignores it.
 ///
 /// Source: moby/patternmatcher `ignorefile/ignorefile.go`, `patternmatcher.go` (`MatchesOrParentMatches`).
-public struct IgnoreFile: Sendable {
+public struct DockerIgnoreFile: Sendable {
   private var rules: [(pattern: PathPattern, isException: Bool)] = []
 
   /// Parses a `.dockerignore` file, with Unix or Windows line endings and an optional byte-order mark.
   public init(_ text: String) {
-    for line in SavedText.lines(of: text) {
+    for line in DecodedTextFile.lines(of: text) {
       if line.first == "#" { continue }
       var rule = line.trimmed()
       let isException = rule.hasPrefix("!")

@@ -2,7 +2,7 @@
 ///
 /// If byte `i` changes by `d`, the plain sum changes by `d` and the sum weighted by position by `i * d`. Other damage
 /// can look the same, so the caller checks the result against a digest.
-public struct RepairCode: Archivable, Equatable {
+public struct ErrorCorrectingChecksum: Archivable, Equatable {
   private var sum: Int = 0
   private var weightedSum: Int = 0
 
@@ -18,7 +18,7 @@ public struct RepairCode: Archivable, Equatable {
 
   /// Returns the bytes with one byte corrected; nil if a single damaged byte cannot explain the mismatch.
   public func repairing(_ bytes: [UInt8]) -> [UInt8]? {
-    let found = RepairCode(of: bytes)
+    let found = ErrorCorrectingChecksum(of: bytes)
     let change = found.sum &- sum
     let (index, isUndefined) = (found.weightedSum &- weightedSum).dividedReportingOverflow(by: change)
     guard !isUndefined, bytes.indices.contains(index) else { return nil }

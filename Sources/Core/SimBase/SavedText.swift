@@ -3,7 +3,7 @@
 /// A byte-order mark is skipped, and LF, CRLF and CR endings are accepted. A line that is not valid UTF-8 is read as
 /// Latin-1; strict callers check `firstGuessedLine` and reject the file. Each line keeps its original bytes, so editing
 /// one line leaves the others unchanged.
-public struct SavedText: Sendable, Equatable {
+public struct DecodedTextFile: Sendable, Equatable {
   /// One line of the file.
   public struct Line: Sendable, Equatable {
     /// The decoded text, without the line ending.
@@ -24,13 +24,13 @@ public struct SavedText: Sendable, Equatable {
 
   /// Detects the encoding of a file's bytes and decodes them into lines.
   public init(_ bytes: [UInt8]) {
-    let (form, mark) = TextEncoding.detected(by: bytes)
+    let (form, mark) = TextEncoding.detectEncoding(by: bytes)
     self.mark = mark
-    for (saved, end) in SavedText.split(bytes[mark.count...], form) {
-      var text = form.text(of: saved)
-      if form.bytes(of: text) != saved {
+    for (saved, end) in DecodedTextFile.splitLines(bytes[mark.count...], form) {
+      var text = form.decodeText(of: saved)
+      if form.encodeText(of: text) != saved {
         firstGuessedLine = firstGuessedLine ?? lines.count + 1
-        if form == .utf8 { text = TextEncoding.latin1.text(of: saved) }
+        if form == .utf8 { text = TextEncoding.latin1.decodeText(of: saved) }
       }
       lines.append(Line(text: text, bytes: saved, end: end))
     }
@@ -38,19 +38,19 @@ public struct SavedText: Sendable, Equatable {
   }
 
   /// Splits an already decoded string into lines.
-  public static func lines(of text: String) -> [String] { SavedText(Array(text.utf8)).lines.map(\.text) }
+  public static func lines(of text: String) -> [String] { DecodedTextFile(Array(text.utf8)).lines.map(\.text) }
 
   /// The whole text with LF line endings and no byte-order mark.
   public var text: String { lines.map { $0.end.isEmpty ? $0.text : $0.text + "\n" }.joined() }
 
   /// The file's bytes.
-  public var bytes: [UInt8] { mark + lines.flatMap { $0.bytes + (encoding.bytes(of: $0.end) ?? []) } }
+  public var bytes: [UInt8] { mark + lines.flatMap { $0.bytes + (encoding.encodeText(of: $0.end) ?? []) } }
 
   /// Replaces a 0-based range of lines, using the file's encoding and the preceding line's ending. Returns false and
   /// changes nothing if the encoding cannot represent the new text.
   public mutating func replace(_ range: Range<Int>, with texts: [String]) -> Bool {
     let end = lines.prefix(max(range.lowerBound, 1)).last { !$0.end.isEmpty }?.end ?? "\n"
-    let others = texts.compactMap { text in encoding.bytes(of: text).map { Line(text: text, bytes: $0, end: end) } }
+    let others = texts.compactMap { text in encoding.encodeText(of: text).map { Line(text: text, bytes: $0, end: end) } }
     if others.count < texts.count { return false }
     if range.lowerBound > 0, !others.isEmpty { lines[range.lowerBound - 1].end = end }
     lines.replaceSubrange(range, with: others)
@@ -58,9 +58,9 @@ public struct SavedText: Sendable, Equatable {
   }
 
   /// Splits lines by bytes, because Swift treats `\r\n` as one `Character` that differs from `\n`.
-  private static func split(_ bytes: ArraySlice<UInt8>, _ form: TextEncoding) -> [(bytes: [UInt8], end: String)] {
-    let feed = form.bytes(of: "\n") ?? []
-    let back = form.bytes(of: "\r") ?? []
+  private static func splitLines(_ bytes: ArraySlice<UInt8>, _ form: TextEncoding) -> [(bytes: [UInt8], end: String)] {
+    let feed = form.encodeText(of: "\n") ?? []
+    let back = form.encodeText(of: "\r") ?? []
     let width = feed.count
     func places(of unit: [UInt8]) -> [Int] {
       stride(from: bytes.startIndex, through: bytes.endIndex - width, by: width).filter {
@@ -102,16 +102,16 @@ public enum TextEncoding: Sendable, Equatable {
   }()
 
   /// Detects the encoding from the byte-order mark, or from the zero bytes of ASCII characters in UTF-16.
-  fileprivate static func detected(by bytes: [UInt8]) -> (TextEncoding, mark: [UInt8]) {
+  fileprivate static func detectEncoding(by bytes: [UInt8]) -> (TextEncoding, mark: [UInt8]) {
     for form in [TextEncoding.utf8, .utf16(isBigEndian: false), .utf16(isBigEndian: true)] {
-      if let mark = form.bytes(of: "\u{FEFF}"), bytes.starts(with: mark) { return (form, mark) }
+      if let mark = form.encodeText(of: "\u{FEFF}"), bytes.starts(with: mark) { return (form, mark) }
     }
     let zeros = bytes.prefix(4).map { $0 == 0 }
     let alternate = zeros == [true, false, true, false] || zeros == [false, true, false, true]
     return (alternate ? .utf16(isBigEndian: zeros[0]) : .utf8, [])
   }
 
-  fileprivate func text(of bytes: [UInt8]) -> String {
+  fileprivate func decodeText(of bytes: [UInt8]) -> String {
     switch self {
     case .utf8: return String(decoding: bytes, as: UTF8.self)
     case .latin1: return String(String.UnicodeScalarView(bytes.map { Self.latinCharacters[Int($0)] }))
@@ -125,7 +125,7 @@ public enum TextEncoding: Sendable, Equatable {
   }
 
   /// Encodes a text; nil if this encoding cannot represent one of its characters.
-  public func bytes(of text: String) -> [UInt8]? {
+  public func encodeText(of text: String) -> [UInt8]? {
     switch self {
     case .utf8: return Array(text.utf8)
     case .latin1:

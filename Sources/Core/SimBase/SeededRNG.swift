@@ -11,22 +11,22 @@ public struct SeededRNG: Hashable, Sendable {
 
   /// Creates the stream for a seed and a readable label, such as `network` or `raft/m3`.
   public init(seed: UInt64, label: String) {
-    stream = SeededRNG.mix(seed ^ SeededRNG.mix(FNV.hash(label)))
+    stream = SeededRNG.splitMix64(seed ^ SeededRNG.splitMix64(FNV.hash(label)))
   }
 
   private init(stream: UInt64) { self.stream = stream }
 
   /// Derives an independent child stream without advancing this one.
-  public func forked(_ label: String) -> SeededRNG { SeededRNG(stream: SeededRNG.mix(stream &+ FNV.hash(label))) }
+  public func forked(_ label: String) -> SeededRNG { SeededRNG(stream: SeededRNG.splitMix64(stream &+ FNV.hash(label))) }
 
   /// The next 64 random bits.
   public mutating func next() -> UInt64 {
     drawn &+= 1
-    return SeededRNG.mix(stream &+ drawn &* 0x9E37_79B9_7F4A_7C15)
+    return SeededRNG.splitMix64(stream &+ drawn &* 0x9E37_79B9_7F4A_7C15)
   }
 
   /// A whole number in `0 ..< bound`, without bias. Precondition: `bound > 0`.
-  public mutating func below(_ bound: UInt64) -> UInt64 {
+  public mutating func nextBelow(_ bound: UInt64) -> UInt64 {
     precondition(bound > 0, "SeededRNG.below(0) has no answer")
     // Lemire's method: the high word of a product, rejecting the few low words that would favour small results.
     var product = next().multipliedFullWidth(by: bound)
@@ -39,19 +39,19 @@ public struct SeededRNG: Hashable, Sendable {
 
   /// A whole number in `range`. Precondition: the range is not empty.
   public mutating func int(in range: Range<Int>) -> Int {
-    range.lowerBound + Int(below(UInt64(range.upperBound - range.lowerBound)))
+    range.lowerBound + Int(nextBelow(UInt64(range.upperBound - range.lowerBound)))
   }
 
   /// Returns a random duration in `range`, to the nanosecond. An empty range gives its lower bound.
   public mutating func duration(in range: Range<Duration>) -> Duration {
     let width = (range.upperBound - range.lowerBound).nanoseconds
     if width <= 0 { return range.lowerBound }
-    return range.lowerBound + .nanoseconds(Int64(below(UInt64(width))))
+    return range.lowerBound + .nanoseconds(Int64(nextBelow(UInt64(width))))
   }
 
   /// Returns true with probability `numerator / denominator`.
   public mutating func chance(_ numerator: UInt64, in denominator: UInt64) -> Bool {
-    numerator > 0 && below(denominator) < numerator
+    numerator > 0 && nextBelow(denominator) < numerator
   }
 
   /// `count` random bytes.
@@ -82,7 +82,7 @@ public struct SeededRNG: Hashable, Sendable {
     }
   }
 
-  private static func mix(_ word: UInt64) -> UInt64 {
+  private static func splitMix64(_ word: UInt64) -> UInt64 {
     var z = word
     z = (z ^ (z >> 30)) &* 0xBF58_476D_1CE4_E5B9
     z = (z ^ (z >> 27)) &* 0x94D0_49BB_1331_11EB

@@ -36,11 +36,11 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// The value of `key`; nil where there is none. Setting nil removes the entry.
   public subscript(key: Key) -> Value? {
     get {
-      let place = find(key)
+      let place = locateKey(key)
       return place.found ? chunks[place.chunk][place.index].value : nil
     }
     set {
-      let place = find(key)
+      let place = locateKey(key)
       switch (newValue, place.found) {
       case (let value?, true): chunks[place.chunk][place.index].value = value
       case (let value?, false): insert(key, value, chunk: place.chunk, index: place.index)
@@ -52,7 +52,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
 
   /// Reads part of a value without copying the whole value, which `map[key]?.part` would do.
   public func read<Result>(_ key: Key, _ body: (borrowing Value) -> Result?) -> Result? {
-    let place = find(key)
+    let place = locateKey(key)
     return place.found ? body(chunks[place.chunk][place.index].value) : nil
   }
 
@@ -61,12 +61,12 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// The value is borrowed, not copied, so reading one field of a large value changes no reference count.
   public subscript(existing key: Key) -> Value {
     _read {
-      let place = find(key)
+      let place = locateKey(key)
       precondition(place.found, "no entry for \(key)")
       yield chunks[place.chunk][place.index].value
     }
     _modify {
-      let place = find(key)
+      let place = locateKey(key)
       precondition(place.found, "no entry for \(key)")
       yield &chunks[place.chunk][place.index].value
     }
@@ -76,10 +76,10 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   public subscript(key: Key, default initial: @autoclosure () -> Value) -> Value {
     get { self[key] ?? initial() }
     _modify {
-      var place = find(key)
+      var place = locateKey(key)
       if !place.found {
         insert(key, initial(), chunk: place.chunk, index: place.index)
-        place = find(key)
+        place = locateKey(key)
       }
       yield &chunks[place.chunk][place.index].value
     }
@@ -88,17 +88,17 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// Mutates the value of `key` in place and returns the result of `body`; nil if the key is missing.
   @discardableResult
   public mutating func update<Result>(_ key: Key, _ body: (inout Value) -> Result) -> Result? {
-    let place = find(key)
+    let place = locateKey(key)
     return place.found ? body(&chunks[place.chunk][place.index].value) : nil
   }
 
   /// Whether there is an entry for `key`.
-  public func contains(_ key: Key) -> Bool { find(key).found }
+  public func contains(_ key: Key) -> Bool { locateKey(key).found }
 
   /// Removes the entry for `key` and returns its value; nil if the key is missing.
   @discardableResult
   public mutating func removeValue(_ key: Key) -> Value? {
-    let place = find(key)
+    let place = locateKey(key)
     if !place.found { return nil }
     let value = chunks[place.chunk][place.index].value
     remove(chunk: place.chunk, index: place.index)
@@ -128,11 +128,11 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
 
   /// Returns the entries whose keys are at least `key`, in ascending order, for prefix scans.
   public func from(_ key: Key) -> Entries {
-    let place = find(key)
+    let place = locateKey(key)
     return Entries(table: self, chunk: place.chunk, index: place.index)
   }
 
-  private func find(_ key: Key) -> (chunk: Int, index: Int, found: Bool) {
+  private func locateKey(_ key: Key) -> (chunk: Int, index: Int, found: Bool) {
     if chunks.isEmpty { return (0, 0, false) }
     var low = 0
     var high = chunks.count - 1
@@ -192,7 +192,7 @@ extension SortedMap {
   /// value), then for new and changed ones. Some unchanged neighbours are reported too.
   ///
   /// Chunks that both maps still share are skipped, so the cost depends on how much changed.
-  public func changes(since old: SortedMap, _ body: (_ key: Key, _ old: Value?, _ new: Value?) -> Void) {
+  public func forEachChange(since old: SortedMap, _ body: (_ key: Key, _ old: Value?, _ new: Value?) -> Void) {
     if isShared(with: old) { return }
     let places = SortedMap.storageAddresses(of: chunks)
     let formerPlaces = SortedMap.storageAddresses(of: old.chunks)

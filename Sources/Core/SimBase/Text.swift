@@ -96,13 +96,13 @@ extension StringProtocol {
 }
 
 /// Returns the first known word closest to `word`, ignoring case; nil if none is within an edit distance of `letters`.
-public func nearest(to word: String, among known: [String], within letters: Int = 2) -> String? {
-  let near = known.map { (distance: distance(from: $0.lowercased(), to: word.lowercased()), word: $0) }
+public func closestMatch(to word: String, among known: [String], within letters: Int = 2) -> String? {
+  let near = known.map { (distance: editDistance(from: $0.lowercased(), to: word.lowercased()), word: $0) }
   return near.min { $0.distance < $1.distance }.flatMap { $0.distance <= letters ? $0.word : nil }
 }
 
 /// Returns the Levenshtein distance: the number of insertions, deletions and substitutions between two strings.
-private func distance(from a: String, to b: String) -> Int {
+private func editDistance(from a: String, to b: String) -> Int {
   let other = Array(b.utf8)
   var row = Array(0...other.count)
   for (i, byte) in a.utf8.enumerated() {

@@ -47,16 +47,16 @@ public struct Timestamp: Hashable, Comparable, Sendable {
   }
 
   /// RFC 3339 in UTC with up to nine decimals, trailing zeros cut: `2026-11-21T03:06:55.18226918Z`.
-  public var rfc3339: String { text("T", .shortest) + "Z" }
+  public var rfc3339: String { formatDate("T", .shortest) + "Z" }
 
   /// The date as Go prints it in UTC: `2026-11-21 03:06:55.18226918 +0000 UTC`.
-  public var goText: String { text(" ", .shortest) + " +0000 UTC" }
+  public var goText: String { formatDate(" ", .shortest) + " +0000 UTC" }
 
   /// RFC 3339 in UTC with exactly nine decimals, as log lines and `docker events` show it.
-  public var rfc3339Nano: String { text("T", .nine) + "Z" }
+  public var rfc3339Nano: String { formatDate("T", .nine) + "Z" }
 
   /// Formats the date like `2026-11-21 03:06:55`, with `separator` between the day and the time.
-  public func dateAndTime(_ separator: String) -> String { text(separator, .none) }
+  public func dateAndTime(_ separator: String) -> String { formatDate(separator, .none) }
 
   /// How many decimals of a second are written.
   public enum Decimals: Sendable {
@@ -68,7 +68,7 @@ public struct Timestamp: Hashable, Comparable, Sendable {
     case nine
   }
 
-  private func text(_ separator: String, _ decimals: Decimals) -> String {
+  private func formatDate(_ separator: String, _ decimals: Decimals) -> String {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(32)
     write(separator, decimals, to: &bytes)

@@ -56,7 +56,7 @@ public struct Disk: Sendable {
   }
 
   /// How many records a file has.
-  public func count(_ name: String) -> Int { files[name]?.records.count ?? 0 }
+  public func recordCount(_ name: String) -> Int { files[name]?.records.count ?? 0 }
 
   /// Simulates a power loss, discarding all unsynced writes.
   public mutating func losePower() {
@@ -81,7 +81,7 @@ extension Disk {
 
   /// Archives the writes since an earlier copy. When reading, applies them as already synced.
   public mutating func archiveChanges(_ a: inout Archive, since old: Disk) {
-    a.changes(
+    a.mapChanges(
       of: &files, since: old.files, "", File(edition: 0),
       isSame: { $0.edition == $1.edition && $0.records.count == $1.records.count }, key: { $0.field(&$1) }
     ) { a, file, former in

@@ -59,7 +59,7 @@ extension SimNetwork {
   /// Replaces a host's firewalls. The new rules also apply to established connections.
   public mutating func setFirewalls(_ firewalls: [Firewall], of host: HostID, at now: Instant) {
     connectivity.firewalls[host] = firewalls.isEmpty ? nil : firewalls
-    for id in byHost[host]?.keys ?? [] { resume(id, at: now) }
+    for id in byHost[host]?.keys ?? [] { resumeConnection(id, at: now) }
   }
 
   /// Returns whether host `b`'s firewalls allow traffic from host `a` to a port.

@@ -1,7 +1,7 @@
 import SimBase
 
 extension SimNetwork {
-  struct Side: Sendable {
+  struct ConnectionEnd: Sendable {
     var host: HostID
     /// The number of messages in flight from this side.
     var inFlight = 0
@@ -13,8 +13,8 @@ extension SimNetwork {
   }
 
   struct Connection: Sendable {
-    var dialler: Side
-    var acceptor: Side
+    var dialler: ConnectionEnd
+    var acceptor: ConnectionEnd
     var address: NetAddress
     var dialledAt: Instant = .zero
     var isRoutable = true
@@ -26,7 +26,7 @@ extension SimNetwork {
     var hasTimer = false
 
     /// The dialler's side, or the acceptor's.
-    subscript(isDialler: Bool) -> Side {
+    subscript(isDialler: Bool) -> ConnectionEnd {
       _read { if isDialler { yield dialler } else { yield acceptor } }
       _modify { if isDialler { yield &dialler } else { yield &acceptor } }
     }
@@ -37,22 +37,22 @@ extension SimNetwork {
     var link: Link
     var rng: SeededRNG
     var messages = Slab<Message>()
-    var schedule: [Schedule] = []
+    var schedule: [ScheduledEvent] = []
 
     /// The added latency and packet loss of each degraded host.
     var impairments = SortedMap<HostID, LinkImpairment>()
     /// The number of messages lost on each degraded host's link.
     var lost = SortedMap<HostID, UInt64>()
 
-    mutating func delay(_ a: HostID, _ b: HostID) -> Duration {
+    mutating func sampleLatency(_ a: HostID, _ b: HostID) -> Duration {
       let spread = link.jitter
       let usual = link.latency + rng.duration(in: Duration.zero - spread..<spread)
       if impairments.isEmpty || a == b { return usual }
       return usual + extraDelay(at: a) + extraDelay(at: b)
     }
 
-    mutating func delay(on connection: Connection) -> Duration {
-      delay(connection.dialler.host, connection.acceptor.host)
+    mutating func sampleLatency(on connection: Connection) -> Duration {
+      sampleLatency(connection.dialler.host, connection.acceptor.host)
     }
 
     /// Returns a degraded link's extra delay: its added latency plus TCP's doubling retransmission timeouts.
@@ -69,11 +69,11 @@ extension SimNetwork {
     }
 
     mutating func transmit(
-      _ message: Message, on id: ConnectionID, _ side: inout Side, to other: HostID, fromDialler: Bool,
+      _ message: Message, on id: ConnectionID, _ side: inout ConnectionEnd, to other: HostID, fromDialler: Bool,
       at now: Instant
     ) {
       let place = messages.insert(message)
-      let arrival = Swift.max(now + delay(side.host, other), side.lastArrival)
+      let arrival = Swift.max(now + sampleLatency(side.host, other), side.lastArrival)
       side.lastArrival = arrival
       side.inFlight += 1
       schedule.append((.deliver(id, message: place, toDialler: !fromDialler), arrival))

@@ -10,7 +10,7 @@ extension SimNetwork {
     _ event: NetworkEvent, at now: Instant
   ) -> (host: HostID, notice: NetworkNotice<Message>)? {
     switch event {
-    case .arrive(let id): return arrive(id, at: now)
+    case .arrive(let id): return handleConnectionRequest(id, at: now)
     case .established(let id):
       guard let dialler = connections[id]?.dialler, !dialler.isClosed else { return nil }
       connections[existing: id].isEstablished = true
@@ -18,24 +18,24 @@ extension SimNetwork {
       transport.flush(id, &connections[existing: id], fromDialler: true, through: connectivity, at: now)
       return (dialler.host, .connected(id))
     case .refused(let id):
-      guard let connection = drop(id), !connection.dialler.isClosed else { return nil }
+      guard let connection = removeConnection(id), !connection.dialler.isClosed else { return nil }
       return (connection.dialler.host, .failed(id, connection.isRoutable ? .refused : .noRoute))
     case .deliver(let id, let place, let toDialler):
       let message = transport.messages.remove(place)
       guard connections.contains(id) else { return nil }
-      let host = SimNetwork.deliver(
+      let host = SimNetwork.deliverMessage(
         message, on: id, &connections[existing: id], toDialler: toDialler, &connectivity, &transport, poweredOffHosts,
         at: now)
       return host.map { ($0, .received(id, message)) }
     case .reset(let id, let toDialler):
-      guard let connection = drop(id) else { return nil }
+      guard let connection = removeConnection(id) else { return nil }
       let side = connection[toDialler]
       return side.isClosed ? nil : (side.host, .closed(id))
-    case .timeout(let id, let generation): return timeOut(id, generation, at: now)
+    case .timeout(let id, let generation): return handleTimeout(id, generation, at: now)
     }
   }
 
-  private mutating func arrive(
+  private mutating func handleConnectionRequest(
     _ id: ConnectionID, at now: Instant
   ) -> (host: HostID, notice: NetworkNotice<Message>)? {
     guard let connection = connections[id], !connection.isAccepted, !connection.dialler.isClosed else { return nil }
@@ -48,18 +48,18 @@ extension SimNetwork {
       return nil
     }
     guard listeners[connection.address] == acceptor else {
-      transport.schedule.append((.refused(id), now + transport.delay(on: connection)))
+      transport.schedule.append((.refused(id), now + transport.sampleLatency(on: connection)))
       return nil
     }
     connections[existing: id].isAccepted = true
-    transport.schedule.append((.established(id), now + transport.delay(on: connection)))
+    transport.schedule.append((.established(id), now + transport.sampleLatency(on: connection)))
     return (acceptor, .accepted(id, from: dialler))
   }
 
   /// Delivers a message and returns the receiving host; nil if the link is down or the receiver has closed.
   ///
   /// The method is static so that the connection is looked up once and passed `inout` with the network's other parts.
-  private static func deliver(
+  private static func deliverMessage(
     _ message: Message, on id: ConnectionID, _ connection: inout Connection, toDialler: Bool,
     _ cables: inout Connectivity, _ wires: inout Transport, _ darkHosts: SortedMap<HostID, Bool>, at now: Instant
   ) -> HostID? {
@@ -75,7 +75,7 @@ extension SimNetwork {
     if connection[toDialler].isClosed {
       // The receiver has closed. A powered-off host stays silent, so the sender times out; any other sends a reset.
       if !darkHosts.contains(host) {
-        wires.schedule.append((.reset(id, toDialler: !toDialler), now + wires.delay(on: connection)))
+        wires.schedule.append((.reset(id, toDialler: !toDialler), now + wires.sampleLatency(on: connection)))
       }
       return nil
     }
@@ -84,7 +84,7 @@ extension SimNetwork {
     return host
   }
 
-  private mutating func timeOut(
+  private mutating func handleTimeout(
     _ id: ConnectionID, _ generation: UInt32, at now: Instant
   ) -> (host: HostID, notice: NetworkNotice<Message>)? {
     guard let connection = connections[id] else { return nil }
@@ -97,7 +97,7 @@ extension SimNetwork {
       transport.startTimer(id, &connections[existing: id], at: now)
       return nil
     }
-    drop(id)
+    removeConnection(id)
     recordStall(of: connection, at: now)
     if connection.dialler.isClosed && connection.acceptor.isClosed { return nil }
     // Both sides find out at the same moment; the acceptor is told by a reset of its own.
@@ -113,16 +113,16 @@ extension SimNetwork {
     return (connection.dialler.host, .closed(id))
   }
 
-  mutating func resume(_ id: ConnectionID, at now: Instant) {
+  mutating func resumeConnection(_ id: ConnectionID, at now: Instant) {
     guard let connection = connections[id], connectivity.allowsTraffic(connection) else { return }
     if !connection.isEstablished {
-      let arrival = arrivalOfDial(on: connection, at: now)
+      let arrival = connectArrivalTime(on: connection, at: now)
       transport.schedule.append((connection.isAccepted ? .established(id) : .arrive(id), arrival))
       return
     }
     if connection.dialler.isClosed || connection.acceptor.isClosed {
       transport.schedule.append(
-        (.reset(id, toDialler: connection.acceptor.isClosed), now + transport.delay(on: connection)))
+        (.reset(id, toDialler: connection.acceptor.isClosed), now + transport.sampleLatency(on: connection)))
       return
     }
     for fromDialler in [true, false] {
@@ -131,7 +131,7 @@ extension SimNetwork {
   }
 
   @discardableResult
-  mutating func drop(_ id: ConnectionID) -> Connection? {
+  mutating func removeConnection(_ id: ConnectionID) -> Connection? {
     guard let connection = connections.removeValue(id) else { return nil }
     removeFromHostIndex(id, connection.dialler.host)
     removeFromHostIndex(id, connection.acceptor.host)

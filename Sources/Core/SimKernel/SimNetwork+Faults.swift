@@ -87,7 +87,7 @@ extension SimNetwork {
   public mutating func heal(_ host: HostID, at now: Instant) {
     connectivity.cutHosts[host] = nil
     scheduleRetransmissions(at: now)
-    for id in byHost[host]?.keys ?? [] { resume(id, at: now) }
+    for id in byHost[host]?.keys ?? [] { resumeConnection(id, at: now) }
   }
 
   /// Blocks traffic between two hosts in both directions.
@@ -97,13 +97,13 @@ extension SimNetwork {
   public mutating func unblock(_ a: HostID, _ b: HostID, at now: Instant) {
     connectivity.blocked[connectivity.pairKey(a, b)] = nil
     scheduleRetransmissions(at: now)
-    for id in byHost[a]?.keys ?? [] { resume(id, at: now) }
+    for id in byHost[a]?.keys ?? [] { resumeConnection(id, at: now) }
   }
 
   /// Blocks or unblocks connections initiated by `a` to `b`, like a stateful firewall.
   public mutating func blockOneWay(from a: HostID, to b: HostID, _ isBlocked: Bool, at now: Instant) {
     connectivity.blockedOneWay[connectivity.directedPairKey(a, b)] = isBlocked ? true : nil
-    if !isBlocked { for id in byHost[a]?.keys ?? [] where connections[id]?.dialler.host == a { resume(id, at: now) } }
+    if !isBlocked { for id in byHost[a]?.keys ?? [] where connections[id]?.dialler.host == a { resumeConnection(id, at: now) } }
   }
 
   /// Returns whether traffic between two hosts is blocked.
@@ -119,7 +119,7 @@ extension SimNetwork {
   public mutating func unblockPort(_ port: UInt16, of host: HostID, at now: Instant) {
     connectivity.blockedPorts[connectivity.portKey(host, port)] = nil
     connectivity.rejectingPorts[connectivity.portKey(host, port)] = nil
-    for id in byHost[host]?.keys ?? [] where connections[id]?.address.port == port { resume(id, at: now) }
+    for id in byHost[host]?.keys ?? [] where connections[id]?.address.port == port { resumeConnection(id, at: now) }
   }
 
   /// Blocks or unblocks UDP traffic to and from a host's port.

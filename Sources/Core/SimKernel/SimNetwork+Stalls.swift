@@ -7,7 +7,7 @@ import SimBase
 ///
 /// Source: Linux `TCP_RTO_MIN`; TCP gives up after a quarter of an hour (`tcp_retries2`).
 extension SimNetwork {
-  struct Stall: Sendable {
+  struct StalledConnection: Sendable {
     let dialler: HostID
     let acceptor: HostID
     let since: Instant
@@ -28,7 +28,7 @@ extension SimNetwork {
     else {
       return
     }
-    stalls[connectivity.directedPairKey(a.host, b.host)] = Stall(
+    stalls[connectivity.directedPairKey(a.host, b.host)] = StalledConnection(
       dialler: a.host, acceptor: b.host, since: now - Self.timeout)
   }
 
@@ -48,11 +48,11 @@ extension SimNetwork {
   }
 
   /// Returns when a connection request arrives over an open path. A blocked request retries at 1, 3, 7 and 15 s.
-  mutating func arrivalOfDial(on connection: Connection, at now: Instant) -> Instant {
+  mutating func connectArrivalTime(on connection: Connection, at now: Instant) -> Instant {
     let key = connectivity.directedPairKey(connection.dialler.host, connection.acceptor.host)
     if let stall = stalls[key], stall.end ?? now <= now { stalls[key] = nil }
     let tries = [0, 1, 3, 7, 15].map { connection.dialledAt + .seconds($0) }
     let departure = max(tries.first { $0 >= now } ?? now, stalls[key]?.end ?? now)
-    return departure + transport.delay(on: connection)
+    return departure + transport.sampleLatency(on: connection)
   }
 }

@@ -28,7 +28,7 @@ extension SimNetwork {
   public mutating func travelTime(from a: HostID, to b: HostID, rng: inout SeededRNG) -> Duration {
     swap(&transport.rng, &rng)
     defer { swap(&transport.rng, &rng) }
-    return transport.delay(a, b)
+    return transport.sampleLatency(a, b)
   }
 
   /// Returns the injected one-way latency between two hosts.

@@ -27,7 +27,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   }
 
   /// One scheduled event with its instant, for the kernel's queue.
-  public typealias Schedule = (event: NetworkEvent, at: Instant)
+  public typealias ScheduledEvent = (event: NetworkEvent, at: Instant)
 
   var connections = SortedMap<ConnectionID, Connection>()
   var byHost = SortedMap<HostID, SortedMap<ConnectionID, Bool>>()
@@ -37,13 +37,13 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   var poweredOffHosts = SortedMap<HostID, Bool>()
   var lastConnection: UInt64 = 0
   var connectivity = Connectivity()
-  var stalls: SortedMap<UInt64, Stall> = [:]
+  var stalls: SortedMap<UInt64, StalledConnection> = [:]
   var transport: Transport
   /// The machine's addresses if all hosts are processes on one machine; nil if each host is its own machine.
   public var sharedAddresses: [String]?
 
   /// The events to schedule. The kernel reads them after each call and then calls `clearSchedule`.
-  public var schedule: [Schedule] { _read { yield transport.schedule } }
+  public var schedule: [ScheduledEvent] { _read { yield transport.schedule } }
   /// The maximum number of messages in flight in one direction.
   public static var window: Int { 256 }
   /// How long a connection with undelivered messages may make no progress before it times out.
@@ -80,7 +80,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   }
 
   /// Stops listening on an address. Established connections stay open.
-  public mutating func unlisten(_ host: HostID, at address: NetAddress) {
+  public mutating func stopListening(_ host: HostID, at address: NetAddress) {
     if listeners[address] == host { listeners[address] = nil }
   }
 
@@ -92,15 +92,15 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     let address = listenAddress(for: address)
     guard let to = listeners[address] ?? hosts[address.ip] else {
       connections[id] = Connection(
-        dialler: Side(host: from), acceptor: Side(host: from), address: address, isRoutable: false)
+        dialler: ConnectionEnd(host: from), acceptor: ConnectionEnd(host: from), address: address, isRoutable: false)
       transport.schedule.append((.refused(id), now + SimNetwork.noRouteDelay))
       return id
     }
-    var connection = Connection(dialler: Side(host: from), acceptor: Side(host: to), address: address, dialledAt: now)
+    var connection = Connection(dialler: ConnectionEnd(host: from), acceptor: ConnectionEnd(host: to), address: address, dialledAt: now)
     byHost[from, default: [:]][id] = true
     byHost[to, default: [:]][id] = true
     if connectivity.allowsTraffic(connection) {
-      let arrival = arrivalOfDial(on: connection, at: now)
+      let arrival = connectArrivalTime(on: connection, at: now)
       transport.schedule.append((.arrive(id), arrival))
     } else {
       connectivity.recordBlockedTraffic(from, to)
@@ -109,7 +109,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
         ? connectivity.action(on: address.port, from: from, to: to, datagrams: false) : .drop
       if rejects(address.port, from: from, at: to) || action == .refuse || action == .prohibit {
         connection.isRoutable = action == .refuse
-        transport.schedule.append((.refused(id), now + transport.delay(on: connection)))
+        transport.schedule.append((.refused(id), now + transport.sampleLatency(on: connection)))
       }
     }
     transport.startTimer(id, &connection, at: now)
@@ -127,10 +127,10 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// Sends a message from one side of a connection; it is dropped if the connection is gone.
   public mutating func send(_ message: Message, on id: ConnectionID, from host: HostID, at now: Instant) {
     guard connections.contains(id) else { return }
-    SimNetwork.put(message, on: id, &connections[existing: id], from: host, &connectivity, &transport, at: now)
+    SimNetwork.sendOrQueue(message, on: id, &connections[existing: id], from: host, &connectivity, &transport, at: now)
   }
 
-  private static func put(
+  private static func sendOrQueue(
     _ message: Message, on id: ConnectionID, _ connection: inout Connection, from host: HostID,
     _ cables: inout Connectivity, _ wires: inout Transport, at now: Instant
   ) {
@@ -164,7 +164,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     if connectivity.allowsTraffic(connection), connection.isEstablished || isDialler {
       let last = connection[isDialler].lastArrival
       transport.schedule.append(
-        (.reset(id, toDialler: !isDialler), Swift.max(last, now + transport.delay(on: connection))))
+        (.reset(id, toDialler: !isDialler), Swift.max(last, now + transport.sampleLatency(on: connection))))
     } else {
       // The peer is unreachable and will time out by itself.
       transport.startTimer(id, &connections[existing: id], at: now)

@@ -25,7 +25,7 @@ public struct Uplink<Message: Sendable>: Sendable {
   public mutating func listen(at address: NetAddress) { actions.append(.listen(address)) }
 
   /// Stops listening on an address. Established connections stay open.
-  public mutating func unlisten(at address: NetAddress) { actions.append(.unlisten(address)) }
+  public mutating func stopListening(at address: NetAddress) { actions.append(.unlisten(address)) }
 
   /// Starts connecting to an address. The host later receives a `connected` or `failed` notice.
   public mutating func dial(to address: NetAddress) -> ConnectionID {
@@ -49,7 +49,7 @@ public struct Uplink<Message: Sendable>: Sendable {
 
 extension SimNetwork {
   /// Gives an uplink the current connection counter before its host handles an event.
-  public func prepare(_ uplink: inout Uplink<Message>) { uplink.lastConnection = lastConnection }
+  public func prepareUplink(_ uplink: inout Uplink<Message>) { uplink.lastConnection = lastConnection }
 
   /// Performs the network actions that a host has queued.
   public mutating func performActions(_ uplink: inout Uplink<Message>, of host: HostID, at now: Instant) {
@@ -57,7 +57,7 @@ extension SimNetwork {
     for order in uplink.actions {
       switch order {
       case .listen(let address): listen(host, at: address)
-      case .unlisten(let address): unlisten(host, at: address)
+      case .unlisten(let address): stopListening(host, at: address)
       case .dial(let address): dial(from: host, to: address, at: now)
       case .send(let message, let id): send(message, on: id, from: host, at: now)
       case .close(let id): close(id, from: host, at: now)

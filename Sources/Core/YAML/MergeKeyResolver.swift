@@ -19,12 +19,12 @@ struct MergeKeyResolver {
     case .sequence(var elements):
       for place in elements.indices { elements[place] = try resolve(elements[place]) }
       node.content = .sequence(elements)
-    case .mapping(let pairs): if isUnique(pairs) { node.content = .mapping(try merged(pairs)) }
+    case .mapping(let pairs): if checkKeysAreUnique(pairs) { node.content = .mapping(try applyMergeKeys(pairs)) }
     }
     return node
   }
 
-  private mutating func isUnique(_ pairs: [YAMLNode.Pair]) -> Bool {
+  private mutating func checkKeysAreUnique(_ pairs: [YAMLNode.Pair]) -> Bool {
     var lines = SortedMap<String, Int>()
     for pair in pairs { if let key = pair.key.text { lines[key] = pair.key.line } }
     if lines.count == pairs.count { return true }
@@ -40,7 +40,7 @@ struct MergeKeyResolver {
     return repeated.count == count
   }
 
-  private mutating func merged(_ pairs: [YAMLNode.Pair]) throws(YAMLError) -> [YAMLNode.Pair] {
+  private mutating func applyMergeKeys(_ pairs: [YAMLNode.Pair]) throws(YAMLError) -> [YAMLNode.Pair] {
     var own: [YAMLNode.Pair] = []
     var sources: [YAMLNode] = []
     for var pair in pairs {

@@ -7,7 +7,7 @@ private struct FoldedWhitespace {
   var moreBreaks: [UInt8] = []
   var hasBreak = false
 
-  mutating func consume(from source: inout Source) {
+  mutating func consume(from source: inout YAMLSourceReader) {
     if source.isBreak() {
       if hasBreak {
         moreBreaks += source.skipBreak()
@@ -31,11 +31,11 @@ private struct FoldedWhitespace {
   }
 }
 
-extension Scanner {
+extension YAMLScanner {
   // MARK: Plain
 
   /// Scans an unquoted scalar. `endsLine` tells whether the next token is on a new line.
-  mutating func plainScalar() throws(YAMLError) -> (token: Token, endsLine: Bool) {
+  mutating func scanPlainScalar() throws(YAMLError) -> (token: YAMLToken, endsLine: Bool) {
     let start = source.mark
     var end = start
     var text: [UInt8] = []
@@ -57,7 +57,7 @@ extension Scanner {
       if !isInFlow, source.mark.column <= indent { break }
     }
     return (
-      Token(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: true), start: start, end: end), gap.hasBreak
+      YAMLToken(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: true), start: start, end: end), gap.hasBreak
     )
   }
 
@@ -71,7 +71,7 @@ extension Scanner {
 
   // MARK: In quotes
 
-  mutating func quotedScalar() throws(YAMLError) -> Token {
+  mutating func scanQuotedScalar() throws(YAMLError) -> YAMLToken {
     let start = source.mark
     let quote = source[0]
     source.skip()
@@ -95,7 +95,7 @@ extension Scanner {
             gap.hasBreak = true
             break
           }
-          try escape(to: &text, since: start)
+          try scanEscape(to: &text, since: start)
         } else {
           source.copy(to: &text)
         }
@@ -105,7 +105,7 @@ extension Scanner {
       text += gap.folded
     }
     source.skip()
-    return Token(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: false), start: start, end: source.mark)
+    return YAMLToken(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: false), start: start, end: source.mark)
   }
 
   private static let escapes: [Unicode.Scalar: Unicode.Scalar] = [
@@ -114,9 +114,9 @@ extension Scanner {
     "P": "\u{2029}",
   ]
 
-  private mutating func escape(to text: inout [UInt8], since start: Mark) throws(YAMLError) {
+  private mutating func scanEscape(to text: inout [UInt8], since start: YAMLPosition) throws(YAMLError) {
     let letter = Unicode.Scalar(source[1])
-    if let meaning = Scanner.escapes[letter] {
+    if let meaning = YAMLScanner.escapes[letter] {
       text += Array(String(meaning).utf8)
       source.skip()
       source.skip()
@@ -145,14 +145,14 @@ extension Scanner {
 
   /// Scans a block scalar: `|` keeps line breaks and `>` folds them. The header may have `-` or `+` to strip or keep
   /// trailing breaks, and a digit for the indentation.
-  mutating func blockScalar(folds: Bool) throws(YAMLError) -> Token {
+  mutating func scanBlockScalar(folds: Bool) throws(YAMLError) -> YAMLToken {
     let start = source.mark
     source.skip()
-    let (chomping, depth) = try blockHeader(since: start)
+    let (chomping, depth) = try scanBlockHeader(since: start)
     var column = depth.map { max(indent, 0) + $0 }
     var text: [UInt8] = []
     var firstBreak: [UInt8] = []
-    var (moreBreaks, end) = try blockBreaks(column: &column, since: start)
+    var (moreBreaks, end) = try scanBlockBreaks(column: &column, since: start)
     var wasIndented = false
     while source.mark.column == column, !source.isAtEnd {
       let isIndented = source.isBlank()
@@ -165,14 +165,14 @@ extension Scanner {
       wasIndented = isIndented
       while !source.isLineEnd() { source.copy(to: &text) }
       firstBreak = source.skipBreak()
-      (moreBreaks, end) = try blockBreaks(column: &column, since: start)
+      (moreBreaks, end) = try scanBlockBreaks(column: &column, since: start)
     }
     if chomping != UInt8(ascii: "-") { text += firstBreak }
     if chomping == UInt8(ascii: "+") { text += moreBreaks }
-    return Token(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: false), start: start, end: end)
+    return YAMLToken(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: false), start: start, end: end)
   }
 
-  private mutating func blockHeader(since start: Mark) throws(YAMLError) -> (chomping: UInt8?, depth: Int?) {
+  private mutating func scanBlockHeader(since start: YAMLPosition) throws(YAMLError) -> (chomping: UInt8?, depth: Int?) {
     var chomping: UInt8?
     var depth: Int?
     for _ in 0..<2 {
@@ -194,9 +194,9 @@ extension Scanner {
   }
 
   /// Skips indentation and empty lines. If `column` is nil, the first non-empty line sets it.
-  private mutating func blockBreaks(
-    column: inout Int?, since start: Mark
-  ) throws(YAMLError) -> (breaks: [UInt8], end: Mark) {
+  private mutating func scanBlockBreaks(
+    column: inout Int?, since start: YAMLPosition
+  ) throws(YAMLError) -> (breaks: [UInt8], end: YAMLPosition) {
     var breaks: [UInt8] = []
     var end = source.mark
     var deepest = 0

@@ -1,19 +1,19 @@
 // Scanning of anchors, aliases, tags and `%` directives.
 
-extension Scanner {
+extension YAMLScanner {
   /// Scans an anchor (`&name`) or an alias (`*name`).
-  mutating func anchor() throws(YAMLError) -> Token {
+  mutating func scanAnchorOrAlias() throws(YAMLError) -> YAMLToken {
     let start = source.mark
     let isAlias = source[0] == UInt8(ascii: "*")
     source.skip()
-    let name = word()
+    let name = scanWord()
     guard !name.isEmpty, source.isBlankOrLineEnd() || "?:,]}%@`".utf8.contains(source[0]) else {
       throw scanError("did not find expected alphabetic or numeric character", since: start)
     }
-    return Token(kind: isAlias ? .alias(name) : .anchor(name), start: start, end: source.mark)
+    return YAMLToken(kind: isAlias ? .alias(name) : .anchor(name), start: start, end: source.mark)
   }
 
-  private mutating func word() -> String {
+  private mutating func scanWord() -> String {
     var text: [UInt8] = []
     while source.isWordCharacter { source.copy(to: &text) }
     return String(decoding: text, as: UTF8.self)
@@ -22,41 +22,41 @@ extension Scanner {
   // MARK: Tags
 
   /// Scans a YAML tag: `!suffix`, `!handle!suffix` or `!<uri>`.
-  mutating func tag() throws(YAMLError) -> Token {
+  mutating func scanTag() throws(YAMLError) -> YAMLToken {
     let start = source.mark
     var handle = ""
     var suffix: String
     if source[1] == UInt8(ascii: "<") {
       source.skip()
       source.skip()
-      suffix = try tagURI(since: start)
+      suffix = try scanTagURI(since: start)
       if source[0] != UInt8(ascii: ">") { throw scanError("did not find the expected '>'", since: start) }
       source.skip()
     } else {
-      handle = try tagHandle(since: start)
+      handle = try scanTagHandle(since: start)
       if handle.count > 1, handle.hasSuffix("!") {
-        suffix = try tagURI(since: start)
+        suffix = try scanTagURI(since: start)
       } else {
-        suffix = try tagURI(after: String(handle.dropFirst()), isOptional: true, since: start)
+        suffix = try scanTagURI(after: String(handle.dropFirst()), isOptional: true, since: start)
         (handle, suffix) = suffix.isEmpty ? ("", "!") : ("!", suffix)
       }
     }
     if !source.isBlankOrLineEnd() { throw scanError("did not find expected whitespace or line break", since: start) }
-    return Token(kind: .tag(handle: handle, suffix: suffix), start: start, end: source.mark)
+    return YAMLToken(kind: .tag(handle: handle, suffix: suffix), start: start, end: source.mark)
   }
 
-  private mutating func tagHandle(since start: Mark) throws(YAMLError) -> String {
+  private mutating func scanTagHandle(since start: YAMLPosition) throws(YAMLError) -> String {
     if source[0] != UInt8(ascii: "!") { throw scanError("did not find expected '!'", since: start) }
     source.skip()
-    let name = word()
+    let name = scanWord()
     guard source[0] == UInt8(ascii: "!") else { return "!" + name }
     source.skip()
     return "!\(name)!"
   }
 
   /// Scans a tag URI, decoding percent escapes.
-  private mutating func tagURI(
-    after head: String = "", isOptional: Bool = false, since start: Mark
+  private mutating func scanTagURI(
+    after head: String = "", isOptional: Bool = false, since start: YAMLPosition
   ) throws(YAMLError) -> String {
     var text = Array(head.utf8)
     while source.isWordCharacter || ";/?:@&=+$,.!~*'()[]%".utf8.contains(source[0]), source[0] != 0 {
@@ -77,28 +77,28 @@ extension Scanner {
   // MARK: Directives
 
   /// Scans a YAML directive: `%YAML 1.1` or `%TAG handle prefix`.
-  mutating func directive() throws(YAMLError) -> Token {
+  mutating func scanDirective() throws(YAMLError) -> YAMLToken {
     let start = source.mark
     source.skip()
-    let name = word()
+    let name = scanWord()
     if name.isEmpty { throw scanError("could not find expected directive name", since: start) }
     if !source.isBlankOrLineEnd() { throw scanError("found unexpected non-alphabetical character", since: start) }
     source.skipBlanks()
-    let kind: Token.Kind
+    let kind: YAMLToken.Kind
     switch name {
     case "YAML":
-      let major = try version(since: start)
+      let major = try scanVersionNumber(since: start)
       if source[0] != UInt8(ascii: ".") {
         throw scanError("did not find expected digit or '.' character", since: start)
       }
       source.skip()
-      kind = .version(major: major, minor: try version(since: start))
+      kind = .version(major: major, minor: try scanVersionNumber(since: start))
     case "TAG":
-      let handle = try tagHandle(since: start)
+      let handle = try scanTagHandle(since: start)
       if handle != "!", !handle.hasSuffix("!") { throw scanError("did not find expected '!'", since: start) }
       if !source.isBlank() { throw scanError("did not find expected whitespace", since: start) }
       source.skipBlanks()
-      kind = .tagPrefix(handle: handle, prefix: try tagURI(since: start))
+      kind = .tagPrefix(handle: handle, prefix: try scanTagURI(since: start))
       if !source.isBlankOrLineEnd() { throw scanError("did not find expected whitespace or line break", since: start) }
     default: throw scanError("found unknown directive name", since: start)
     }
@@ -107,10 +107,10 @@ extension Scanner {
     source.skipComment()
     if !source.isLineEnd() { throw scanError("did not find expected comment or line break", since: start) }
     source.skipBreak()
-    return Token(kind: kind, start: start, end: end)
+    return YAMLToken(kind: kind, start: start, end: end)
   }
 
-  private mutating func version(since start: Mark) throws(YAMLError) -> Int {
+  private mutating func scanVersionNumber(since start: YAMLPosition) throws(YAMLError) -> Int {
     var number = 0
     var length = 0
     while let digit = source.digit() {

@@ -2,7 +2,7 @@
 ///
 /// Like go-yaml, it scans two tokens ahead of the parser, so it reports the same first error as `docker stack deploy`.
 /// Source: go-yaml v3 `scannerc.go`; YAML 1.2 §6–§8.
-struct Scanner {
+struct YAMLScanner {
   /// The start of a token that becomes a mapping key if a `:` follows.
   private struct PossibleKey {
     var isPossible = false
@@ -10,12 +10,12 @@ struct Scanner {
     var isRequired = false
     /// The number of its first token, counted from the start of the text.
     var token = 0
-    var mark = Mark()
+    var mark = YAMLPosition()
   }
 
-  var source: Source
+  var source: YAMLSourceReader
   /// The tokens found and not yet taken, from `head` on.
-  private var tokens: [Token] = []
+  private var tokens: [YAMLToken] = []
   private var head = 0
   private var taken = 0
   private var isReady = false
@@ -28,13 +28,13 @@ struct Scanner {
 
   var isInFlow: Bool { possibleKeys.count > 1 }
 
-  init(_ source: Source) { self.source = source }
+  init(_ source: YAMLSourceReader) { self.source = source }
 
   // MARK: For the parser
 
   /// Returns the next token without consuming it.
-  mutating func peek() throws(YAMLError) -> Token {
-    if !isReady { while try needsMore() { try fetch() } }
+  mutating func peek() throws(YAMLError) -> YAMLToken {
+    if !isReady { while try needsMoreTokens() { try scanNextToken() } }
     isReady = true
     return tokens[head]
   }
@@ -50,56 +50,56 @@ struct Scanner {
     }
   }
 
-  private mutating func needsMore() throws(YAMLError) -> Bool {
+  private mutating func needsMoreTokens() throws(YAMLError) -> Bool {
     if tokens.count - head <= 2 { return true }
     guard let place = possibleKeys.firstIndex(where: { $0.isPossible && $0.token == taken }) else { return false }
-    return try isStillPossible(place)
+    return try isKeyStillPossible(place)
   }
 
   // MARK: Finding tokens
 
-  private mutating func fetch() throws(YAMLError) {
+  private mutating func scanNextToken() throws(YAMLError) {
     let before = source.mark
     skipToToken()
     closeBlocks(downTo: source.mark.column, at: before)
     let next = source[0]
     if next == 0 {
       source.endLastLine()
-      try leaveBlocks()
-      return tokens.append(Token(kind: .streamEnd, start: source.mark, end: source.mark))
+      try closeAllBlocks()
+      return tokens.append(YAMLToken(kind: .streamEnd, start: source.mark, end: source.mark))
     }
     if source.mark.column == 0, next == UInt8(ascii: "%") {
-      try leaveBlocks()
-      return tokens.append(try directive())
+      try closeAllBlocks()
+      return tokens.append(try scanDirective())
     }
     if source.isAtDocumentMark("-") || source.isAtDocumentMark(".") {
-      try leaveBlocks()
-      return append(next == UInt8(ascii: "-") ? .documentStart : .documentEnd, length: 3)
+      try closeAllBlocks()
+      return consumeToken(next == UInt8(ascii: "-") ? .documentStart : .documentEnd, length: 3)
     }
     switch Unicode.Scalar(next) {
-    case "[": return try openFlow(.flowSequenceStart)
-    case "{": return try openFlow(.flowMappingStart)
-    case "]": return try closeFlow(.flowSequenceEnd)
-    case "}": return try closeFlow(.flowMappingEnd)
+    case "[": return try openFlowCollection(.flowSequenceStart)
+    case "{": return try openFlowCollection(.flowMappingStart)
+    case "]": return try closeFlowCollection(.flowSequenceEnd)
+    case "}": return try closeFlowCollection(.flowMappingEnd)
     case ",":
       try dropPossibleKey()
       mayBeginKey = true
-      return append(.flowEntry)
-    case "-" where source.isBlankOrLineEnd(1): return try blockEntry()
-    case "?" where isInFlow || source.isBlankOrLineEnd(1): return try explicitKey()
-    case ":" where isInFlow || source.isBlankOrLineEnd(1): return try value()
+      return consumeToken(.flowEntry)
+    case "-" where source.isBlankOrLineEnd(1): return try scanBlockEntry()
+    case "?" where isInFlow || source.isBlankOrLineEnd(1): return try scanExplicitKey()
+    case ":" where isInFlow || source.isBlankOrLineEnd(1): return try scanValueIndicator()
     case "*", "&", "!":
       try savePossibleKey()
       mayBeginKey = false
-      return tokens.append(next == UInt8(ascii: "!") ? try tag() : try anchor())
+      return tokens.append(next == UInt8(ascii: "!") ? try scanTag() : try scanAnchorOrAlias())
     case "|" where !isInFlow, ">" where !isInFlow:
       try dropPossibleKey()
       mayBeginKey = true
-      return tokens.append(try blockScalar(folds: next == UInt8(ascii: ">")))
+      return tokens.append(try scanBlockScalar(folds: next == UInt8(ascii: ">")))
     case "'", "\"":
       try savePossibleKey()
       mayBeginKey = false
-      return tokens.append(try quotedScalar())
+      return tokens.append(try scanQuotedScalar())
     default: break
     }
     guard beginsPlainScalar else {
@@ -107,7 +107,7 @@ struct Scanner {
     }
     try savePossibleKey()
     mayBeginKey = false
-    let (token, endsLine) = try plainScalar()
+    let (token, endsLine) = try scanPlainScalar()
     if endsLine { mayBeginKey = true }
     tokens.append(token)
   }
@@ -133,51 +133,51 @@ struct Scanner {
     }
   }
 
-  private mutating func append(_ kind: Token.Kind, length: Int = 1) {
+  private mutating func consumeToken(_ kind: YAMLToken.Kind, length: Int = 1) {
     let start = source.mark
     for _ in 0..<length { source.skip() }
-    tokens.append(Token(kind: kind, start: start, end: source.mark))
+    tokens.append(YAMLToken(kind: kind, start: start, end: source.mark))
   }
 
   /// Returns an error at the current position, within a construct that began at `context`.
-  func scanError(_ problem: String, since context: Mark) -> YAMLError {
+  func scanError(_ problem: String, since context: YAMLPosition) -> YAMLError {
     YAMLError(scanning: problem, since: context, at: source.mark)
   }
 
   // MARK: Levels
 
   /// Opens a block if the column is deeper than the current one, inserting its start token before token number `token`.
-  private mutating func openBlock(_ kind: Token.Kind, at mark: Mark, before token: Int? = nil) {
+  private mutating func openBlock(_ kind: YAMLToken.Kind, at mark: YAMLPosition, before token: Int? = nil) {
     guard !isInFlow, indent < mark.column else { return }
     outerIndents.append(indent)
     indent = mark.column
     let place = token.map { head + $0 - taken } ?? tokens.count
-    tokens.insert(Token(kind: kind, start: mark, end: mark), at: place)
+    tokens.insert(YAMLToken(kind: kind, start: mark, end: mark), at: place)
   }
 
-  private mutating func closeBlocks(downTo column: Int, at mark: Mark) {
+  private mutating func closeBlocks(downTo column: Int, at mark: YAMLPosition) {
     while !isInFlow, indent > column {
-      tokens.append(Token(kind: .blockEnd, start: mark, end: mark))
+      tokens.append(YAMLToken(kind: .blockEnd, start: mark, end: mark))
       indent = outerIndents.removeLast()
     }
   }
 
-  private mutating func openFlow(_ kind: Token.Kind) throws(YAMLError) {
+  private mutating func openFlowCollection(_ kind: YAMLToken.Kind) throws(YAMLError) {
     try savePossibleKey()
     possibleKeys.append(PossibleKey())
     mayBeginKey = true
-    append(kind)
+    consumeToken(kind)
   }
 
-  private mutating func closeFlow(_ kind: Token.Kind) throws(YAMLError) {
+  private mutating func closeFlowCollection(_ kind: YAMLToken.Kind) throws(YAMLError) {
     try dropPossibleKey()
     if isInFlow { possibleKeys.removeLast() }
     mayBeginKey = false
-    append(kind)
+    consumeToken(kind)
   }
 
   /// Closes all open blocks and discards any candidate key.
-  private mutating func leaveBlocks() throws(YAMLError) {
+  private mutating func closeAllBlocks() throws(YAMLError) {
     closeBlocks(downTo: -1, at: source.mark)
     try dropPossibleKey()
     mayBeginKey = false
@@ -186,7 +186,7 @@ struct Scanner {
   // MARK: Keys and entries
 
   /// Returns whether a candidate key is still valid: a key must fit on one line and within 1,024 characters.
-  private mutating func isStillPossible(_ place: Int) throws(YAMLError) -> Bool {
+  private mutating func isKeyStillPossible(_ place: Int) throws(YAMLError) -> Bool {
     let key = possibleKeys[place]
     guard key.isPossible else { return false }
     if key.mark.line == source.mark.line, key.mark.index + 1024 >= source.mark.index { return true }
@@ -209,7 +209,7 @@ struct Scanner {
     possibleKeys[possibleKeys.count - 1].isPossible = false
   }
 
-  private mutating func blockEntry() throws(YAMLError) {
+  private mutating func scanBlockEntry() throws(YAMLError) {
     if !isInFlow {
       if !mayBeginKey {
         throw scanError("block sequence entries are not allowed in this context", since: source.mark)
@@ -218,25 +218,25 @@ struct Scanner {
     }
     try dropPossibleKey()
     mayBeginKey = true
-    append(.blockEntry)
+    consumeToken(.blockEntry)
   }
 
-  private mutating func explicitKey() throws(YAMLError) {
+  private mutating func scanExplicitKey() throws(YAMLError) {
     if !isInFlow {
       if !mayBeginKey { throw scanError("mapping keys are not allowed in this context", since: source.mark) }
       openBlock(.blockMappingStart, at: source.mark)
     }
     try dropPossibleKey()
     mayBeginKey = !isInFlow
-    append(.key)
+    consumeToken(.key)
   }
 
   /// Scans a `:`, turning the preceding candidate into a key.
-  private mutating func value() throws(YAMLError) {
+  private mutating func scanValueIndicator() throws(YAMLError) {
     let place = possibleKeys.count - 1
-    if try isStillPossible(place) {
+    if try isKeyStillPossible(place) {
       let key = possibleKeys[place]
-      tokens.insert(Token(kind: .key, start: key.mark, end: key.mark), at: head + key.token - taken)
+      tokens.insert(YAMLToken(kind: .key, start: key.mark, end: key.mark), at: head + key.token - taken)
       openBlock(.blockMappingStart, at: key.mark, before: key.token)
       possibleKeys[place].isPossible = false
       mayBeginKey = false
@@ -247,6 +247,6 @@ struct Scanner {
       }
       mayBeginKey = !isInFlow
     }
-    append(.value)
+    consumeToken(.value)
   }
 }

@@ -1,7 +1,7 @@
 import SimBase
 
 /// A position in the YAML text. Lines and columns are 0-based and count characters.
-struct Mark: Sendable, Equatable {
+struct YAMLPosition: Sendable, Equatable {
   /// The offset from the start of the text, in characters.
   var index = 0
   var line = 0
@@ -9,24 +9,24 @@ struct Mark: Sendable, Equatable {
 }
 
 /// The YAML input and the scanner's position in it.
-struct Source {
+struct YAMLSourceReader {
   /// Validated UTF-8, padded with zeros to allow lookahead.
   private let bytes: [UInt8]
   private let end: Int
   private var offset = 0
-  private(set) var mark = Mark()
+  private(set) var mark = YAMLPosition()
 
   /// Decodes and validates YAML input in UTF-8, or in UTF-16 as Windows editors save it.
   init(_ raw: [UInt8]) throws(YAMLError) {
-    let saved = SavedText(raw)
+    let saved = DecodedTextFile(raw)
     if let line = saved.firstGuessedLine {
       // go-yaml has a distinct message for each kind of encoding error.
       if saved.encoding.isUTF16 { throw YAMLError("incomplete UTF-16 character", line: line) }
-      try Source.check(raw)
+      try YAMLSourceReader.validateCharacters(raw)
       throw YAMLError("invalid length of a UTF-8 sequence", line: line)
     }
     let text = Array(saved.text.utf8)
-    try Source.check(text)
+    try YAMLSourceReader.validateCharacters(text)
     end = text.count
     bytes = text + [0, 0, 0, 0]
   }
@@ -82,14 +82,14 @@ struct Source {
 
   /// Skips one character, which must not be a line break.
   mutating func skip() {
-    offset += Source.width(bytes[offset])
+    offset += YAMLSourceReader.utf8SequenceLength(bytes[offset])
     mark.index += 1
     mark.column += 1
   }
 
   /// Consumes and copies one character, which must not be a line break.
   mutating func copy(to text: inout [UInt8]) {
-    let width = Source.width(bytes[offset])
+    let width = YAMLSourceReader.utf8SequenceLength(bytes[offset])
     text += bytes[offset..<offset + width]
     skip()
   }
@@ -98,10 +98,10 @@ struct Source {
   @discardableResult
   mutating func skipBreak() -> [UInt8] {
     guard isBreak() else { return [] }
-    let width = Source.width(self[0])
+    let width = YAMLSourceReader.utf8SequenceLength(self[0])
     let meaning = width == 3 ? Array(bytes[offset..<offset + 3]) : [0x0A]
     offset += width
-    mark = Mark(index: mark.index + 1, line: mark.line + 1, column: 0)
+    mark = YAMLPosition(index: mark.index + 1, line: mark.line + 1, column: 0)
     return meaning
   }
 
@@ -113,20 +113,20 @@ struct Source {
   }
 
   /// Moves to the next line, as if the text ended with a line break.
-  mutating func endLastLine() { if mark.column != 0 { mark = Mark(index: mark.index, line: mark.line + 1, column: 0) } }
+  mutating func endLastLine() { if mark.column != 0 { mark = YAMLPosition(index: mark.index, line: mark.line + 1, column: 0) } }
 
   // MARK: Bytes
 
-  private static func width(_ lead: UInt8) -> Int { lead < 0x80 ? 1 : lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4 }
+  private static func utf8SequenceLength(_ lead: UInt8) -> Int { lead < 0x80 ? 1 : lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4 }
 
   /// Throws at the first invalid UTF-8 sequence or character that YAML forbids.
-  private static func check(_ bytes: [UInt8]) throws(YAMLError) {
+  private static func validateCharacters(_ bytes: [UInt8]) throws(YAMLError) {
     var line = 1
     var place = 0
     while place < bytes.count {
       let lead = bytes[place]
       if lead & 0xC0 == 0x80 || lead >= 0xF8 { throw YAMLError("invalid leading UTF-8 octet", line: line) }
-      let width = width(lead)
+      let width = utf8SequenceLength(lead)
       if place + width > bytes.count { throw YAMLError("incomplete UTF-8 octet sequence", line: line) }
       var value = width == 1 ? UInt32(lead) : UInt32(lead) & (0x7F >> UInt32(width))
       for octet in bytes[place + 1..<place + width] {

@@ -1,5 +1,5 @@
 /// A token produced by the YAML scanner.
-struct Token {
+struct YAMLToken {
   enum Kind: Equatable {
     case streamEnd
     /// `%YAML 1.1`.
@@ -33,6 +33,6 @@ struct Token {
   }
 
   var kind: Kind
-  var start: Mark
-  var end: Mark
+  var start: YAMLPosition
+  var end: YAMLPosition
 }

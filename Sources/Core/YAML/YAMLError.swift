@@ -27,18 +27,18 @@ public struct YAMLError: Error, Equatable {
   }
 
   /// Creates a scanner error.
-  init(scanning problem: String, since context: Mark, at mark: Mark) {
+  init(scanning problem: String, since context: YAMLPosition, at mark: YAMLPosition) {
     let named = context.line != 0 ? context.line : mark.line
     self.init(problem, at: mark, named: named == 0 ? 0 : named + 1)
   }
 
   /// Creates a parser error.
-  init(parsing problem: String, since context: Mark? = nil, at mark: Mark) {
+  init(parsing problem: String, since context: YAMLPosition? = nil, at mark: YAMLPosition) {
     let start = context?.line ?? 0
     self.init(problem, at: mark, named: start != 0 ? start : mark.line)
   }
 
-  private init(_ problem: String, at mark: Mark, named line: Int) {
+  private init(_ problem: String, at mark: YAMLPosition, named line: Int) {
     self.problem = problem
     self.line = mark.line + 1
     message = line == 0 ? "yaml: \(problem)" : "yaml: line \(line): \(problem)"

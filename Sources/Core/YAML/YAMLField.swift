@@ -8,7 +8,7 @@ package struct YAMLField {
   package let file: String
 
   /// Parses a YAML file and returns its non-empty documents.
-  package static func documents(of text: String, file: String) throws(YAMLFileError) -> [YAMLField] {
+  package static func parseDocuments(of text: String, file: String) throws(YAMLFileError) -> [YAMLField] {
     var documents: [YAMLField] = []
     do throws(YAMLError) {
       var stream = try YAMLStream(Array(text.utf8))
@@ -30,7 +30,7 @@ package struct YAMLField {
   package var isText: Bool { node.text != nil }
 
   /// Whether the value is null, as after a key whose lines are all commented out.
-  package var isNull: Bool { (try? node.scalar()) == .null }
+  package var isNull: Bool { (try? node.resolvedScalar()) == .null }
 
   /// Whether the value is an unquoted integer.
   package var isBareNumber: Bool {
@@ -38,21 +38,21 @@ package struct YAMLField {
   }
 
   /// Returns the scalar as a string. A number or Boolean is returned as written.
-  package func text() throws(YAMLFileError) -> String {
+  package func stringValue() throws(YAMLFileError) -> String {
     guard let text = node.text else { throw validationError("expected a string.") }
     return text
   }
 
   /// Returns the value of the choice that the scalar names, or throws if none matches.
-  package func choice<Value>(_ choices: [(word: String, value: Value)]) throws(YAMLFileError) -> Value {
-    let word = try text()
+  package func parseChoice<Value>(_ choices: [(word: String, value: Value)]) throws(YAMLFileError) -> Value {
+    let word = try stringValue()
     if let choice = choices.first(where: { $0.word == word }) { return choice.value }
     throw validationError("'\(word)' is none of \(choices.map(\.word).joined(separator: ", ")).")
   }
 
   /// Parses a Boolean: `true` or `false`, in lower case, capitalized or upper case.
-  package func flag() throws(YAMLFileError) -> Bool {
-    let word = try text()
+  package func boolValue() throws(YAMLFileError) -> Bool {
+    let word = try stringValue()
     guard case .bool(let value) = YAMLScalar(plain: word) else {
       throw validationError("'\(word)' is none of true, false.")
     }
@@ -60,8 +60,8 @@ package struct YAMLField {
   }
 
   /// Parses an integer within a range.
-  package func number(in range: ClosedRange<Int>) throws(YAMLFileError) -> Int {
-    let text = try text()
+  package func intValue(in range: ClosedRange<Int>) throws(YAMLFileError) -> Int {
+    let text = try stringValue()
     guard let number = Int(text), range.contains(number) else {
       throw validationError("'\(text)' is not an integer from \(range.lowerBound) to \(range.upperBound).")
     }
@@ -69,10 +69,10 @@ package struct YAMLField {
   }
 
   /// Parses a duration: `200ms`, `5s`, `2h45m`, `21d`.
-  package func duration() throws(YAMLFileError) -> Duration { try duration(text()) }
+  package func durationValue() throws(YAMLFileError) -> Duration { try parseDuration(stringValue()) }
 
   /// Parses part of this value as a duration, reporting errors at this value's location.
-  package func duration(_ text: String) throws(YAMLFileError) -> Duration {
+  package func parseDuration(_ text: String) throws(YAMLFileError) -> Duration {
     guard let duration = Duration(parsing: text), duration >= .zero else {
       throw validationError("'\(text)' is no span of time; write 200ms, 5s, 2h45m or 21d.")
     }
@@ -80,8 +80,8 @@ package struct YAMLField {
   }
 
   /// Parses a size in bytes, such as `48MB`, `1.5GiB` or `4096`.
-  package func size() throws(YAMLFileError) -> UInt64 {
-    let text = try text()
+  package func byteCount() throws(YAMLFileError) -> UInt64 {
+    let text = try stringValue()
     let digits = text.prefix { $0.isNumber || $0 == "." }
     let unit = text.dropFirst(digits.count).drop { $0 == " " }
     guard let count = Double(digits), let scale = YAMLField.units[String(unit)], count * scale < 1e15 else {
@@ -109,16 +109,16 @@ package struct YAMLField {
   }
 
   /// Returns the elements of a YAML list as strings.
-  package func texts() throws(YAMLFileError) -> [String] {
+  package func stringValues() throws(YAMLFileError) -> [String] {
     var texts: [String] = []
-    for element in try elements() { texts.append(try element.text()) }
+    for element in try elements() { texts.append(try element.stringValue()) }
     return texts
   }
 
   /// Parses a command as in a Dockerfile: a list is the arguments, and a string is run by the shell.
-  package func command() throws(YAMLFileError) -> [String] {
+  package func commandArguments() throws(YAMLFileError) -> [String] {
     if let line = node.text, !isNull { return ["/bin/sh", "-c", line] }
-    return try texts()
+    return try stringValues()
   }
 
   /// The keys and values of a mapping, in order.
@@ -136,12 +136,12 @@ package struct YAMLField {
   }
 
   /// Returns the string keys and values of a mapping, or of a list of `KEY=value` entries.
-  package func assignments() throws(YAMLFileError) -> [(key: String, value: String)] {
+  package func keyValueStrings() throws(YAMLFileError) -> [(key: String, value: String)] {
     var pairs: [(key: String, value: String)] = []
     if case .mapping = node.content {
-      for (key, value) in try self.pairs() { pairs.append((key, try value.text())) }
+      for (key, value) in try self.pairs() { pairs.append((key, try value.stringValue())) }
     } else {
-      pairs = try texts().map { text in
+      pairs = try stringValues().map { text in
         let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         return (String(parts[0]), parts.count > 1 ? String(parts[1]) : "")
       }

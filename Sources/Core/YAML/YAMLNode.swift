@@ -29,7 +29,7 @@ public struct YAMLNode: Sendable, Equatable {
   /// The depth of this subtree.
   let height: Int
 
-  init(_ content: Content, tag: String? = nil, at mark: Mark) {
+  init(_ content: Content, tag: String? = nil, at mark: YAMLPosition) {
     self.content = content
     self.tag = tag == "!" ? nil : tag
     line = mark.line + 1
@@ -51,7 +51,7 @@ public struct YAMLNode: Sendable, Equatable {
   public var text: String? { if case .scalar(let text, _) = content { text } else { nil } }
 
   /// Resolves a scalar to a typed value; nil for a sequence or mapping. Throws if the value does not match its tag.
-  public func scalar() throws(YAMLError) -> YAMLScalar? {
+  public func resolvedScalar() throws(YAMLError) -> YAMLScalar? {
     guard case .scalar(let text, let isPlain) = content else { return nil }
     guard let tag else { return isPlain ? YAMLScalar(plain: text) : .text(text) }
     guard let value = YAMLScalar(text, tag: tag) else {

@@ -26,7 +26,7 @@ public enum YAMLScalar: Sendable, Equatable {
     case ".nan", ".NaN", ".NAN": self = .double(.nan)
     case ".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF": self = .double(.infinity)
     case "-.inf", "-.Inf", "-.INF": self = .double(-.infinity)
-    default: self = YAMLScalar.number(text) ?? YAMLScalar.date(text).map { .date($0.goText) } ?? .text(text)
+    default: self = YAMLScalar.parseNumber(text) ?? YAMLScalar.parseTimestamp(text).map { .date($0.goText) } ?? .text(text)
     }
   }
 
@@ -34,7 +34,7 @@ public enum YAMLScalar: Sendable, Equatable {
   init?(_ text: String, tag: String) {
     switch tag {
     case "!!binary":
-      guard let bytes = Base64.bytes(text.filter { !$0.isWhitespace }) else { return nil }
+      guard let bytes = Base64.decode(text.filter { !$0.isWhitespace }) else { return nil }
       self = .text(String(decoding: bytes, as: UTF8.self))
     case "!!null", "!!bool", "!!int", "!!float", "!!timestamp":
       let value = YAMLScalar(plain: text)
@@ -61,16 +61,16 @@ public enum YAMLScalar: Sendable, Equatable {
     }
   }
 
-  private static func number(_ text: String) -> YAMLScalar? {
+  private static func parseNumber(_ text: String) -> YAMLScalar? {
     guard let first = text.utf8.first, "0123456789+-.".utf8.contains(first) else { return nil }
     let digits = first == UInt8(ascii: ".") ? text : text.replacing("_", with: "")
-    if let value = whole(digits) { return .int(value) }
+    if let value = parseInteger(digits) { return .int(value) }
     // An integer too large for `Int64` stays a string, so that no digits are lost.
     if first != UInt8(ascii: "0"), UInt64(digits) != nil { return .text(digits) }
-    return isFraction(digits) ? Double(digits).flatMap { $0.isFinite ? .double($0) : nil } : nil
+    return isFloatLiteral(digits) ? Double(digits).flatMap { $0.isFinite ? .double($0) : nil } : nil
   }
 
-  private static func whole(_ text: String) -> Int64? {
+  private static func parseInteger(_ text: String) -> Int64? {
     var digits = text[...]
     let isNegative = digits.first == "-"
     if isNegative || digits.first == "+" { digits.removeFirst() }
@@ -87,7 +87,7 @@ public enum YAMLScalar: Sendable, Equatable {
   }
 
   /// Returns whether the text is a YAML float: `[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?`.
-  private static func isFraction(_ text: String) -> Bool {
+  private static func isFloatLiteral(_ text: String) -> Bool {
     func digits(_ rest: inout Substring) -> Int {
       let run = rest.prefix { ("0"..."9").contains($0) }.count
       rest = rest.dropFirst(run)
@@ -111,7 +111,7 @@ public enum YAMLScalar: Sendable, Equatable {
   }
 
   /// Parses a YAML timestamp: `2026-1-2`, `2026-01-02 3:04:05` or `2026-01-02T03:04:05Z`.
-  private static func date(_ text: String) -> Timestamp? {
+  private static func parseTimestamp(_ text: String) -> Timestamp? {
     let day = text.prefix { "0123456789-".contains($0) }
     let numbers = day.split(separator: "-", omittingEmptySubsequences: false)
     guard numbers.count == 3, numbers[0].count == 4, numbers.allSatisfy({ !$0.isEmpty }) else { return nil }

@@ -7,7 +7,7 @@ public struct YAMLStream {
   /// The maximum nesting depth.
   public static let depthLimit = InputLimits.nesting
 
-  private var scanner: Scanner
+  private var scanner: YAMLScanner
   private var isAtStart = true
   private var depth = 0
   /// The prefix of each tag handle in the current document.
@@ -21,10 +21,10 @@ public struct YAMLStream {
   private var (weight, repeatedWeight) = (0, 0)
 
   /// Creates a parser for YAML text in UTF-8 or UTF-16.
-  public init(_ bytes: [UInt8]) throws(YAMLError) { scanner = Scanner(try Source(bytes)) }
+  public init(_ bytes: [UInt8]) throws(YAMLError) { scanner = YAMLScanner(try YAMLSourceReader(bytes)) }
 
   /// Parses only the first YAML document, as Docker does; nil if the text has no document.
-  public static func first(in bytes: [UInt8]) throws(YAMLError) -> YAMLNode? {
+  public static func firstDocument(in bytes: [UInt8]) throws(YAMLError) -> YAMLNode? {
     var stream = try YAMLStream(bytes)
     return try stream.next()
   }
@@ -41,20 +41,20 @@ public struct YAMLStream {
     anchors = [:]
     switch token.kind {
     case .version, .tagPrefix, .documentStart:
-      try directives()
+      try parseDirectives()
       _ = try advanceAndPeek()
       hasMark = true
     default: if !isAtStart { throw YAMLError(parsing: "did not find expected <document start>", at: token.start) }
     }
     isAtStart = false
-    let isEmpty = try isAtDocumentsEnd()
-    let root = try hasMark && isEmpty ? empty(at: token.start) : node()
+    let isEmpty = try isAtDocumentEnd()
+    let root = try hasMark && isEmpty ? emptyNode(at: token.start) : parseNode()
     if try scanner.peek().kind == .documentEnd { scanner.advance() }
     if let failureOfMeaning = deferredError { throw failureOfMeaning }
     return try MergeKeyResolver.resolve(root)
   }
 
-  private mutating func isAtDocumentsEnd() throws(YAMLError) -> Bool {
+  private mutating func isAtDocumentEnd() throws(YAMLError) -> Bool {
     switch try scanner.peek().kind {
     case .version, .tagPrefix, .documentStart, .documentEnd, .streamEnd: true
     default: false
@@ -62,7 +62,7 @@ public struct YAMLStream {
   }
 
   /// Parses the `%` directives up to the `---` that must follow them.
-  private mutating func directives() throws(YAMLError) {
+  private mutating func parseDirectives() throws(YAMLError) {
     var hasVersion = false
     var handles: [String] = []
     var token = try scanner.peek()
@@ -83,17 +83,17 @@ public struct YAMLStream {
   }
 
   /// Consumes the current token and returns the next one.
-  private mutating func advanceAndPeek() throws(YAMLError) -> Token {
+  private mutating func advanceAndPeek() throws(YAMLError) -> YAMLToken {
     scanner.advance()
     return try scanner.peek()
   }
 
-  private mutating func empty(at mark: Mark) -> YAMLNode { YAMLNode(.scalar("", isPlain: true), at: mark) }
+  private mutating func emptyNode(at mark: YAMLPosition) -> YAMLNode { YAMLNode(.scalar("", isPlain: true), at: mark) }
 
   // MARK: Values
 
   /// Parses a node with its anchor and tag. A sequence that is a mapping value may be at its key's indentation.
-  private mutating func node(inFlow: Bool = false, mayStandBelowKey: Bool = false) throws(YAMLError) -> YAMLNode {
+  private mutating func parseNode(inFlow: Bool = false, mayStandBelowKey: Bool = false) throws(YAMLError) -> YAMLNode {
     depth += 1
     defer { depth -= 1 }
     var token = try scanner.peek()
@@ -103,7 +103,7 @@ public struct YAMLStream {
     }
     if case .alias(let name) = token.kind {
       scanner.advance()
-      return try value(of: name, at: start)
+      return try resolveAlias(of: name, at: start)
     }
     var (anchor, tag): (String?, String?)
     while true {
@@ -113,7 +113,7 @@ public struct YAMLStream {
         guard let prefix = handle.isEmpty ? "" : tagPrefixes[handle] else {
           throw YAMLError(parsing: "found undefined tag handle", since: start, at: token.start)
         }
-        tag = YAMLStream.short(prefix + suffix)
+        tag = YAMLStream.abbreviatedTag(prefix + suffix)
       } else {
         break
       }
@@ -122,7 +122,7 @@ public struct YAMLStream {
     anchorCount += 1
     let number = anchorCount
     if let anchor { anchors[anchor] = (number, nil) }
-    let content = try content(
+    let content = try parseContent(
       token, start: start, inFlow: inFlow, mayStandBelowKey: mayStandBelowKey, mayBeEmpty: anchor != nil || tag != nil)
     let node = YAMLNode(content, tag: tag, at: start)
     weight += 1
@@ -130,23 +130,23 @@ public struct YAMLStream {
     return node
   }
 
-  private static func short(_ tag: String) -> String {
+  private static func abbreviatedTag(_ tag: String) -> String {
     let prefix = "tag:yaml.org,2002:"
     return tag.hasPrefix(prefix) ? "!!" + tag.dropFirst(prefix.count) : tag
   }
 
-  private mutating func content(
-    _ token: Token, start: Mark, inFlow: Bool, mayStandBelowKey: Bool, mayBeEmpty: Bool
+  private mutating func parseContent(
+    _ token: YAMLToken, start: YAMLPosition, inFlow: Bool, mayStandBelowKey: Bool, mayBeEmpty: Bool
   ) throws(YAMLError) -> YAMLNode.Content {
     switch token.kind {
-    case .blockEntry where mayStandBelowKey: return .sequence(try bareSequence())
+    case .blockEntry where mayStandBelowKey: return .sequence(try parseIndentlessSequence())
     case .scalar(let text, let isPlain):
       scanner.advance()
       return .scalar(text, isPlain: isPlain)
-    case .flowSequenceStart: return .sequence(try flowSequence(since: token.start))
-    case .flowMappingStart: return .mapping(try flowMapping(since: token.start))
-    case .blockSequenceStart where !inFlow: return .sequence(try blockSequence(since: token.start))
-    case .blockMappingStart where !inFlow: return .mapping(try blockMapping(since: token.start))
+    case .flowSequenceStart: return .sequence(try parseFlowSequence(since: token.start))
+    case .flowMappingStart: return .mapping(try parseFlowMapping(since: token.start))
+    case .blockSequenceStart where !inFlow: return .sequence(try parseBlockSequence(since: token.start))
+    case .blockMappingStart where !inFlow: return .mapping(try parseBlockMapping(since: token.start))
     default:
       if mayBeEmpty { return .scalar("", isPlain: true) }
       throw YAMLError(parsing: "did not find expected node content", since: start, at: token.start)
@@ -154,13 +154,13 @@ public struct YAMLStream {
   }
 
   /// Resolves an alias. Expansion is limited, because a few nested aliases could exhaust memory.
-  private mutating func value(of name: String, at mark: Mark) throws(YAMLError) -> YAMLNode {
+  private mutating func resolveAlias(of name: String, at mark: YAMLPosition) throws(YAMLError) -> YAMLNode {
     guard let anchor = anchors[name] else {
       throw YAMLError("unknown anchor '\(name)' referenced", line: mark.line + 1)
     }
     guard let node = anchor.node else {
       deferredError = deferredError ?? YAMLError("anchor '\(name)' value contains itself", line: mark.line + 1)
-      return empty(at: mark)
+      return emptyNode(at: mark)
     }
     if depth + node.height > YAMLStream.depthLimit {
       throw YAMLError("exceeded max depth of \(YAMLStream.depthLimit)", line: mark.line + 1)
@@ -176,14 +176,14 @@ public struct YAMLStream {
 
   // MARK: Blocks
 
-  private mutating func blockSequence(since start: Mark) throws(YAMLError) -> [YAMLNode] {
+  private mutating func parseBlockSequence(since start: YAMLPosition) throws(YAMLError) -> [YAMLNode] {
     var elements: [YAMLNode] = []
     var token = try advanceAndPeek()
     while token.kind == .blockEntry {
       let dash = token.end
       token = try advanceAndPeek()
       let isEmpty = token.kind == .blockEntry || token.kind == .blockEnd
-      elements.append(try isEmpty ? empty(at: dash) : node())
+      elements.append(try isEmpty ? emptyNode(at: dash) : parseNode())
       token = try scanner.peek()
     }
     if token.kind != .blockEnd {
@@ -194,26 +194,26 @@ public struct YAMLStream {
   }
 
   /// Parses a sequence at the same indentation as its key, which has no start or end token.
-  private mutating func bareSequence() throws(YAMLError) -> [YAMLNode] {
+  private mutating func parseIndentlessSequence() throws(YAMLError) -> [YAMLNode] {
     var elements: [YAMLNode] = []
     var token = try scanner.peek()
     while token.kind == .blockEntry {
       let dash = token.end
       token = try advanceAndPeek()
       let isEmpty = [.blockEntry, .key, .value, .blockEnd].contains(token.kind)
-      elements.append(try isEmpty ? empty(at: dash) : node())
+      elements.append(try isEmpty ? emptyNode(at: dash) : parseNode())
       token = try scanner.peek()
     }
     return elements
   }
 
-  private mutating func blockMapping(since start: Mark) throws(YAMLError) -> [YAMLNode.Pair] {
+  private mutating func parseBlockMapping(since start: YAMLPosition) throws(YAMLError) -> [YAMLNode.Pair] {
     var pairs: [YAMLNode.Pair] = []
     var token = try advanceAndPeek()
     while token.kind == .key {
-      let key = try blockPart(after: token)
+      let key = try parseBlockKeyOrValue(after: token)
       token = try scanner.peek()
-      pairs.append(.init(key: key, value: try token.kind == .value ? blockPart(after: token) : empty(at: token.start)))
+      pairs.append(.init(key: key, value: try token.kind == .value ? parseBlockKeyOrValue(after: token) : emptyNode(at: token.start)))
       token = try scanner.peek()
     }
     if token.kind != .blockEnd {
@@ -224,14 +224,14 @@ public struct YAMLStream {
   }
 
   /// Parses the possibly empty key or value that follows a key or value token.
-  private mutating func blockPart(after token: Token) throws(YAMLError) -> YAMLNode {
+  private mutating func parseBlockKeyOrValue(after token: YAMLToken) throws(YAMLError) -> YAMLNode {
     let isEmpty = [.key, .value, .blockEnd].contains(try advanceAndPeek().kind)
-    return try isEmpty ? empty(at: token.end) : node(mayStandBelowKey: true)
+    return try isEmpty ? emptyNode(at: token.end) : parseNode(mayStandBelowKey: true)
   }
 
   // MARK: Brackets
 
-  private mutating func flowSequence(since start: Mark) throws(YAMLError) -> [YAMLNode] {
+  private mutating func parseFlowSequence(since start: YAMLPosition) throws(YAMLError) -> [YAMLNode] {
     var elements: [YAMLNode] = []
     var token = try advanceAndPeek()
     while token.kind != .flowSequenceEnd {
@@ -244,9 +244,9 @@ public struct YAMLStream {
       }
       if token.kind == .key {
         // `[a: b]`: a mapping of one key that needs no braces.
-        elements.append(YAMLNode(.mapping([try flowPair(token, end: .flowSequenceEnd)]), at: token.start))
+        elements.append(YAMLNode(.mapping([try parseFlowPair(token, end: .flowSequenceEnd)]), at: token.start))
       } else {
-        elements.append(try node(inFlow: true))
+        elements.append(try parseNode(inFlow: true))
       }
       token = try scanner.peek()
     }
@@ -254,7 +254,7 @@ public struct YAMLStream {
     return elements
   }
 
-  private mutating func flowMapping(since start: Mark) throws(YAMLError) -> [YAMLNode.Pair] {
+  private mutating func parseFlowMapping(since start: YAMLPosition) throws(YAMLError) -> [YAMLNode.Pair] {
     var pairs: [YAMLNode.Pair] = []
     var token = try advanceAndPeek()
     while token.kind != .flowMappingEnd {
@@ -266,10 +266,10 @@ public struct YAMLStream {
         if token.kind == .flowMappingEnd { break }
       }
       if token.kind == .key {
-        pairs.append(try flowPair(token, end: .flowMappingEnd))
+        pairs.append(try parseFlowPair(token, end: .flowMappingEnd))
       } else {
-        let key = try node(inFlow: true)
-        pairs.append(.init(key: key, value: empty(at: try scanner.peek().start)))
+        let key = try parseNode(inFlow: true)
+        pairs.append(.init(key: key, value: emptyNode(at: try scanner.peek().start)))
       }
       token = try scanner.peek()
     }
@@ -277,14 +277,14 @@ public struct YAMLStream {
     return pairs
   }
 
-  private mutating func flowPair(_ key: Token, end: Token.Kind) throws(YAMLError) -> YAMLNode.Pair {
+  private mutating func parseFlowPair(_ key: YAMLToken, end: YAMLToken.Kind) throws(YAMLError) -> YAMLNode.Pair {
     var token = try advanceAndPeek()
     let isBare = [.value, .flowEntry, end].contains(token.kind)
-    let name = try isBare ? empty(at: token.start) : node(inFlow: true)
+    let name = try isBare ? emptyNode(at: token.start) : parseNode(inFlow: true)
     token = try scanner.peek()
-    guard token.kind == .value else { return .init(key: name, value: empty(at: token.start)) }
+    guard token.kind == .value else { return .init(key: name, value: emptyNode(at: token.start)) }
     token = try advanceAndPeek()
     let isEmpty = token.kind == .flowEntry || token.kind == end
-    return .init(key: name, value: try isEmpty ? empty(at: token.start) : node(inFlow: true))
+    return .init(key: name, value: try isEmpty ? emptyNode(at: token.start) : parseNode(inFlow: true))
   }
 }

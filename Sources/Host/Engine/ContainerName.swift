@@ -14,7 +14,7 @@ enum ContainerName {
   static func random(from rng: inout SeededRNG, attempt: Int) -> String {
     let mood = rng.pick(moods) ?? "calm"
     let person = rng.pick(people) ?? "noether"
-    return "\(mood)_\(person)" + (attempt > 0 ? String(rng.below(10)) : "")
+    return "\(mood)_\(person)" + (attempt > 0 ? String(rng.nextBelow(10)) : "")
   }
 
   private static func isAlphanumeric(_ byte: UInt8) -> Bool { 48...57 ~= byte || 65...90 ~= byte || 97...122 ~= byte }

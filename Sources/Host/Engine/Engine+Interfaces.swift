@@ -94,7 +94,7 @@ extension Engine {
     let container = disk.containers[existing: number]
     guard let name = endpoint.interfaceName, networkInterfaces(of: container, number).contains(where: { $0.name == name })
     else { return }
-    throw .network(.interfaceExists(name, link: "veth" + SHA256.hex("\(container.id) \(name)").prefix(7)))
+    throw .network(.interfaceExists(name, link: "veth" + SHA256.hexDigest("\(container.id) \(name)").prefix(7)))
   }
 
   private func hasBusybox(_ container: Container) -> Bool {

@@ -81,7 +81,7 @@ extension Engine {
   /// Adds the TLS certificates that `docker:dind` generates under `/certs` at startup.
   func addCertificates(to files: inout FileTree) {
     guard let source = config.machineAuthority else { return }
-    for file in DockerAuthority(source).files(names: [], addresses: []) {
+    for file in DockerCertificateAuthority(source).certificateFiles(names: [], addresses: []) {
       let path = "/certs/" + file.path
       try? files.makeDirectory(FileTree.absolutePath("..", from: path), parents: true, at: .zero)
       try? files.write(path, Array(file.text.utf8), mode: file.mode, at: .zero)

@@ -93,7 +93,7 @@ public struct RegistryCatalog: Equatable, Sendable {
 extension RegistryCatalog {
   /// Archives the images added, changed or removed since `old`. When reading, applies those changes.
   public mutating func archiveChanges(_ a: inout Archive, since old: RegistryCatalog) {
-    a.changes(of: &images, since: old.images, "", Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.mapChanges(of: &images, since: old.images, "", Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
   }
 }
 

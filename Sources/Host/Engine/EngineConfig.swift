@@ -31,7 +31,7 @@ public struct EngineConfig: Sendable {
   /// The maximum total number of replicas of the swarm's services.
   public var taskLimit: Int = InputLimits.tasks
   /// The key source for the client certificates that node containers generate; nil if they generate none.
-  public var machineAuthority: DockerAuthority.KeySource?
+  public var machineAuthority: DockerCertificateAuthority.KeySource?
   /// Extra commands available in containers, such as `docker`.
   public var commands = CommandCatalog()
   /// Selects the containers that a real Docker engine runs; nil if there is no real engine.

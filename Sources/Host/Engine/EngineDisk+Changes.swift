@@ -32,31 +32,31 @@ extension EngineDisk: Archivable {
 
   /// Archives the changes since `old`. When reading, applies them to this disk.
   public mutating func archiveChanges(_ a: inout Archive, since old: EngineDisk) {
-    a.changes(of: &images, since: old.images, ImageID(), Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
-    a.changes(of: &imageNames, since: old.imageNames, "", ImageID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
-    a.changes(of: &tagged, since: old.tagged, ImageID(), .zero, key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.mapChanges(of: &images, since: old.images, ImageID(), Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.mapChanges(of: &imageNames, since: old.imageNames, "", ImageID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.mapChanges(of: &tagged, since: old.tagged, ImageID(), .zero, key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.field(&nextContainer)
     let containersBefore = containers
-    a.changes(
+    a.mapChanges(
       of: &containers, since: old.containers, ContainerNumber(raw: 0), Container.blank,
       isSame: { $0.isUnchanged(since: $1) }, key: { $0.field(&$1.raw) },
       value: { $1.archiveChanges(&$0, since: $2) })
-    a.changes(
+    a.mapChanges(
       of: &volumes, since: old.volumes, "", Volume("", created: .zero), isSame: ==, key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
-    a.changes(
+    a.mapChanges(
       of: &networks, since: old.networks, EngineNetworkID(), NetworkRecord(), key: { $0.field(&$1) },
       value: { $0.field(&$1) })
     machineFiles.archiveChanges(&a, since: old.machineFiles)
     a.field(&boots)
     a.field(&nextHostPort)
-    a.changes(of: &links, since: old.links, "", ContainerID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
-    a.changes(
+    a.mapChanges(of: &links, since: old.links, "", ContainerID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.mapChanges(
       of: &registries, since: old.registries, ContainerID(), RegistryCatalog(), isSame: ==, key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
     if !a.isReading { return }
     let containers = containers
-    containers.changes(since: containersBefore) { number, old, new in
+    containers.forEachChange(since: containersBefore) { number, old, new in
       if let old, names[old.name] == number { names[old.name] = nil }
       if let old, numbers[old.id] == number { numbers[old.id] = nil }
       if let new { (names[new.name], numbers[new.id]) = (number, number) }

@@ -58,13 +58,13 @@ public struct Image: Sendable, Equatable {
   public init(of persona: Persona, as reference: ImageReference) {
     let name = "\(persona.name):\(reference.tag ?? persona.tags.first ?? "latest")"
     id = ImageID(hashOf: "config \(name)")
-    digest = "sha256:" + SHA256.hex("manifest \(name)")
+    digest = "sha256:" + SHA256.hexDigest("manifest \(name)")
     self.persona = persona.name
     personaTag = reference.tag ?? persona.tags.first
     created = .zero - persona.age - .seconds(Int64(FNV.hash(name) % 86_400))
     config = persona.config
     layers = persona.layers.map {
-      Layer(digest: SHA256.hex("layer \($0.name)"), size: $0.size, downloadSize: $0.downloadSize)
+      Layer(digest: SHA256.hexDigest("layer \($0.name)"), size: $0.size, downloadSize: $0.downloadSize)
     }
     if persona.isImported {
       ownHistory = [HistoryEntry(created: created, createdBy: "", comment: "Imported from -", isEmpty: false)]

@@ -15,7 +15,7 @@ public struct RegistryLogin: Sendable {
   /// Parses an `X-Registry-Auth` header. Returns nil if it has no user name.
   init?(header: String) {
     let plain = header.replacing("-", with: "+").replacing("_", with: "/")
-    guard let bytes = Base64.bytes(plain), let fields = (try? JSON.parse(bytes))?.fields else { return nil }
+    guard let bytes = Base64.decode(plain), let fields = (try? JSON.parse(bytes))?.fields else { return nil }
     func stringField(_ name: String) -> String { fields.first { $0.key.lowercased() == name }?.value.string ?? "" }
     if stringField("username").isEmpty { return nil }
     self.init(user: stringField("username"), password: stringField("password"))
@@ -24,7 +24,7 @@ public struct RegistryLogin: Sendable {
   /// The credentials encoded as an `X-Registry-Auth` header.
   public var header: String {
     let fields: JSON = ["username": .string(user), "password": .string(password)]
-    return Base64.text(fields.text.utf8)
+    return Base64.encode(fields.text.utf8)
   }
 
   /// Returns whether an `htpasswd` file accepts these credentials.
@@ -34,7 +34,7 @@ public struct RegistryLogin: Sendable {
     String(decoding: file, as: UTF8.self).split(whereSeparator: \.isNewline).contains { line in
       guard line.hasPrefix(user + ":") else { return false }
       let hash = line.dropFirst(user.count + 1)
-      return !hash.hasPrefix("{SHA}") || hash.dropFirst(5) == Base64.text(SHA1.digest(password.utf8))
+      return !hash.hasPrefix("{SHA}") || hash.dropFirst(5) == Base64.encode(SHA1.digest(password.utf8))
     }
   }
 }

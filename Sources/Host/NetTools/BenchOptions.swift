@@ -65,7 +65,7 @@ struct ApacheBenchOptions {
     }
     let cookies = options.allValues("C")
     if !cookies.isEmpty { lines.append("Cookie: " + cookies.joined(separator: "; ")) }
-    if let user = options["A"] { lines.append("Authorization: Basic " + Base64.text(Array(user.utf8))) }
+    if let user = options["A"] { lines.append("Authorization: Basic " + Base64.encode(Array(user.utf8))) }
     let given = options.allValues("H")
     for line in ["Host: \(url.authority)", "User-Agent: ApacheBench/2.3", "Accept: */*"] {
       let name = line.prefix { $0 != ":" }.lowercased() + ":"

@@ -221,9 +221,9 @@ struct CurlOptions {
       if let value, !hasCustomHeader(name.lowercased()) { lines.append("\(name): \(value)") }
     }
     if let user = proxy.map({ options["U"] ?? $0.credentials }) ?? nil {
-      addDefaultHeader("Proxy-Authorization", "Basic " + Base64.text(Array(user.utf8)))
+      addDefaultHeader("Proxy-Authorization", "Basic " + Base64.encode(Array(user.utf8)))
     }
-    addDefaultHeader("Authorization", (options["u"] ?? url.credentials).map { "Basic " + Base64.text(Array($0.utf8)) })
+    addDefaultHeader("Authorization", (options["u"] ?? url.credentials).map { "Basic " + Base64.encode(Array($0.utf8)) })
     addDefaultHeader("Range", options["r"].map { "bytes=" + $0 })
     let agent = options["A"] ?? "curl/\(version)"
     addDefaultHeader("User-Agent", agent.isEmpty ? nil : agent)

@@ -102,7 +102,7 @@ struct WgetOptions {
     lines +=
       flavor == .busybox
       ? ["Connection: close"] : ["Accept: */*", "Accept-Encoding: identity", "Connection: Keep-Alive"]
-    if let user = url.credentials { lines.append("Authorization: Basic \(Base64.text(Array(user.utf8)))") }
+    if let user = url.credentials { lines.append("Authorization: Basic \(Base64.encode(Array(user.utf8)))") }
     let form = ["Content-Type: application/x-www-form-urlencoded", "Content-Length: \(post?.utf8.count ?? 0)"]
     if post != nil, flavor == .debian { lines += form }
     func headerIndex(of header: String) -> Int? {

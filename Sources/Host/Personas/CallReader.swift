@@ -41,12 +41,12 @@ struct ServiceCallParser {
         case "do": break
         case "at": place = value
         case "else": otherwise = try value.parseTemplate(scope)
-        case "within": timeout = try value.duration()
+        case "within": timeout = try value.durationValue()
         default: throw value.unknownKeyError(["do", "at", "else", "within"])
         }
       }
     }
-    let text = try line.text()
+    let text = try line.stringValue()
     try line.checkPlaceholders(Template(text), in: scope)
     let host = try place?.parseTemplate(scope)
     do throws(ServiceCall.ParseError) {

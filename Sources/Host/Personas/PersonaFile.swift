@@ -27,7 +27,7 @@ public struct PersonaFile: Sendable, Equatable {
 
   /// Parses the images, in file order. Throws at the first error.
   public func parseEntries() throws(YAMLFileError) -> [Entry] {
-    let documents = try YAMLField.documents(of: text, file: name)
+    let documents = try YAMLField.parseDocuments(of: text, file: name)
     if documents.isEmpty { throw YAMLFileError(name, line: 1, "there is no image in it; begin with `image: NAME`.") }
     var entries: [Entry] = []
     for document in documents { entries.append(try PersonaParser(document).parseEntry()) }

@@ -48,22 +48,22 @@ struct PersonaParser {
       }
     }
     persona.name = reference.familiarName
-    persona.tags = try fields["tags"]?.texts() ?? []
+    persona.tags = try fields["tags"]?.stringValues() ?? []
     if let tag = reference.tag, !persona.tags.contains(tag) { persona.tags.insert(tag, at: 0) }
-    if let imported = fields["imported"] { persona.isImported = try imported.flag() }
-    if let age = fields["age"] { persona.age = try age.duration() }
+    if let imported = fields["imported"] { persona.isImported = try imported.boolValue() }
+    if let age = fields["age"] { persona.age = try age.durationValue() }
     for layer in try fields["layers"]?.elements() ?? [] {
-      for (name, size) in try layer.pairs() { persona.layers.append(Persona.Layer(name, size: try size.size())) }
+      for (name, size) in try layer.pairs() { persona.layers.append(Persona.Layer(name, size: try size.byteCount())) }
     }
     if let size = fields["size"] {
-      persona.layers.append(Persona.Layer("\(reference.familiar) own", size: try size.size()))
+      persona.layers.append(Persona.Layer("\(reference.familiar) own", size: try size.byteCount()))
     } else if persona.layers.isEmpty {
       persona.layers = [Persona.Layer("\(reference.familiar) own", size: 8_000_000)]
     }
   }
 
   private func preloadedReferences(_ fields: YAMLMappingFields) throws(YAMLFileError) -> [ImageReference] {
-    guard let atHand = fields["at-hand"], try atHand.flag(), let image = fields["image"] else { return [] }
+    guard let atHand = fields["at-hand"], try atHand.boolValue(), let image = fields["image"] else { return [] }
     let name = try parseImageReference(image)
     return (persona.tags.isEmpty ? ["latest"] : persona.tags).map { tag in
       var reference = name
@@ -73,7 +73,7 @@ struct PersonaParser {
   }
 
   private func parseImageReference(_ field: YAMLField) throws(YAMLFileError) -> ImageReference {
-    let text = try field.text()
+    let text = try field.stringValue()
     do { return try ImageReference(text) } catch { throw field.validationError("'\(text)': \(error.message).") }
   }
 
@@ -87,7 +87,7 @@ struct PersonaParser {
       persona.config.entrypoint = nil
     }
     if let env = fields["env"] {
-      for (name, value) in try env.assignments() {
+      for (name, value) in try env.keyValueStrings() {
         persona.config.env.removeAll { $0.hasPrefix(name + "=") }
         persona.config.env.append("\(name)=\(value)")
       }
@@ -97,21 +97,21 @@ struct PersonaParser {
     }
     // As in a Dockerfile, setting an entrypoint clears the base image's command.
     if let entrypoint = fields["entrypoint"] {
-      persona.config.entrypoint = try entrypoint.command()
+      persona.config.entrypoint = try entrypoint.commandArguments()
       persona.config.command = nil
     }
-    if let command = fields["command"] { persona.config.command = try command.command() }
-    if let user = fields["user"] { persona.config.user = try user.text() }
-    if let place = fields["workdir"] { persona.config.workingDirectory = try place.text() }
+    if let command = fields["command"] { persona.config.command = try command.commandArguments() }
+    if let user = fields["user"] { persona.config.user = try user.stringValue() }
+    if let place = fields["workdir"] { persona.config.workingDirectory = try place.stringValue() }
     for port in try fields["expose"]?.elements() ?? [] {
-      persona.config.exposedPorts.append(try self.parsePort(port.text(), at: port))
+      persona.config.exposedPorts.append(try self.parsePort(port.stringValue(), at: port))
     }
     persona.config.exposedPorts = SortedMap(persona.config.exposedPorts.map { ($0, true) }).keys
-    persona.config.volumes += try fields["volumes"]?.texts() ?? []
-    for (key, value) in try fields["labels"]?.assignments() ?? [] { persona.config.labels.append(.init(key, value)) }
+    persona.config.volumes += try fields["volumes"]?.stringValues() ?? []
+    for (key, value) in try fields["labels"]?.keyValueStrings() ?? [] { persona.config.labels.append(.init(key, value)) }
     persona.config.labels.sort { $0.key < $1.key }
     if let signal = fields["stop-signal"] {
-      let name = try signal.text()
+      let name = try signal.stringValue()
       if Signal(name) == nil { throw signal.validationError("'\(name)' is no signal; write SIGTERM or 15.") }
       persona.config.stopSignal = name
     }
@@ -124,15 +124,15 @@ struct PersonaParser {
       switch key {
       case "test":
         if value.isText {
-          check.test = ["CMD-SHELL", try value.text()]
+          check.test = ["CMD-SHELL", try value.stringValue()]
         } else {
-          check.test = ["CMD"] + (try value.texts())
+          check.test = ["CMD"] + (try value.stringValues())
         }
-      case "interval": check.interval = try value.duration()
-      case "timeout": check.timeout = try value.duration()
-      case "start-period": check.startPeriod = try value.duration()
-      case "start-interval": check.startInterval = try value.duration()
-      case "retries": check.retries = try value.number(in: 1...1_000)
+      case "interval": check.interval = try value.durationValue()
+      case "timeout": check.timeout = try value.durationValue()
+      case "start-period": check.startPeriod = try value.durationValue()
+      case "start-interval": check.startInterval = try value.durationValue()
+      case "retries": check.retries = try value.intValue(in: 1...1_000)
       default:
         throw value.unknownKeyError(["test", "interval", "timeout", "start-period", "start-interval", "retries"])
       }
@@ -152,14 +152,14 @@ struct PersonaParser {
 
   private mutating func readToolsAndFiles(_ fields: YAMLMappingFields) throws(YAMLFileError) {
     if let tools = fields["tools"] {
-      persona.toolbox = try tools.choice([("none", .none), ("busybox", .busybox), ("debian", .debian)])
+      persona.toolbox = try tools.parseChoice([("none", .none), ("busybox", .busybox), ("debian", .debian)])
     }
-    persona.extraTools += try fields["extra-tools"]?.texts() ?? []
-    persona.wrappers += try fields["wrappers"]?.texts() ?? []
+    persona.extraTools += try fields["extra-tools"]?.stringValues() ?? []
+    persona.wrappers += try fields["wrappers"]?.stringValues() ?? []
     for (path, value) in try fields["files"]?.pairs() ?? [] {
       if !path.hasPrefix("/") { throw value.validationError("a file's path begins with '/'.") }
       persona.files.removeAll { $0.path == path }
-      persona.files.append(.init(path, try value.text()))
+      persona.files.append(.init(path, try value.stringValue()))
     }
   }
 

@@ -14,7 +14,7 @@ struct PersonaProgramParser {
       switch key {
       case "start": program.prologue = try parseSteps(value)
       case "loop": program.rounds = try parseSteps(value)
-      case "exit": program.ending = .exit(Int32(try value.number(in: 0...255)))
+      case "exit": program.ending = .exit(Int32(try value.intValue(in: 0...255)))
       case "on-stop": program.onStop = try parseStopReaction(value)
       default: throw value.unknownKeyError(["start", "loop", "exit", "on-stop"])
       }
@@ -28,13 +28,13 @@ struct PersonaProgramParser {
   private func parseSteps(_ field: YAMLField) throws(YAMLFileError) -> [ProgramStep] {
     var steps: [ProgramStep] = []
     for step in try field.elements() {
-      let text = try step.text()
+      let text = try step.stringValue()
       let verb = text.prefix { $0 != " " }
       let rest = String(text.dropFirst(verb.count + 1))
       switch verb {
       case "say": steps.append(.print(rest))
       case "complain": steps.append(.writeError(rest))
-      case "wait": steps.append(.pause(try step.duration(rest)))
+      case "wait": steps.append(.pause(try step.parseDuration(rest)))
       default: throw step.validationError("'\(verb)' is no step; write `say TEXT`, `complain TEXT` or `wait 5s`.")
       }
     }
@@ -42,13 +42,13 @@ struct PersonaProgramParser {
   }
 
   private func parseStopReaction(_ field: YAMLField) throws(YAMLFileError) -> SimulatedProgram.StopReaction {
-    if field.isText { return try field.choice([("ignore", .none)]) }
+    if field.isText { return try field.parseChoice([("ignore", .none)]) }
     var code: Int32 = 0
     var duration = Duration.zero
     for (key, value) in try field.pairs() where !value.isNull {
       switch key {
-      case "exit": code = Int32(try value.number(in: 0...255))
-      case "after": duration = try value.duration()
+      case "exit": code = Int32(try value.intValue(in: 0...255))
+      case "after": duration = try value.durationValue()
       default: throw value.unknownKeyError(["exit", "after"])
       }
     }

@@ -78,7 +78,7 @@ struct WebRouteParser {
 
   private func parseRoute(_ field: YAMLField, _ path: URLPathPattern, names: [String]) throws(YAMLFileError) -> WebRoute {
     if field.isText {
-      if try field.text() == "echo-socket" {
+      if try field.stringValue() == "echo-socket" {
         var route = WebRoute(nil, path, WebReply(400, "Bad Request\n"))
         route.echoesSocket = true
         return route
@@ -95,7 +95,7 @@ struct WebRouteParser {
     let scope = Template.Scope(names: names + route.calls.map(\.name))
     for (key, value) in pairs {
       switch key {
-      case "delay": route.delay = try value.duration()
+      case "delay": route.delay = try value.durationValue()
       case "failure": route.failure = try parseReply(value, status: 502, scope)
       case "calls": break
       case "at": if route.calls.isEmpty { throw value.validationError("it says where `calls` go, and there are none.") }
@@ -118,7 +118,7 @@ struct WebRouteParser {
     var type: String?
     var text = ""
     if field.isText {
-      text = try field.text()
+      text = try field.stringValue()
       if field.isBareNumber, text.count == 3 {
         throw field.validationError("write {status: \(text)}, or \"\(text)\" in quotes if that is the text.")
       }
@@ -126,16 +126,16 @@ struct WebRouteParser {
     } else {
       for (key, value) in try field.pairs() where !others.contains(key) {
         switch key {
-        case "status": reply.status = try value.number(in: 200...599)
-        case "type": type = try value.text()
+        case "status": reply.status = try value.intValue(in: 200...599)
+        case "type": type = try value.stringValue()
         case "body":
-          text = try value.text()
+          text = try value.stringValue()
           reply.body = try value.parseTemplate(scope)
         case "says": reply.line = try value.parseTemplate(scope)
         case "headers":
           for (name, value) in try value.pairs() {
             if name.lowercased() == "content-type" {
-              type = try value.text()
+              type = try value.stringValue()
             } else {
               reply.headers.append(.init(name, try value.parseTemplate(scope)))
             }

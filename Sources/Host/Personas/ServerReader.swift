@@ -15,7 +15,7 @@ struct PersonaServerParser {
 
   func parseServer() throws(YAMLFileError) -> ServerDescription {
     if field.isText {
-      let word = try field.text()
+      let word = try field.stringValue()
       if let known = PersonaServerParser.known.first(where: { $0.word == word }) { return known.value }
       throw field.validationError(
         "'\(word)' is none of \(PersonaServerParser.known.map(\.word).joined(separator: ", ")); write a page as {page: TEXT}.")
@@ -28,11 +28,11 @@ struct PersonaServerParser {
     guard case .site(var site) = try parseShorthandServer(values) else { return .opaque }
     if let paths = values["paths"] { site.routes = try WebRouteParser(paths).parseRoutes() + site.routes }
     if let folder = values["folder"] {
-      let path = try folder.text()
+      let path = try folder.stringValue()
       if !path.hasPrefix("/") { throw folder.validationError("a folder's path begins with '/'.") }
       site.folder = StaticFileDirectory(path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path)
     }
-    if let like = values["like"] { (site.style, site.log) = try like.choice(PersonaServerParser.styles) }
+    if let like = values["like"] { (site.style, site.log) = try like.parseChoice(PersonaServerParser.styles) }
     if let log = values["log"] { site.log = try self.parseLogFormat(log) }
     if let crash = values["crash"] { site.crash = try self.parseCrash(crash) }
     return .site(site)
@@ -40,9 +40,9 @@ struct PersonaServerParser {
 
   /// Parses the short forms `visits-in` and `page`. Without either, returns an empty site.
   private func parseShorthandServer(_ values: [String: YAMLField]) throws(YAMLFileError) -> ServerDescription {
-    if let host = values["visits-in"] { return .visitCounter(in: try host.text()) }
+    if let host = values["visits-in"] { return .visitCounter(in: try host.stringValue()) }
     if let page = values["page"] {
-      return .page(Template(try page.text()), type: try values["type"]?.text() ?? WebRouteParser.plainText)
+      return .page(Template(try page.stringValue()), type: try values["type"]?.stringValue() ?? WebRouteParser.plainText)
     }
     if let type = values["type"] {
       throw type.validationError("it goes with `page`; under `paths` each answer has its own.")
@@ -65,7 +65,7 @@ struct PersonaServerParser {
   ]
 
   private func parseLogFormat(_ field: YAMLField) throws(YAMLFileError) -> AccessLogFormat? {
-    let text = try field.text()
+    let text = try field.stringValue()
     if let known = PersonaServerParser.logs.first(where: { $0.word == text }) { return known.value }
     if !text.contains("{") {
       let names = PersonaServerParser.logs.map(\.word).joined(separator: ", ")
@@ -78,8 +78,8 @@ struct PersonaServerParser {
     var crash = WebSite.Crash(after: 0)
     for (key, value) in try field.pairs() {
       switch key {
-      case "after": crash.requests = try value.number(in: 1...1_000_000_000)
-      case "exit": crash.code = Int32(try value.number(in: 0...255))
+      case "after": crash.requests = try value.intValue(in: 1...1_000_000_000)
+      case "exit": crash.code = Int32(try value.intValue(in: 0...255))
       default: throw value.unknownKeyError(["after", "exit"])
       }
     }

@@ -4,7 +4,7 @@ import YAML
 extension YAMLField {
   /// Parses the field as a template with `{name}` placeholders, and validates them.
   func parseTemplate(_ scope: Template.Scope = Template.Scope()) throws(YAMLFileError) -> Template {
-    let text = try text()
+    let text = try stringValue()
     let template = Template(text)
     try checkPlaceholders(template, in: scope)
     return template

@@ -54,7 +54,7 @@ extension ProgramContext {
   /// Returns the values of each occurrence of a Redis setting: first in the configuration file, then on the command
   /// line.
   func redisValues(_ name: String) -> [[String]] {
-    let file = commandWords.first { $0.hasSuffix(".conf") }.flatMap(read).map { SavedText($0).text } ?? ""
+    let file = commandWords.first { $0.hasSuffix(".conf") }.flatMap(read).map { DecodedTextFile($0).text } ?? ""
     var lines = file.split(whereSeparator: \.isNewline).map {
       $0.split(whereSeparator: \.isWhitespace).map(String.init)
     }

@@ -40,7 +40,7 @@ extension Template {
       if scope.names.contains(name) { return nil }
       // Make no suggestion for a short name, because it is similar to too many others.
       return UnknownPlaceholder(
-        word: name, suggestion: name.utf8.count > 3 ? nearest(to: name, among: scope.names + builtInNames) : nil)
+        word: name, suggestion: name.utf8.count > 3 ? closestMatch(to: name, among: scope.names + builtInNames) : nil)
     case .header(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "header:\(name)")
     case .query(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "query:\(name)")
     case .form(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "form:\(name)")
@@ -58,7 +58,7 @@ extension Template {
       else { continue }
       let word = String(decoding: part[..<colon], as: UTF8.self)
       let isShuffled = prefixes.first { $0.utf8.sorted() == word.utf8.sorted() }
-      guard word.utf8.count > 3, let near = isShuffled ?? nearest(to: word, among: prefixes, within: 1), near != word
+      guard word.utf8.count > 3, let near = isShuffled ?? closestMatch(to: word, among: prefixes, within: 1), near != word
       else { continue }
       let name = String(decoding: part[colon..<end], as: UTF8.self)
       return UnknownPlaceholder(word: word + name, suggestion: near + name)

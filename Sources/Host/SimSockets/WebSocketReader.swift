@@ -48,7 +48,7 @@ public struct WebSocketReader: Sendable {
 
   /// Returns the `Sec-WebSocket-Accept` value for a client's key.
   public static func acceptValue(_ key: String) -> String {
-    Base64.text(SHA1.digest(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)))
+    Base64.encode(SHA1.digest(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)))
   }
 
   /// Encodes an unmasked frame, as a server sends it.

@@ -17,7 +17,7 @@ package enum BuiltInLabs {
   }
 
   /// Resolves a lesson's file name from `101`, `001.ko`, `101-losing-a-quorum` or `labs/101-losing-a-quorum.lab.md`.
-  package static func name(of word: String) -> String? {
+  package static func resolveFileName(of word: String) -> String? {
     names.first { name in
       guard name.hasSuffix(".lab.md") else { return [name, "labs/" + name].contains(word) }
       let number = String(name.prefix(3)) + (name.hasSuffix(".ko.lab.md") ? ".ko" : "")
@@ -26,8 +26,8 @@ package enum BuiltInLabs {
   }
 
   /// The built-in file to use in place of a path at which there is no file.
-  package static func substitute(for path: String) -> String? {
-    !Files.exists(path) || Files.isFolder(path) ? name(of: path) : nil
+  package static func fallbackFileName(for path: String) -> String? {
+    !Files.exists(path) || Files.isFolder(path) ? resolveFileName(of: path) : nil
   }
 
   package static func bytes(of name: String) -> [UInt8] { Array(EmbeddedFiles.labs[name, default: ""].utf8) }

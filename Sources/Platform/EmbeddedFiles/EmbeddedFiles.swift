@@ -3,11 +3,11 @@ import CEmbeddedFiles
 /// The files that are compiled into the binary, by file name.
 public enum EmbeddedFiles {
   /// The lessons and tutorials of `labs/`, `dind.backend.yml` and `docker-compose.lab.yml`.
-  public static let labs: [String: String] = read(embedded_labs())
+  public static let labs: [String: String] = loadFiles(embedded_labs())
   /// The dashboard's HTML, styles and scripts.
-  public static let dashboard: [String: String] = read(embedded_dashboard())
+  public static let dashboard: [String: String] = loadFiles(embedded_dashboard())
 
-  private static func read(_ list: UnsafePointer<EmbeddedFile>) -> [String: String] {
+  private static func loadFiles(_ list: UnsafePointer<EmbeddedFile>) -> [String: String] {
     var files: [String: String] = [:]
     var entry = list
     while let name = entry.pointee.name, let text = entry.pointee.text {

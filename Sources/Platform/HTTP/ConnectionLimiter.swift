@@ -32,12 +32,12 @@ package final class ConnectionLimiter {
   /// The maximum number of client connections.
   private var maxConnections: Int { fileLimit - endpoints.count - max(32, fileLimit / 8) }
 
-  fileprivate func opened(_ endpoint: any Channel) {
+  fileprivate func listenerOpened(_ endpoint: any Channel) {
     endpoints[ObjectIdentifier(endpoint)] = endpoint
-    if isFull { listen(at: endpoint, false) }
+    if isFull { setAccepting(at: endpoint, false) }
   }
 
-  fileprivate func closed(_ endpoint: any Channel) { endpoints[ObjectIdentifier(endpoint)] = nil }
+  fileprivate func listenerClosed(_ endpoint: any Channel) { endpoints[ObjectIdentifier(endpoint)] = nil }
 
   fileprivate func connectionOpened() {
     count += 1
@@ -53,16 +53,16 @@ package final class ConnectionLimiter {
 
   /// Handles a failed `accept` by pausing the listener briefly, because an immediate retry would spin the event loop.
   fileprivate func acceptFailed(_ code: Int32, at endpoint: any Channel) {
-    pauseAccepting(systemText(code))
-    listen(at: endpoint, false)
+    pauseAccepting(errnoMessage(code))
+    setAccepting(at: endpoint, false)
     endpoint.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(100)) { [self] in
       if isFull && count < maxConnections { resumeAccepting() }
-      if endpoints[ObjectIdentifier(endpoint)] == nil || !isFull { listen(at: endpoint, true) }
+      if endpoints[ObjectIdentifier(endpoint)] == nil || !isFull { setAccepting(at: endpoint, true) }
     }
   }
 
   private func pauseAccepting(_ reason: String) {
-    if !isFull { for endpoint in endpoints.values { listen(at: endpoint, false) } }
+    if !isFull { for endpoint in endpoints.values { setAccepting(at: endpoint, false) } }
     isFull = true
     let now = NIODeadline.now()
     if let toldAt = lastWarningTime, now - toldAt < .minutes(1) { return }
@@ -74,10 +74,10 @@ package final class ConnectionLimiter {
 
   private func resumeAccepting() {
     isFull = false
-    for endpoint in endpoints.values { listen(at: endpoint, true) }
+    for endpoint in endpoints.values { setAccepting(at: endpoint, true) }
   }
 
-  private func listen(at endpoint: any Channel, _ listens: Bool) { _ = endpoint.setOption(.autoRead, value: listens) }
+  private func setAccepting(at endpoint: any Channel, _ listens: Bool) { _ = endpoint.setOption(.autoRead, value: listens) }
 }
 
 /// A handler on a listening socket that reports accepted connections to the `ConnectionLimiter`.
@@ -93,12 +93,12 @@ package final class AcceptCounter: ChannelInboundHandler {
   }
 
   package func channelActive(context: ChannelHandlerContext) {
-    if !staysOpen { limiter.opened(context.channel) }
+    if !staysOpen { limiter.listenerOpened(context.channel) }
     context.fireChannelActive()
   }
 
   package func channelInactive(context: ChannelHandlerContext) {
-    limiter.closed(context.channel)
+    limiter.listenerClosed(context.channel)
     context.fireChannelInactive()
   }
 

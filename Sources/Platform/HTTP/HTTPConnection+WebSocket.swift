@@ -17,6 +17,6 @@ extension HTTPConnection {
           [WebSocketFrameEncoder(), decoder, WebSocketProtocolErrorHandler(), handler], position: .after(self))
         beginStreaming(EngineResponse(status: 101, headers: headers.map { HTTPHeader($0.name, $0.value) }))
       }
-      .whenFailure { [self] _ in refuse(400, message) }
+      .whenFailure { [self] _ in sendErrorAndClose(400, message) }
   }
 }

@@ -32,7 +32,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   package var receiver: (receive: ([UInt8]) -> Void, close: () -> Void)?
 
   private let service: any HTTPService
-  private let gate: EarlyBytesGate
+  private let gate: HijackInputBuffer
   private let decoder: ByteToMessageHandler<HTTPRequestDecoder>
   private let output: OutputQueue
   private(set) var context: ChannelHandlerContext?
@@ -53,7 +53,7 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   private static let queueLimit = 64
 
-  private init(_ channel: any Channel, endpoint: ListenerPolicy, service: any HTTPService, gate: EarlyBytesGate) {
+  private init(_ channel: any Channel, endpoint: ListenerPolicy, service: any HTTPService, gate: HijackInputBuffer) {
     self.endpoint = endpoint
     self.service = service
     self.gate = gate
@@ -64,7 +64,7 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   /// Adds the handlers of an HTTP server connection to a new channel's pipeline.
   package static func install(on channel: any Channel, endpoint: ListenerPolicy, service: any HTTPService) throws {
-    let gate = EarlyBytesGate()
+    let gate = HijackInputBuffer()
     let connection = HTTPConnection(channel, endpoint: endpoint, service: service, gate: gate)
     gate.changed = { [weak connection] in connection?.updateAutoRead() }
     let pipeline = channel.pipeline.syncOperations
@@ -106,14 +106,14 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   private func handleRequestPart(_ part: HTTPServerRequestPart) {
     switch (state, part) {
-    case (.idle, .head(let head)): begin(head)
+    case (.idle, .head(let head)): beginRequest(head)
     case (.receiving, .body(let buffer)):
       if body.count + buffer.readableBytes > bodyLimit {
         refuseLargeBody()
       } else {
         body.append(contentsOf: buffer.readableBytesView)
       }
-    case (.receiving, .end): dispatch()
+    case (.receiving, .end): dispatchRequest()
     case (.waiting, _), (.streaming, _):
       queued.append(part)
       updateAutoRead()
@@ -121,16 +121,16 @@ package final class HTTPConnection: ChannelInboundHandler {
     }
   }
 
-  private func begin(_ head: HTTPRequestHead) {
+  private func beginRequest(_ head: HTTPRequestHead) {
     self.head = head
     body = []
     state = .receiving
     if !isAdmitted {
-      refuse(403, PeerUser.isKnowable ? ListenerPolicy.otherUserRefusal : ListenerPolicy.unknownUserRefusal)
+      sendErrorAndClose(403, PeerUser.isKnowable ? ListenerPolicy.otherUserRefusal : ListenerPolicy.unknownUserRefusal)
     } else if head.version == .http1_1 && !head.headers.contains(name: "Host") {
-      refuse(400, "missing required Host header")
-    } else if let reason = endpoint.pages?.refusal(of: head.headers) {
-      refuse(403, reason)
+      sendErrorAndClose(400, "missing required Host header")
+    } else if let reason = endpoint.pages?.rejectionReason(of: head.headers) {
+      sendErrorAndClose(403, reason)
     } else if head.headers.first(name: "Content-Length").flatMap({ Int($0) }) ?? 0 > bodyLimit {
       refuseLargeBody()
     } else if head.headers[canonicalForm: "Expect"].contains(where: { $0.lowercased() == "100-continue" }) {
@@ -150,10 +150,10 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   private func refuseLargeBody() {
     body = []
-    refuse(413, "request body is larger than a lab's limit of \(bodyLimit >> 20) MiB")
+    sendErrorAndClose(413, "request body is larger than a lab's limit of \(bodyLimit >> 20) MiB")
   }
 
-  private func dispatch() {
+  private func dispatchRequest() {
     state = .waiting
     idleTimer.take()?.cancel()
     if isUpgrade { gate.hold() }
@@ -186,7 +186,7 @@ package final class HTTPConnection: ChannelInboundHandler {
       // Like Go's server, treat a half-close during a stream as the client disconnecting.
       service.clientDisconnected(self)
       context.close(promise: nil)
-    case .hijacked: service.closedWriting(self)
+    case .hijacked: service.clientClosedWriting(self)
     }
   }
 
@@ -238,7 +238,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   package var isWaiting: Bool { if case .waiting = state { true } else { false } }
 
   /// Writes a complete response and moves on to the next request.
-  package func answer(_ response: EngineResponse, _ body: [UInt8]) {
+  package func sendResponse(_ response: EngineResponse, _ body: [UInt8]) {
     guard case .waiting = state else { return }
     request = nil
     let isLast = isLastAnswer
@@ -247,10 +247,10 @@ package final class HTTPConnection: ChannelInboundHandler {
     if !hasNoBody && headers.value(of: "Content-Length") == nil {
       headers.append(HTTPHeader("Content-Length", String(body.count)))
     }
-    var bytes = headBytes(response.status, headers, isLast: isLast)
+    var bytes = encodeResponseHead(response.status, headers, isLast: isLast)
     if head.method != .HEAD && !hasNoBody { bytes.append(contentsOf: body) }
     write(bytes)
-    finish(isLast: isLast)
+    finishResponse(isLast: isLast)
   }
 
   /// Writes the head of a streaming response. Status 101 hijacks the connection.
@@ -265,7 +265,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     var headers = response.headers
     if isChunked { headers.append(HTTPHeader("Transfer-Encoding", "chunked")) }
     state = .streaming(isChunked: isChunked)
-    write(headBytes(response.status, headers, isLast: isLastAnswer || !isChunked))
+    write(encodeResponseHead(response.status, headers, isLast: isLastAnswer || !isChunked))
   }
 
   /// Writes a chunk of a streaming response.
@@ -283,7 +283,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   /// Ends a stream.
-  package func end() {
+  package func endStream() {
     request = nil
     switch state {
     case .hijacked:
@@ -291,30 +291,30 @@ package final class HTTPConnection: ChannelInboundHandler {
       if held == nil { closeAfterFlush() }
     case .streaming(let isChunked):
       if isChunked && head.method != .HEAD { write(Array("0\r\n\r\n".utf8)) }
-      finish(isLast: isLastAnswer || !isChunked)
+      finishResponse(isLast: isLastAnswer || !isChunked)
     case .idle, .receiving, .waiting, .closing: break
     }
   }
 
   /// Ends a stream. A stream of JSON progress messages gets the error as its last line.
-  package func fail(_ message: String) {
+  package func failStream(_ message: String) {
     let line: JSON = ["errorDetail": ["message": .string(message)], "error": .string(message)]
     if streamsJSON { send(Array((line.text + "\r\n").utf8)) }
-    end()
+    endStream()
   }
 
   /// Sends an error response in the Engine API's format and closes the connection.
-  package func refuse(_ status: Int, _ message: String) {
+  package func sendErrorAndClose(_ status: Int, _ message: String) {
     var writer = JSONWriter()
     writer.object { $0.field("message", message) }
     state = .waiting
     head.headers.replaceOrAdd(name: "Connection", value: "close")
-    answer(
+    sendResponse(
       EngineResponse(status: status, headers: [HTTPHeader("Content-Type", "application/json")]), writer.bytes + [0x0A])
   }
 
   /// Closes the connection immediately, because its node is down.
-  package func drop() {
+  package func closeImmediately() {
     request = nil
     state = .closing
     context?.close(promise: nil)
@@ -322,7 +322,7 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   private var isLastAnswer: Bool { !head.isKeepAlive || isUpgrade || peerClosed }
 
-  private func finish(isLast: Bool) {
+  private func finishResponse(isLast: Bool) {
     // The connection may have been closed while the response was being written.
     if case .closing = state { return }
     startIdleTimer()
@@ -338,7 +338,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     for part in parts { handleRequestPart(part) }
   }
 
-  private func headBytes(_ status: Int, _ headers: [HTTPHeader], isLast: Bool) -> [UInt8] {
+  private func encodeResponseHead(_ status: Int, _ headers: [HTTPHeader], isLast: Bool) -> [UInt8] {
     var text = "HTTP/1.1 \(status) \(HTTPResponseStatus(statusCode: status).reasonPhrase)\r\n"
     for header in headers where header.name.lowercased() != "connection" {
       text += "\(header.name): \(header.value)\r\n"
@@ -367,7 +367,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     held = []
     isPipe = true
     let connection = NIOLoopBound(self, eventLoop: context.eventLoop)
-    context.eventLoop.scheduleTask(in: HTTPConnection.pauseAfterHijack) { connection.value.releaseHeld() }
+    context.eventLoop.scheduleTask(in: HTTPConnection.pauseAfterHijack) { connection.value.flushDelayedOutput() }
     let gate = NIOLoopBound(self.gate, eventLoop: context.eventLoop)
     context.pipeline.syncOperations.removeHandler(decoder).whenComplete { _ in gate.value.release() }
   }
@@ -376,14 +376,14 @@ package final class HTTPConnection: ChannelInboundHandler {
   /// clients rely on it: they read the head through a buffer and then read the raw socket.
   private static let pauseAfterHijack = TimeAmount.milliseconds(60)
 
-  private func releaseHeld() {
+  private func flushDelayedOutput() {
     guard let bytes = held else { return }
     held = nil
     if !bytes.isEmpty { write(bytes) }
     if case .closing = state { closeAfterFlush() }
   }
 
-  func receivedRaw(_ bytes: [UInt8]) {
+  func handleHijackedBytes(_ bytes: [UInt8]) {
     if case .hijacked = state { service.received(bytes, from: self) }
   }
 
@@ -406,7 +406,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   private func updateBackpressure(isBehind: Bool) {
     if isBehind == self.isBehind { return }
     self.isBehind = isBehind
-    service.fellBehind(self, isBehind)
+    service.backpressureChanged(self, isBehind)
   }
 
   /// Closes the connection after all queued output has been sent.

@@ -8,11 +8,11 @@ package protocol HTTPService: AnyObject {
   /// Handles bytes received on a hijacked connection.
   func received(_ bytes: [UInt8], from connection: HTTPConnection)
   /// Called when the client of a hijacked connection closes its write side.
-  func closedWriting(_ connection: HTTPConnection)
+  func clientClosedWriting(_ connection: HTTPConnection)
   /// Called when the client disconnects before the response is complete.
   func clientDisconnected(_ connection: HTTPConnection)
   /// Called when output for a slow client starts or stops being buffered on disk.
-  func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool)
+  func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool)
   /// The maximum number of unread bytes buffered for one client.
   var unreadLimit: Int { get }
   /// Writes a line into the server's log.

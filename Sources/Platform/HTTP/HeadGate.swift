@@ -4,7 +4,7 @@ import NIOCore
 ///
 /// It feeds the decoder line by line, so that it holds nothing past the head when `bypass` is set. The decoder
 /// would drop such bytes if the peer closed right after them.
-package final class HeadGate: ChannelInboundHandler {
+package final class HTTPHeadSplitter: ChannelInboundHandler {
   package typealias InboundIn = ByteBuffer
   package typealias InboundOut = ByteBuffer
 

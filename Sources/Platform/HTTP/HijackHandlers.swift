@@ -2,7 +2,7 @@ import NIOCore
 
 /// Buffers the bytes that follow a hijack request until the hijack is complete. The HTTP decoder would drop them if the
 /// client then half-closed.
-final class EarlyBytesGate: ChannelInboundHandler {
+final class HijackInputBuffer: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
   private var isHolding = false
@@ -15,7 +15,7 @@ final class EarlyBytesGate: ChannelInboundHandler {
   func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
 
   /// Whether the buffer is full, so that reading should pause.
-  var isFull: Bool { heldCount > EarlyBytesGate.limit }
+  var isFull: Bool { heldCount > HijackInputBuffer.limit }
   /// Called when `isFull` may have changed.
   var changed: () -> Void = {}
   private static let limit = 1 << 20
@@ -59,6 +59,6 @@ final class HijackedBytesHandler: ChannelInboundHandler {
   init(of connection: HTTPConnection) { self.connection = connection }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    connection?.receivedRaw(Array(unwrapInboundIn(data).readableBytesView))
+    connection?.handleHijackedBytes(Array(unwrapInboundIn(data).readableBytesView))
   }
 }

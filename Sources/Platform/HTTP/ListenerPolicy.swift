@@ -45,9 +45,9 @@ package struct ListenerPolicies: Sendable {
   /// The policy of the control socket, which `swarmlab` commands use.
   package var control: ListenerPolicy { ListenerPolicy(node: nil, pages: pages, folder: folder) }
   /// Returns the policy of a node's Unix socket.
-  package func socket(of node: Int) -> ListenerPolicy { ListenerPolicy(node: node, pages: nil, folder: folder) }
+  package func socketPolicy(of node: Int) -> ListenerPolicy { ListenerPolicy(node: node, pages: nil, folder: folder) }
   /// Returns the policy of a node's TCP port.
-  package func port(of node: Int) -> ListenerPolicy {
+  package func portPolicy(of node: Int) -> ListenerPolicy {
     ListenerPolicy(node: node, pages: pages, folder: folder, isOwnerOnly: !allowsOtherUsers)
   }
 }

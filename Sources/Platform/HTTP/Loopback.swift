@@ -20,7 +20,7 @@ package enum Loopback {
     || bindError("127.99.0.1", port: 0) == EADDRNOTAVAIL
 
   /// Returns the port to bind: the well-known port, or 0 (any free port) if all nodes share one address.
-  package static func port(_ usual: Int) -> Int { isSingleAddress ? 0 : usual }
+  package static func portToBind(_ usual: Int) -> Int { isSingleAddress ? 0 : usual }
 
   /// Whether no other lab listens in 127.`block`.0.0/16.
   package static func isFree(block: Int) -> Bool {
@@ -28,7 +28,7 @@ package enum Loopback {
   }
 
   /// The address of a lab's HTTP proxy.
-  package static func proxy(in block: Int) -> String { isSingleAddress ? localhost : "127.\(block).255.1" }
+  package static func proxyAddress(in block: Int) -> String { isSingleAddress ? localhost : "127.\(block).255.1" }
 
   private static func bindError(_ address: String, port: UInt16) -> Int32? {
     do {

@@ -56,7 +56,7 @@ package final class OutputQueue {
   /// Sends buffered output while the channel is writable.
   package func resume() throws(LabError) {
     while let waiting, channel.isWritable {
-      send(try waiting.next(OutputQueue.chunkBytes))
+      send(try waiting.dequeue(OutputQueue.chunkBytes))
       if waiting.count == 0 { self.waiting = nil }
     }
   }

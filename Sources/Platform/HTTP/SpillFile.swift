@@ -53,7 +53,7 @@ final class SpillFile {
   }
 
   /// Removes and returns up to `most` bytes from the front.
-  func next(_ most: Int) throws(LabError) -> ByteBuffer {
+  func dequeue(_ most: Int) throws(LabError) -> ByteBuffer {
     let wanted = min(most, count, limit - start)
     var buffer = ByteBuffer()
     var read = 0

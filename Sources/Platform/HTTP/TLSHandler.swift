@@ -52,9 +52,9 @@ package final class TLSHandler: ChannelDuplexHandler {
       if start.readableBytes < 5 { return }
       bytes = start
       beginning = nil
-      if case .failure(let failure) = session { return refuse("501 Not Implemented", failure.reason, context) }
+      if case .failure(let failure) = session { return sendPlainHTTPError("501 Not Implemented", failure.reason, context) }
       if TLSHandler.httpBeginnings.contains(String(buffer: start.getSlice(at: start.readerIndex, length: 5) ?? start)) {
-        return refuse("400 Bad Request", "Client sent an HTTP request to an HTTPS server.", context)
+        return sendPlainHTTPError("400 Bad Request", "Client sent an HTTP request to an HTTPS server.", context)
       }
     }
     guard case .success(let session) = session else { return }
@@ -72,7 +72,7 @@ package final class TLSHandler: ChannelDuplexHandler {
       if plain.readableBytes == 0 { break }
       context.fireChannelRead(wrapInboundOut(plain))
     }
-    if session.outgoingCount > 0 { context.writeAndFlush(wrapOutboundOut(sealed(session, context)), promise: nil) }
+    if session.outgoingCount > 0 { context.writeAndFlush(wrapOutboundOut(takeEncryptedOutput(session, context)), promise: nil) }
     if let failure = session.failure {
       handshake.take()?.fail(failure)
       if isClient { context.fireErrorCaught(failure) }
@@ -111,25 +111,25 @@ package final class TLSHandler: ChannelDuplexHandler {
       return context.write(wrapOutboundOut(context.channel.allocator.buffer(capacity: 0)), promise: promise)
     }
     plain.withUnsafeReadableBytes { session.write($0) }
-    context.write(wrapOutboundOut(sealed(session, context)), promise: promise)
+    context.write(wrapOutboundOut(takeEncryptedOutput(session, context)), promise: promise)
   }
 
   package func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
     if mode != .input, case .success(let session) = session {
       session.finish()
-      if session.outgoingCount > 0 { context.writeAndFlush(wrapOutboundOut(sealed(session, context)), promise: nil) }
+      if session.outgoingCount > 0 { context.writeAndFlush(wrapOutboundOut(takeEncryptedOutput(session, context)), promise: nil) }
     }
     context.close(mode: mode, promise: promise)
   }
 
-  private func sealed(_ session: TLSSession, _ context: ChannelHandlerContext) -> ByteBuffer {
+  private func takeEncryptedOutput(_ session: TLSSession, _ context: ChannelHandlerContext) -> ByteBuffer {
     let count = session.outgoingCount
     var sealed = context.channel.allocator.buffer(capacity: count)
     sealed.writeWithUnsafeMutableBytes(minimumWritableBytes: count) { session.takeOutgoing(into: $0) }
     return sealed
   }
 
-  private func refuse(_ status: String, _ words: String, _ context: ChannelHandlerContext) {
+  private func sendPlainHTTPError(_ status: String, _ words: String, _ context: ChannelHandlerContext) {
     let answer = "HTTP/1.0 \(status)\r\n\r\n\(words)\n"
     context.writeAndFlush(wrapOutboundOut(context.channel.allocator.buffer(string: answer)), promise: nil)
     discardInputAndClose(context)

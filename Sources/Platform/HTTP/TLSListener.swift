@@ -24,14 +24,14 @@ package struct TLSListener: Sendable {
   ) -> ServerBootstrap {
     plain.childChannelInitializer { channel in
       channel.eventLoop.makeCompletedFuture {
-        try channel.pipeline.syncOperations.addHandler(handler(log: service.value.log))
+        try channel.pipeline.syncOperations.addHandler(makeTLSHandler(log: service.value.log))
         try HTTPConnection.install(on: channel, endpoint: endpoint, service: service.value)
       }
     }
   }
 
   /// Creates the TLS handler for the front of a new connection's pipeline.
-  private func handler(log: (String) -> Void) -> TLSHandler {
+  private func makeTLSHandler(log: (String) -> Void) -> TLSHandler {
     let shared = context.value ?? Result { () throws(TLSError) in try TLSContext(.server, credentials()) }
     if context.value == nil, case .failure(let failure) = shared { log("port 2376 answers nobody: \(failure.reason)") }
     context.value = shared

@@ -6,7 +6,7 @@
 #endif
 
 /// Version information about this build of swarmlab.
-public enum Build {
+public enum BuildInfo {
   /// The release version.
   public static let version = "0.1.0"
 

@@ -47,7 +47,7 @@ public enum Files {
       isRenamed = true
     }
     // Sync the directory, or a power loss may undo the rename. Not every file system supports this.
-    if synced { try? sync(folder(of: path)) }
+    if synced { try? sync(parentFolder(of: path)) }
   }
 
   /// Runs `body` and converts a system error into a `LabError` that names the file.
@@ -59,7 +59,7 @@ public enum Files {
   }
 
   /// Returns an absolute path, dropping trailing slashes and a leading `./`.
-  package static func absolute(_ path: String) -> String {
+  package static func absolutePath(_ path: String) -> String {
     var path = path
     while path.hasSuffix("/") && path.count > 1 { path.removeLast() }
     if path.hasPrefix("/") { return path }
@@ -70,7 +70,7 @@ public enum Files {
   }
 
   /// Returns the parent directory of a path.
-  public static func folder(of path: String) -> String {
+  public static func parentFolder(of path: String) -> String {
     guard let slash = path.lastIndex(of: "/") else { return "." }
     return slash == path.startIndex ? "/" : String(path[..<slash])
   }
@@ -97,7 +97,7 @@ public enum Files {
     if mkdir(path, mode) == 0 { return }
     let failure = errno
     if isFolder(path) { return }
-    if failure == ENOENT, case let above = folder(of: path), above != path, !isFolder(above) {
+    if failure == ENOENT, case let above = parentFolder(of: path), above != path, !isFolder(above) {
       try makeFolder(above, mode: mode)
       try makeFolder(path, mode: mode)
     } else {
@@ -157,7 +157,7 @@ public enum Files {
   }
 
   /// Removes an empty folder, or a link to one. If it is not empty, returns its remaining entries.
-  package static func removeEmpty(_ folder: String) throws(LabError) -> LeftoverFolder? {
+  package static func removeEmptyFolder(_ folder: String) throws(LabError) -> LeftoverFolder? {
     if rmdir(folder) == 0 || errno == ENOENT { return nil }
     let failure = errno
     let names = allNames(in: folder).sorted()

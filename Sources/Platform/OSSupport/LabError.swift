@@ -60,17 +60,17 @@ public enum LabError: Error, Sendable, Equatable {
 
 extension LabError: CustomStringConvertible {
   /// Returns the system's message for an `errno` value: `no such file or directory`.
-  public static func systemMessage(of code: Int32) -> String { systemText(code) }
+  public static func systemMessage(of code: Int32) -> String { errnoMessage(code) }
 
   /// The message shown to the user.
   public var description: String {
     switch self {
     case .unknownLab(let name, let known):
-      let others = known.isEmpty ? "" : "; --name picks one of those that there are: \(shortened(known))"
+      let others = known.isEmpty ? "" : "; --name picks one of those that there are: \(abbreviatedList(known))"
       return "no lab is called \(name). `swarmlab up\(nameOption(name))` makes it\(others)."
     case .unknownNode(let name, let lab, let known):
       return
-        "lab \(lab) has no node \(name). It has \(known.isEmpty ? "only those that its laptop makes" : shortened(known))."
+        "lab \(lab) has no node \(name). It has \(known.isEmpty ? "only those that its laptop makes" : abbreviatedList(known))."
     case .notRunning(let name):
       return "lab \(name) is not running. `swarmlab up\(nameOption(name))` starts it again, "
         + "`swarmlab down\(nameOption(name))` clears it away."
@@ -93,15 +93,15 @@ extension LabError: CustomStringConvertible {
     case .cannotListen(let address, let reason):
       return "cannot listen on \(address): \(reason)."
     case .system(let doing, let what, let code):
-      return "cannot \(doing) \(displayPath(what)): \(systemText(code)).\(remedy(code))"
+      return "cannot \(doing) \(displayPath(what)): \(errnoMessage(code)).\(advice(code))"
     case .damaged(let path, let why):
       return
         "\(displayPath(path)) does not read as a lab's file: \(why). Put it back from a copy, if there is one; `swarmlab down` would "
         + "remove the whole lab."
     case .laterFormat(let path, let format):
       return
-        "\(displayPath(path)) is of format \(format), which a later swarmlab wrote; this one (\(Build.version)) knows formats up to "
-        + "\(Build.folderFormat). Open the lab with that version or a newer one."
+        "\(displayPath(path)) is of format \(format), which a later swarmlab wrote; this one (\(BuildInfo.version)) knows formats up to "
+        + "\(BuildInfo.folderFormat). Open the lab with that version or a newer one."
     case .serverEnded(let lab, let words):
       return words.isEmpty
         ? "the server of lab \(lab) ended before it was ready; `swarmlab up --foreground` shows why." : words
@@ -113,10 +113,10 @@ extension LabError: CustomStringConvertible {
   }
 
   /// Makes a path absolute for display, because the server uses paths relative to its lab's folder.
-  private func displayPath(_ path: String) -> String { path.hasPrefix("./") ? Files.absolute(path) : path }
+  private func displayPath(_ path: String) -> String { path.hasPrefix("./") ? Files.absolutePath(path) : path }
 
   /// Returns advice for a file system error.
-  private func remedy(_ code: Int32) -> String {
+  private func advice(_ code: Int32) -> String {
     switch code {
     case ENOSPC, EDQUOT, EFBIG: " Make room there and try again: what was there before is unharmed."
     case EACCES, EPERM: " `ls -ld` shows who may use it: give yourself the right to, or name another place."
@@ -128,14 +128,14 @@ extension LabError: CustomStringConvertible {
 
   private func nameOption(_ name: String) -> String { name == LabName.standard ? "" : " --name \(name)" }
 
-  private func shortened(_ names: [String]) -> String {
+  private func abbreviatedList(_ names: [String]) -> String {
     names.count <= 12
       ? names.joined(separator: ", ") : names.prefix(10).joined(separator: ", ") + " … \(names.last ?? "")"
   }
 }
 
 /// Returns the `strerror` message with a lower-case first letter, for use after a colon.
-package func systemText(_ code: Int32) -> String {
+package func errnoMessage(_ code: Int32) -> String {
   let text = String(cString: strerror(code))
   return text.prefix(1).lowercased() + text.dropFirst()
 }

@@ -4,7 +4,7 @@ public enum LabName {
   public static let standard: String = CurrentProcess.environment("SWARMLAB_LAB") ?? "lab"
 
   /// Throws unless a lab or node name is valid as a folder name, a socket name and a hostname.
-  public static func check(_ name: String, _ kind: String) throws(LabError) {
+  public static func validate(_ name: String, _ kind: String) throws(LabError) {
     let bytes = Array(name.utf8)
     let isPlain = bytes.allSatisfy { byte in
       switch byte {

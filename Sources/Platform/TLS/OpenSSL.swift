@@ -68,7 +68,7 @@ struct OpenSSL: Sendable {
   let verifyErrorText: @Sendable @convention(c) (Int) -> UnsafePointer<CChar>?
 
   /// Returns the library, loading it on first use. Throws if OpenSSL is not installed.
-  static func opened() throws(TLSError) -> OpenSSL { try shared.get() }
+  static func load() throws(TLSError) -> OpenSSL { try shared.get() }
 
   private static let shared = Result { () throws(TLSError) in try OpenSSL(anyOf: places) }
 

@@ -160,6 +160,6 @@ package final class TLSSession {
       var place = room.baseAddress
       _ = library.encodeCertificate(certificate, &place)
     }
-    return .wrongName(peer, certificate: der)
+    return .hostnameMismatch(peer, certificate: der)
   }
 }

@@ -16,7 +16,7 @@ extension InProcessBackend {
       defer { simulation.collectOutputs() }
       do { return .fault(try simulation.injectFault(words)) } catch { throw error.labError }
     case .listFaults:
-      return .faultTable([FaultParser.listingHeader] + FaultParser.listing(of: simulation.world))
+      return .faultTable([FaultParser.listingHeader] + FaultParser.activeFaultRows(of: simulation.world))
     case .clock(let change): return .clock(try set(change, for: program))
     case .wait(let duration):
       if isPaused { throw .refused(ClockLimits.waitWhilePaused) }

@@ -23,7 +23,7 @@ public struct LabDocument: Sendable, Equatable {
   /// The lab's commands, files, checks and solutions, in file order.
   public var items: [LabItem]
   /// The lab file's original text, for display and for rewriting.
-  public var source: SavedText
+  public var source: DecodedTextFile
   /// The 1-based numbers of the prose lines: all but the front matter, commands, outputs, checks and notes.
   public var prose: [Int] = []
   /// The `##` sections, in file order.

@@ -14,13 +14,13 @@ struct LabParser {
   private var document: LabDocument
   private var prompts: [(prefix: String, place: LabLocation)] = []
 
-  static func parse(_ text: SavedText) throws(LabFileError) -> LabDocument {
+  static func parse(_ text: DecodedTextFile) throws(LabFileError) -> LabDocument {
     var parser = LabParser(text)
     try parser.readAll()
     return parser.document
   }
 
-  private init(_ text: SavedText) {
+  private init(_ text: DecodedTextFile) {
     lines = text.lines.map(\.text)
     document = LabDocument(title: "", nodes: .bare([]), items: [], source: text)
   }
@@ -400,8 +400,8 @@ struct Prompt: Equatable {
 
 extension LabDocument {
   /// Parses a lab file's Markdown.
-  public init(_ text: SavedText) throws(LabFileError) { self = try LabParser.parse(text) }
+  public init(_ text: DecodedTextFile) throws(LabFileError) { self = try LabParser.parse(text) }
 
   /// Parses a lab's Markdown from a string.
-  public init(_ text: String) throws(LabFileError) { try self.init(SavedText(Array(text.utf8))) }
+  public init(_ text: String) throws(LabFileError) { try self.init(DecodedTextFile(Array(text.utf8))) }
 }

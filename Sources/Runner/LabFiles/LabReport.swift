@@ -125,7 +125,7 @@ extension LabDocument {
   /// Returns the lab file with its expected output replaced by the steps' actual output, for `lab bless`.
   ///
   /// A step that passed keeps its lines, which preserves `...` wildcards, ages and the author's IDs.
-  public func blessed(with steps: [LabStep]) throws(LabFileError) -> SavedText {
+  public func blessed(with steps: [LabStep]) throws(LabFileError) -> DecodedTextFile {
     var text = source
     for command in commands.reversed() {
       guard let step = steps.first(where: { $0.line == command.line }), step.needsBlessing else { continue }

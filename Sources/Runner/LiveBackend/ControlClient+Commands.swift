@@ -53,7 +53,7 @@ extension ControlClient {
       if let text = piece["output"].string, !text.isEmpty { host.write(Array(text.utf8), to: .output) }
       if let text = piece["errors"].string, !text.isEmpty { host.write(Array(text.utf8), to: .error) }
       if let path = piece["save"].string {
-        isSaved = host.save(Base64.bytes(piece["content"].string ?? "") ?? [], to: path)
+        isSaved = host.save(Base64.decode(piece["content"].string ?? "") ?? [], to: path)
       }
       code = piece["code"].int ?? code
     }

@@ -42,15 +42,15 @@ package struct BackendFile {
 
   package init(_ text: String, path: String) throws(YAMLFileError) {
     self.path = path
-    folder = Files.folder(of: Files.absolute(path))
-    let documents = try YAMLField.documents(of: text, file: path)
+    folder = Files.parentFolder(of: Files.absolutePath(path))
+    let documents = try YAMLField.parseDocuments(of: text, file: path)
     if documents.count > 1 { throw documents[1].validationError("a second document begins here; a backend is one.") }
     var common: [String: FaultCommands] = [:]
     for (key, value) in try documents.first?.pairs() ?? [] {
       switch key {
       case "nodes": for (name, field) in try value.pairs() { nodes.append(try node(name, field)) }
       case "faults": common = try Self.faults(value)
-      case "host-access": allowsHostAccess = value.isNull ? false : try value.flag()
+      case "host-access": allowsHostAccess = value.isNull ? false : try value.boolValue()
       default: throw value.unknownKeyError(["nodes", "faults", "host-access"])
       }
     }
@@ -76,10 +76,10 @@ package struct BackendFile {
       switch key {
       case "tls":
         guard case .tcp = node.engine else { throw value.validationError("only a tcp:// host speaks TLS.") }
-        let named = try value.text().replacing(/^~(?=\/)/, with: CurrentProcess.environment("HOME") ?? "~")
+        let named = try value.stringValue().replacing(/^~(?=\/)/, with: CurrentProcess.environment("HOME") ?? "~")
         node.credentials = try Self.credentials(in: named.hasPrefix("/") ? named : folder + "/" + named, value)
       case "address":
-        node.address = IPv4Address(try value.text())?.description
+        node.address = IPv4Address(try value.stringValue())?.description
         if node.address == nil { throw value.validationError("write an IPv4 address, such as 192.168.1.10.") }
       case "faults": node.faults = try Self.faults(value)
       default: break
@@ -90,13 +90,13 @@ package struct BackendFile {
 
   private static func node(_ name: String, reachedBy key: String, _ field: YAMLField) throws(YAMLFileError) -> Node {
     if key == "command" {
-      let words = try field.command()
+      let words = try field.commandArguments()
       if words.isEmpty {
         throw field.validationError("write a command, such as `docker exec -i \(name) docker system dial-stdio`.")
       }
       return Node(name: name, engine: .command(words))
     }
-    let text = try field.text()
+    let text = try field.stringValue()
     let context = key == "context" ? DockerContext(named: text) : nil
     if key == "context", context == nil {
       throw field.validationError("there is no context '\(text)'; `docker context ls` lists them.")
@@ -113,7 +113,7 @@ package struct BackendFile {
   private static func credentials(in folder: String, _ field: YAMLField) throws(YAMLFileError) -> DockerCredentials {
     var texts: [String] = []
     for path in ["ca", "cert", "key"].map({ "\(folder)/\($0).pem" }) {
-      do { texts.append(Files.exists(path) ? SavedText(try Files.read(path)).text : "") } catch {
+      do { texts.append(Files.exists(path) ? DecodedTextFile(try Files.read(path)).text : "") } catch {
         throw field.validationError("\(error)")
       }
     }
@@ -130,7 +130,7 @@ package struct BackendFile {
       var lines: [String: String] = [:]
       for (key, line) in try value.pairs() where !line.isNull {
         if key != "inject", key != "undo" { throw line.unknownKeyError(["inject", "undo"]) }
-        let text = try line.text()
+        let text = try line.stringValue()
         // Ignore `${name}`, which is a shell variable, and `{{name}}`, which is a Go template.
         for match in text.matches(of: /([${]?)\{([a-z-]+)\}/) where match.1.isEmpty && !known.contains(String(match.2))
         {

@@ -188,7 +188,7 @@ final class ResourceTracker {
 
   private func remove(_ kind: Inventory.Kind, _ name: String, from engine: RemoteEngine) throws(EngineUnreachableError)
   {
-    let path = "/\(kind)/" + DateRewriting.percentEncoded(name) + (kind == .containers ? "?force=1&v=1" : "")
+    let path = "/\(kind)/" + RequestDateRewriter.percentEncoded(name) + (kind == .containers ? "?force=1&v=1" : "")
     // The objects of a swarm that the run created disappear with that swarm.
     let isOfSwarm = [.services, .secrets, .configs].contains(kind) || kind == .networks && name.count == 25
     for holder in isOfSwarm ? engines.filter(\.wasManager) : [engine] { try holder.call("DELETE", path) }

@@ -55,7 +55,7 @@ package final class ShardJob {
     let name = "swarmlab-experiment-" + String(UInt32.random(in: 0...UInt32.max), radix: 16)
     do throws(EngineUnreachableError) {
       let secret = try engine.call(
-        "POST", "/secrets/create", ["Name": .string(name), "Data": .string(Base64.text(input))])["ID"]
+        "POST", "/secrets/create", ["Name": .string(name), "Data": .string(Base64.encode(input))])["ID"]
       defer { remove("/secrets/" + name) }
       let file: JSON = ["Name": "experiment", "UID": "0", "GID": "0", "Mode": 0o444]
       let container: JSON = [

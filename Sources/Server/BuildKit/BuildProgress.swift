@@ -43,7 +43,7 @@ final class BuildProgress {
     let now = PBDate(lastDate)
     switch event {
     case .step(let name):
-      step = (name, "sha256:" + SHA256.hex(build + name), now)
+      step = (name, "sha256:" + SHA256.hexDigest(build + name), now)
       partsStarted = [:]
       sendStep()
     case .output(let text):

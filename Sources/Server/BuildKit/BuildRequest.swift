@@ -53,7 +53,7 @@ struct BuildRequest {
       kept[key] = value
       guard key.hasPrefix("context:"), value.hasPrefix("input:"),
         let metadata = try? JSON.parse(options["input-metadata" + value.drop { $0 != ":" }] ?? ""),
-        let id = metadata[BuildRequest.configKey].string.flatMap(Base64.bytes)
+        let id = metadata[BuildRequest.configKey].string.flatMap(Base64.decode)
       else { continue }
       kept[key] = String(decoding: id, as: UTF8.self)
     }

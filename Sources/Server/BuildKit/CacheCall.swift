@@ -24,7 +24,7 @@ struct CacheCall {
       return call.finish(GRPCError("a lab does not prune its build cache by size: prune all, or by --filter until=1h"))
     }
     withRecords { records in
-      requestJSON("POST", "/build/prune?filters=" + DateRewriting.percentEncoded(JSON.object(filters).text)) { answer in
+      requestJSON("POST", "/build/prune?filters=" + RequestDateRewriter.percentEncoded(JSON.object(filters).text)) { answer in
         let gone = answer["CachesDeleted"].array ?? []
         for record in records where gone.contains(record["ID"]) { call.send(usage(record)) }
         call.finish()

@@ -93,7 +93,7 @@ final class ContextFetcher {
 
   /// Parses a `.dockerignore`. The client applies the patterns, so it never opens ignored files that may be unreadable.
   private static func patterns(in file: [UInt8]) -> [String] {
-    SavedText(file).lines.map(\.text).filter { $0.first != "#" }.compactMap { line in
+    DecodedTextFile(file).lines.map(\.text).filter { $0.first != "#" }.compactMap { line in
       let sign = line.trimmed().hasPrefix("!") ? "!" : ""
       let pattern = normalised(line.trimmed().dropFirst(sign.count).trimmed())
       return pattern.isEmpty ? nil : sign + pattern

@@ -22,7 +22,7 @@ package struct DashboardAddress {
       return
     }
     do throws(IOError) { socket = try ListeningSocket(on: "127.0.0.1", 0, isUDP: false) } catch {
-      throw .cannotListen("127.0.0.1", reason: systemText(error.errnoCode))
+      throw .cannotListen("127.0.0.1", reason: errnoMessage(error.errnoCode))
     }
     key = hexText((0..<12).map { _ in UInt8.random(in: 0...255) })
     // If the disk is full, the address is valid only until the lab stops.

@@ -68,5 +68,5 @@ public enum DashboardPage {
     return Array(text.utf8)
   }
 
-  private static func hash(_ text: [UInt8]) -> String { "'sha256-\(Base64.text(SHA256.digest(text)))'" }
+  private static func hash(_ text: [UInt8]) -> String { "'sha256-\(Base64.encode(SHA256.digest(text)))'" }
 }

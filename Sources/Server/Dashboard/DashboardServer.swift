@@ -65,10 +65,10 @@ package final class DashboardServer: HTTPService {
       return connection.answer(html: DashboardPage.dashboard)
     }
     guard let path = address.pathAfterKey(of: target) else {
-      return connection.refuse(403, "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
+      return connection.sendErrorAndClose(403, "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
     }
     if !request.isFromOwnPage {
-      return connection.refuse(
+      return connection.sendErrorAndClose(
         403, "other pages may not reach the dashboard: type its address into the browser yourself")
     }
     switch (request.method, path) {
@@ -80,7 +80,7 @@ package final class DashboardServer: HTTPService {
       connection.answer(json: ["lessons": .array(lessons)])
     case ("POST", "/lesson") where canRenew: renewal.start(request, connection)
     case ("POST", "/lesson"):
-      connection.refuse(409, "this lab runs in the foreground: end it there, and start a new one with `up --lab`")
+      connection.sendErrorAndClose(409, "this lab runs in the foreground: end it there, and start a new one with `up --lab`")
     default: serve(request, path, connection)
     }
   }
@@ -100,7 +100,7 @@ package final class DashboardServer: HTTPService {
     case ("GET", "/unmodelled"), ("GET", "/links"): server.handleControlRequest(EngineRequest("GET", path), connection)
     case ("POST", _) where DashboardServer.commands.contains(path):
       server.handleControlRequest(EngineRequest("POST", path, body: request.body), connection)
-    default: connection.refuse(404, "page not found")
+    default: connection.sendErrorAndClose(404, "page not found")
     }
   }
 
@@ -122,8 +122,8 @@ package final class DashboardServer: HTTPService {
 
   package func received(_ bytes: [UInt8], from connection: HTTPConnection) {}
 
-  package func closedWriting(_ connection: HTTPConnection) {}
-  package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) {}
+  package func clientClosedWriting(_ connection: HTTPConnection) {}
+  package func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) {}
   /// The maximum bytes buffered for a slow viewer before it is disconnected. Its browser then reconnects.
   package var unreadLimit: Int { address == nil ? StudentLimits.unreadBytes : 64 << 20 }
   package var log: (String) -> Void { server.log }
@@ -154,9 +154,9 @@ extension EngineResponse {
 
 extension HTTPConnection {
   package func redirect(to location: String) {
-    answer(EngineResponse(status: 307, headers: [HTTPHeader("Location", location)]), [])
+    sendResponse(EngineResponse(status: 307, headers: [HTTPHeader("Location", location)]), [])
   }
 
-  package func answer(html: [UInt8]) { answer(.page("text/html; charset=utf-8"), html) }
-  package func answer(json: JSON) { answer(.page("application/json"), Array((json.text + "\n").utf8)) }
+  package func answer(html: [UInt8]) { sendResponse(.page("text/html; charset=utf-8"), html) }
+  package func answer(json: JSON) { sendResponse(.page("application/json"), Array((json.text + "\n").utf8)) }
 }

@@ -44,7 +44,7 @@ final class HistoryEndpoint {
   private func startNext() {
     while running == nil, !queue.isEmpty {
       let (asker, until) = queue.removeFirst()
-      do throws(LabError) { try start(for: asker, until: until) } catch { asker.refuse(500, error.description) }
+      do throws(LabError) { try start(for: asker, until: until) } catch { asker.sendErrorAndClose(500, error.description) }
     }
   }
 
@@ -71,9 +71,9 @@ final class HistoryEndpoint {
     guard let (asker, child) = running.take() else { return }
     ChildProcess.killAndReap(child)
     if asker.isWaiting {
-      asker.refuse(500, "the journal could not be replayed: `swarmlab replay` says why")
+      asker.sendErrorAndClose(500, "the journal could not be replayed: `swarmlab replay` says why")
     } else {
-      asker.end()
+      asker.endStream()
     }
     startNext()
   }

@@ -22,15 +22,15 @@ final class LessonRenewal {
   func start(_ request: EngineRequest, _ connection: HTTPConnection) {
     guard let body = try? JSON.parse(request.body), body.fields != nil,
       body["id"].isNull || BuiltInLabs.lessons.contains(body["id"].string ?? "")
-    else { return connection.refuse(400, "send {} to restart the lesson, or the `id` of one that `GET about` lists") }
-    if asker != nil { return connection.refuse(409, "the lab is being made anew already") }
+    else { return connection.sendErrorAndClose(400, "send {} to restart the lesson, or the `id` of one that `GET about` lists") }
+    if asker != nil { return connection.sendErrorAndClose(409, "the lab is being made anew already") }
     asker = connection
     let words = ["swarmlab", "renew"] + [body["id"].string].compactMap { $0 }
     loop.offload { try Self.runAndCaptureStderr(of: words) }.assumeIsolated().whenComplete { [self] result in
       // The child exited without stopping this server, so it has failed.
       switch result {
-      case .success(let text): asker.take()?.refuse(409, text)
-      case .failure(let error): asker.take()?.refuse(500, "\(error)")
+      case .success(let text): asker.take()?.sendErrorAndClose(409, text)
+      case .failure(let error): asker.take()?.sendErrorAndClose(500, "\(error)")
       }
     }
   }

@@ -22,7 +22,7 @@ struct CertificateFiles {
   /// If no manager is running, the certificate cannot be new, and its file is left unchanged.
   func write(_ credentials: NodeCredentials, in world: World) throws(LabError) {
     guard let key = P256.PrivateKey(credentials.key) else { return }
-    let open = DockerAuthority.pem(key)
+    let open = DockerCertificateAuthority.encodePrivateKey(key)
     try Files.makeFolder(folder)
     try write(credentials.trustRoot, as: "swarm-root-ca.crt")
     try write(credentials.unlockKey.map { LockedKey.pem(open, password: $0) } ?? open, as: "swarm-node.key")
@@ -51,17 +51,17 @@ struct CertificateFiles {
     let subject = [(Self.organization, certificate.cluster.description), (Self.unit, role), (DER.commonName, node)]
     let names = ([role, node] + (isManager ? ["swarm-ca"] : [])).flatMap { DER.tagged(0x82, Array($0.utf8)) }
     return CertificateDraft(
-      serial: CertificateDraft.serial(of: key.publicKey), issuer: authority.subject,
-      subject: DER.sequence(subject.flatMap { DER.set(DER.sequence($0, DER.printable($1))) }),
+      serial: CertificateDraft.serialNumber(of: key.publicKey), issuer: authority.subject,
+      subject: DER.sequence(subject.flatMap { DER.set(DER.sequence($0, DER.printableString($1))) }),
       notBefore: Epoch.fixed.date(certificate.notBefore), notAfter: Epoch.fixed.date(certificate.notAfter),
       publicKey: key.publicKey,
       extensions: [
         // Digital Signature, Key Encipherment.
-        DER.sequence(DER.keyUsage, DER.booleanTrue, DER.octets(DER.bitString([0xA0], unusedBits: 5))),
+        DER.sequence(DER.keyUsage, DER.booleanTrue, DER.octetString(DER.bitString([0xA0], unusedBits: 5))),
         DER.sequence(
-          DER.extendedKeyUsage, DER.octets(DER.sequence(Self.serverAuthentication, DER.clientAuthentication))),
-        DER.sequence(DER.basicConstraints, DER.booleanTrue, DER.octets(DER.sequence())),
-        DER.sequence(DER.subjectAlternativeName, DER.octets(DER.sequence(names))),
+          DER.extendedKeyUsage, DER.octetString(DER.sequence(Self.serverAuthentication, DER.clientAuthentication))),
+        DER.sequence(DER.basicConstraints, DER.booleanTrue, DER.octetString(DER.sequence())),
+        DER.sequence(DER.subjectAlternativeName, DER.octetString(DER.sequence(names))),
       ])
   }
 }

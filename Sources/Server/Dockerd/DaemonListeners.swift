@@ -80,7 +80,7 @@ final class DaemonListeners: ChannelInboundHandler {
 
   private func bind(_ address: DaemonAddress) -> EventLoopFuture<String> {
     let binding: EventLoopFuture<any Channel>
-    let endpoint = policies.socket(of: node)
+    let endpoint = policies.socketPolicy(of: node)
     let doing: String
     switch address {
     case .unix(let path):
@@ -88,7 +88,7 @@ final class DaemonListeners: ChannelInboundHandler {
       binding = listeners.bootstrap(endpoint).bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true)
     case .tcp(let ip, let port):
       doing = "listen tcp \(ip):\(port): bind"
-      let plain = listeners.bootstrap(policies.port(of: node))
+      let plain = listeners.bootstrap(policies.portPolicy(of: node))
       binding = (secure?.bootstrap(plain, endpoint: endpoint, service: listeners.server) ?? plain).bind(
         host: ip, port: port)
     }

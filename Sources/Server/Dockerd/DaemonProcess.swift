@@ -26,7 +26,7 @@ public enum DaemonProcess {
       } else if given.isEnabled("version") {
         printLine("Docker version \(EngineBuildInfo.version), build \(EngineBuildInfo.commit)", to: 1)
       } else {
-        let folder = Files.absolute(".")
+        let folder = Files.absolutePath(".")
         try serve { () throws(LabError) in
           try given.completed(in: folder, isRoot: getuid() == 0, environment: ThisMachine.environment)
         }
@@ -94,7 +94,7 @@ public enum DaemonProcess {
     if stat(path, &facts) == 0 && facts.st_mode & S_IFMT != S_IFREG {
       throw .refused("failed to start daemon: the pidfile \(path) is no plain file. Name another, or none.")
     }
-    try Files.makeFolder(Files.folder(of: path))
+    try Files.makeFolder(Files.parentFolder(of: path))
     try Files.write(Array("\(getpid())".utf8), to: path, synced: false)
     chmod(path, 0o644)
   }

@@ -15,7 +15,7 @@ extension DaemonSettings {
   /// Returns the settings merged with the configuration file, the environment and the defaults, with paths resolved
   /// against `folder`. A non-root user gets the defaults of rootless Docker.
   func completed(in folder: String, isRoot: Bool, environment: (String) -> String?) throws(LabError) -> DaemonSettings {
-    func located(_ path: String) -> String { Files.absolute(path.hasPrefix("/") ? path : folder + "/" + path) }
+    func located(_ path: String) -> String { Files.absolutePath(path.hasPrefix("/") ? path : folder + "/" + path) }
     var all = self
     if let file = self["config-file"] {
       do { try all.add(configuration: Files.read(located(file))) } catch {

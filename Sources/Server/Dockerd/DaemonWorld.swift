@@ -151,11 +151,11 @@ extension DaemonWorld: HTTPService {
       case "/start": return try start(settings, for: connection)
       case "/stop": node(of: settings)?.stop()
       case "/reload": try node(of: settings)?.reload(settings)
-      default: return connection.refuse(404, "page not found")
+      default: return connection.sendErrorAndClose(404, "page not found")
       }
-      connection.answer(EngineResponse(status: 204), [])
+      connection.sendResponse(EngineResponse(status: 204), [])
     } catch {
-      connection.refuse(500, error.description)
+      connection.sendErrorAndClose(500, error.description)
     }
   }
 
@@ -168,8 +168,8 @@ extension DaemonWorld: HTTPService {
 
   // No connection here is hijacked, and a log is short.
   package func received(_ bytes: [UInt8], from connection: HTTPConnection) {}
-  package func closedWriting(_ connection: HTTPConnection) {}
-  package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) {}
+  package func clientClosedWriting(_ connection: HTTPConnection) {}
+  package func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) {}
 }
 
 /// Gives nodes what they need from the real machine after each event, and persists them before each response.

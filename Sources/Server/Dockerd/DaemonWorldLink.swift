@@ -22,8 +22,8 @@ struct DaemonWorldLink {
 
   /// Changes the working directory to the shared folder, so that the socket's path is short however long `TMPDIR` is.
   init() throws(LabError) {
-    let name = "swarmlab-world-" + SHA256.hex("\(getuid()) \(Build.identity) \(ThisMachine.namespaces)").prefix(12)
-    folder = Files.absolute(ThisMachine.environment("TMPDIR") ?? "/tmp") + "/" + name
+    let name = "swarmlab-world-" + SHA256.hexDigest("\(getuid()) \(BuildInfo.identity) \(ThisMachine.namespaces)").prefix(12)
+    folder = Files.absolutePath(ThisMachine.environment("TMPDIR") ?? "/tmp") + "/" + name
     try Files.makeFolder(folder)
     guard Files.isOwnFolder(folder), chmod(folder, 0o700) == 0, chdir(folder) == 0 else {
       throw .refused("failed to start daemon: \(folder) is not a folder of yours. Set TMPDIR to another place.")

@@ -86,7 +86,7 @@ final class HostedNode {
       case .failure(let error):
         self.daemon = nil
         endpoints.close()
-        daemon.refuse(500, "failed to load listeners: \(error)")
+        daemon.sendErrorAndClose(500, "failed to load listeners: \(error)")
       }
     }
   }
@@ -110,7 +110,7 @@ final class HostedNode {
   /// Closes the node's sockets and ends the log stream, which lets the daemon exit.
   func releaseDaemon() {
     endpoints.take()?.close()
-    daemon.take()?.end()
+    daemon.take()?.endStream()
   }
 
   private var outlivesDaemon: Bool {
@@ -152,7 +152,7 @@ final class HostedNode {
       let ip = address.ip.hasPrefix("127.") ? address.ip : NetAddress.loopbackIP
       managerPort = try ListeningSocket(on: ip, address.port, isUDP: false)
     } catch {
-      apply(.told(.cannotListen(systemText(error.errnoCode))))
+      apply(.told(.cannotListen(errnoMessage(error.errnoCode))))
     }
   }
 

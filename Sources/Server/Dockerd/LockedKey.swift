@@ -14,16 +14,16 @@ enum LockedKey {
 
   /// Encrypts a PEM key with a password of at most 64 bytes.
   static func pem(_ open: String, password: [UInt8]) -> String {
-    let plain = PEM.blocks(in: open).flatMap(\.bytes)
+    let plain = PEM.parseBlocks(in: open).flatMap(\.bytes)
     let noise = SHA256.digest(password + plain)
     let salt = Array(noise.prefix(8))
     let vector = Array(noise.suffix(16))
     let key = [1, 2].flatMap { block in hmac(salt + [0, 0, 0, block], key: password) }
     let method = DER.sequence(
-      DER.sequence(pbkdf2, DER.sequence(DER.octets(salt), DER.integer([1]))),
-      DER.sequence(aes256CBC, DER.octets(vector)))
+      DER.sequence(pbkdf2, DER.sequence(DER.octetString(salt), DER.integer([1]))),
+      DER.sequence(aes256CBC, DER.octetString(vector)))
     let sealed = AES256(key: Array(key.prefix(32))).encryptCBC(plain, after: vector)
-    return PEM.text("ENCRYPTED PRIVATE KEY", DER.sequence(DER.sequence(pbes2, method), DER.octets(sealed)))
+    return PEM.encode("ENCRYPTED PRIVATE KEY", DER.sequence(DER.sequence(pbes2, method), DER.octetString(sealed)))
   }
 
   private static func hmac(_ bytes: [UInt8], key: [UInt8]) -> [UInt8] {

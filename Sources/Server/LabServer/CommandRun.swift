@@ -54,7 +54,7 @@ extension LabServer {
       }
       if run.onOutput == nil { return answer(connection, last) }
       connection.send(last)
-      connection.end()
+      connection.endStream()
     }
     if body["follow"].bool == true {
       connection.beginStreaming(
@@ -66,7 +66,7 @@ extension LabServer {
         connection.send(
           json {
             $0.field("save", path)
-            $0.field("content", Base64.text(bytes))
+            $0.field("content", Base64.encode(bytes))
           })
       }
     }

@@ -12,14 +12,14 @@ extension LabServer {
   func handleBuildKitRequest(_ request: EngineRequest, from connection: HTTPConnection, on node: Int) -> Bool {
     switch BuildKitServer.verdict(on: request) {
     case nil: return false
-    case .refuse(let message): connection.refuse(501, message)
+    case .refuse(let message): connection.sendErrorAndClose(501, message)
     case .upgrade:
       let endpoint = buildKits[node] ?? BuildKitServer(NodeBuildEngine(server: self, node: node))
       buildKits[node] = endpoint
       connection.beginStreaming(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", "h2c")]))
       let link = endpoint.open(
         request, write: { [weak connection] in connection?.send($0) },
-        hangUp: { [weak connection] in connection?.end() })
+        hangUp: { [weak connection] in connection?.endStream() })
       connection.receiver = (link.receive, link.close)
     }
     return true

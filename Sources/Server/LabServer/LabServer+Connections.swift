@@ -25,11 +25,11 @@ extension LabServer: HTTPService {
     storeBody(request.body) { [self] failure in
       guard connection.isWaiting else { return }  // The client has disconnected meanwhile.
       // A rewind may have taken the machine away under an open connection.
-      if node >= machines.count { return connection.drop() }
-      if let failure { return connection.refuse(500, "nothing was changed, for it could not be kept: \(failure)") }
+      if node >= machines.count { return connection.closeImmediately() }
+      if let failure { return connection.sendErrorAndClose(500, "nothing was changed, for it could not be kept: \(failure)") }
       let change = rewinder?.record(request)
       if connection.endpoint.pages == nil, !plan.isConfined { syncLaptopFiles(before: request, on: node) }
-      var request = DateRewriting.rewrite(request, with: epoch)
+      var request = RequestDateRewriter.rewrite(request, with: epoch)
       request.headers.removeAll { $0.name == EngineRequest.commandHeader }
       let id = registerRequest(.connection(connection), request)
       connection.request = id
@@ -70,7 +70,7 @@ extension LabServer: HTTPService {
     if let id = connection.request { submit(.bytes(id, bytes)) }
   }
 
-  package func closedWriting(_ connection: HTTPConnection) {
+  package func clientClosedWriting(_ connection: HTTPConnection) {
     connection.receiver?.close()
     if let id = connection.request { submit(.closeWriting(id)) }
   }
@@ -85,7 +85,7 @@ extension LabServer: HTTPService {
     submit(.hangUp(id))
   }
 
-  package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) { slowReaderCount += isBehind ? 1 : -1 }
+  package func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) { slowReaderCount += isBehind ? 1 : -1 }
 }
 
 extension EngineResponsePart {

@@ -68,12 +68,12 @@ extension LabServer: DashboardHost {
 
   /// Sends a 200 response with a JSON body.
   package func answer(_ connection: HTTPConnection, _ body: [UInt8]) {
-    connection.answer(
+    connection.sendResponse(
       EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/json")]), body)
   }
 
   package func refuse(_ connection: HTTPConnection, _ status: Int, _ message: String) {
-    connection.refuse(status, message)
+    connection.sendErrorAndClose(status, message)
   }
 
   // MARK: Status
@@ -93,7 +93,7 @@ extension LabServer: DashboardHost {
     return json {
       $0.field("name", plan.name)
       $0.field("pid", Int(CurrentProcess.pid))
-      $0.field("build", Build.identity)
+      $0.field("build", BuildInfo.identity)
       $0.field("seed", String(plan.seed))
       $0.field("upFor", Duration.milliseconds((clock.monotonic() - startedAt) / 1_000_000).description)
       clockFields(&$0)

@@ -17,11 +17,11 @@ extension LabServer {
     let shown = world.files(node)
     let known = sentFiles[node].flatMap { $0.files.isCopy(of: shown) ? $0.mark : nil }
     if known != nil, known == request.header("If-None-Match") {
-      return connection.answer(EngineResponse(status: 304), [])
+      return connection.sendResponse(EngineResponse(status: 304), [])
     }
     let mark = known ?? String(clock.date().unixNanoseconds)
     sentFiles[node] = (shown, mark)
-    connection.answer(EngineResponse(status: 200, headers: [HTTPHeader("ETag", mark)]), shown.archived())
+    connection.sendResponse(EngineResponse(status: 200, headers: [HTTPHeader("ETag", mark)]), shown.archived())
   }
 
   private func applyFileChanges(_ node: Int, by body: [UInt8], _ connection: HTTPConnection) {

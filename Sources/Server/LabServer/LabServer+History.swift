@@ -63,7 +63,7 @@ extension LabServer {
       persist(synced: false)
       let saved = try SavedLab.pack(rewinder, at: Self.duration(body["at"]).map { .zero + $0 }, plan: plan)
       let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(saved.instant)")]
-      connection.answer(EngineResponse(status: 200, headers: headers), saved.file)
+      connection.sendResponse(EngineResponse(status: 200, headers: headers), saved.file)
     } catch { refuse(connection, error) }
   }
 

@@ -13,7 +13,7 @@ extension LabServer {
   package func open(_ engine: RealEngine) {
     let server = NIOLoopBound(self, eventLoop: loop)
     let labSockets = (try? LabFolders.current())?.socketFolders ?? []
-    real = RealRuntime(engine, build: Build.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) })
+    real = RealRuntime(engine, build: BuildInfo.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) })
     {
       [loop] node, report in
       loop.execute { server.value.enqueue(.real(node: node, report)) }
@@ -53,7 +53,7 @@ extension LabServer {
   ) {
     guard connection.isWaiting else { return }
     switch verdict {
-    case .refuse(let message): connection.refuse(501, message)
+    case .refuse(let message): connection.sendErrorAndClose(501, message)
     case .simulate: resume()
     case .hold(let image):
       let resume = NIOLoopBound(resume, eventLoop: loop)
@@ -86,10 +86,10 @@ extension HTTPConnection {
     case .bytes(let bytes): send(bytes)
     case .end:
       receiver.take()?.close()
-      end()
+      endStream()
     case .failure(let why):
       receiver.take()?.close()
-      if isWaiting { refuse(500, why) } else { drop() }
+      if isWaiting { sendErrorAndClose(500, why) } else { closeImmediately() }
     }
     return true
   }

@@ -12,7 +12,7 @@ extension LabServer {
 
     func answer(_ head: EngineResponse, _ body: [UInt8]) {
       switch self {
-      case .connection(let connection): connection.answer(head, body)
+      case .connection(let connection): connection.sendResponse(head, body)
       case .local(let answer):
         answer.response = head
         answer.response.body = body
@@ -24,7 +24,7 @@ extension LabServer {
     /// Responds with an error status and message.
     func refuse(_ status: Int, _ message: String) {
       switch self {
-      case .connection(let connection): connection.refuse(status, message)
+      case .connection(let connection): connection.sendErrorAndClose(status, message)
       case .local:
         let document: JSON = ["message": .string(message)]
         answer(EngineResponse(status: status), Array(document.text.utf8))
@@ -51,7 +51,7 @@ extension LabServer {
 
     func end() {
       switch self {
-      case .connection(let connection): connection.end()
+      case .connection(let connection): connection.endStream()
       case .local(let answer): answer.isWhole = true
       case .caller(let caller): caller.deliverEnd()
       case .command: break
@@ -61,7 +61,7 @@ extension LabServer {
     /// Ends a stream with an error.
     func fail(_ message: String) {
       switch self {
-      case .connection(let connection): connection.fail(message)
+      case .connection(let connection): connection.failStream(message)
       case .local: refuse(500, message)
       case .caller, .command: end()
       }
@@ -70,7 +70,7 @@ extension LabServer {
     /// Ends the request with an error, whether or not the response has begun.
     func abort(_ reason: String) {
       switch self {
-      case .connection(let connection) where connection.isWaiting: connection.refuse(503, reason)
+      case .connection(let connection) where connection.isWaiting: connection.sendErrorAndClose(503, reason)
       case .connection, .local: fail(reason)
       case .caller: drop()
       case .command(let run):
@@ -82,7 +82,7 @@ extension LabServer {
     /// Drops the client's connection because its node is down.
     func drop() {
       switch self {
-      case .connection(let connection): connection.drop()
+      case .connection(let connection): connection.closeImmediately()
       case .local(let answer):
         answer.response = EngineResponse(status: 503)
         answer.isWhole = true

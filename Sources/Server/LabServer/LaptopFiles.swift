@@ -101,7 +101,7 @@ final class LaptopFiles {
     }
     if uploadedDigests[source] == reader.metadataDigest { return nil }
     uploadedDigests[source] = reader.metadataDigest
-    let path = DateRewriting.percentEncoded(source)
+    let path = RequestDateRewriter.percentEncoded(source)
     return EngineRequest("PUT", "/lab/files?path=\(path)", body: reader.archive().bytes)
   }
 }

@@ -60,12 +60,12 @@ package struct Listeners: Sendable {
       for (index, machine) in machines.enumerated() {
         // The laptop's Docker gets no TCP port: it can read the user's files, and any local user can reach a port.
         let hasPort = !machine.isLaptop && !plan.isConfined
-        let endpoint = hasPort ? try bindTCP(plan.loopback(of: index), policies.port(of: index)) : nil
+        let endpoint = hasPort ? try bindTCP(plan.loopback(of: index), policies.portPolicy(of: index)) : nil
         bound.channels.append(endpoint.map { [$0.0] } ?? [])
         bound.endpoints.append(NodeEndpoints(socket: sockets.node(machine.name), tcp: endpoint?.1 ?? ""))
       }
       for index in machines.indices {
-        bound.channels[index].append(try bind(unix: bound.endpoints[index].socket, policies.socket(of: index)))
+        bound.channels[index].append(try bind(unix: bound.endpoints[index].socket, policies.socketPolicy(of: index)))
       }
       return bound
     } catch {
@@ -85,7 +85,7 @@ package struct Listeners: Sendable {
   /// Binds port 2375 on the node's own loopback address, or a free port on systems that have only 127.0.0.1.
   private func bindTCP(_ address: String, _ endpoint: ListenerPolicy) throws(LabError) -> (any Channel, String) {
     let host = address
-    let port = Loopback.port(2_375)
+    let port = Loopback.portToBind(2_375)
     do {
       let channel = try bootstrap(endpoint).bind(host: host, port: port).wait()
       return (channel, "\(host):\(channel.localAddress?.port ?? port)")
@@ -119,7 +119,7 @@ package struct Listeners: Sendable {
   }
 
   package static func errorMessage(_ error: any Error) -> String {
-    if let error = error as? IOError { return systemText(error.errnoCode) }
+    if let error = error as? IOError { return errnoMessage(error.errnoCode) }
     return "\(error)"
   }
 }
@@ -155,7 +155,7 @@ package final class NodeListeners {
   /// Registers the listeners of a newly added machine. They open at the next `setListeners`.
   package func add(_ name: String, number: Int, _ plan: LabPlan) {
     try? sockets.add(name, for: folder)
-    let tcp = plan.isConfined ? "" : "\(plan.loopback(of: number)):\(Loopback.port(2_375))"
+    let tcp = plan.isConfined ? "" : "\(plan.loopback(of: number)):\(Loopback.portToBind(2_375))"
     let place = NodeEndpoints(socket: sockets.node(name), tcp: tcp)
     tlsListeners[number] = nil
     // A rewind can cause a node index to be reused.
@@ -173,15 +173,15 @@ package final class NodeListeners {
     let source = plan.authority
     hasGuessableKeys = plan.tlsSecret == nil
     tlsListeners[node] = TLSListener(on: listeners.loop) {
-      DockerAuthority(source).server(names: [machine.name], addresses: addresses)
+      DockerCertificateAuthority(source).serverCredentials(names: [machine.name], addresses: addresses)
     }
-    nodeEndpoints[node].tls = "\(loopback):\(Loopback.port(2_376))"
+    nodeEndpoints[node].tls = "\(loopback):\(Loopback.portToBind(2_376))"
     return isOpen[node] ? bindTLS(node) : nil
   }
 
   private func bindTLS(_ node: Int) -> EventLoopFuture<any Channel>? {
     // No origin check is needed: clients must present a certificate, which a web page cannot do.
-    var endpoint = policies.socket(of: node)
+    var endpoint = policies.socketPolicy(of: node)
     endpoint.isOwnerOnly = hasGuessableKeys && !policies.allowsOtherUsers
     return tlsListeners[node].map {
       bind(
@@ -216,10 +216,10 @@ package final class NodeListeners {
     for channel in channels[node] { channel.close(promise: nil) }
     channels[node] = []
     if !wanted { return [] }
-    let socket = listeners.bootstrap(policies.socket(of: node))
+    let socket = listeners.bootstrap(policies.socketPolicy(of: node))
       .bind(unixDomainSocketPath: nodeEndpoints[node].socket, cleanupExistingSocketFile: true)
     let port =
-      nodeEndpoints[node].tcp.isEmpty ? nil : bind(listeners.bootstrap(policies.port(of: node)), at: \.tcp, of: node)
+      nodeEndpoints[node].tcp.isEmpty ? nil : bind(listeners.bootstrap(policies.portPolicy(of: node)), at: \.tcp, of: node)
     return [trackChannel(socket, of: node), port, bindTLS(node)].compactMap { $0 }
   }
 }

@@ -13,7 +13,7 @@ final class ProxyHandler: ChannelInboundHandler {
 
   private let connection: PortConnection
   private let lab: any PortHost
-  private let gate: HeadGate = HeadGate()
+  private let gate: HTTPHeadSplitter = HTTPHeadSplitter()
   private var context: ChannelHandlerContext?
 
   init(_ connection: PortConnection, _ lab: any PortHost) { (self.connection, self.lab) = (connection, lab) }

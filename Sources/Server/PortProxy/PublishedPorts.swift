@@ -168,7 +168,7 @@ package final class PublishedPorts {
       }
       serve(socket, spot, listener)
     } catch {
-      logOnce(spot, "is not open on \(address): \(systemText(error.errnoCode))")
+      logOnce(spot, "is not open on \(address): \(errnoMessage(error.errnoCode))")
     }
   }
 
@@ -181,7 +181,7 @@ package final class PublishedPorts {
     var failure: IOError?
     for number in numbers {
       do throws(IOError) {
-        return (try ListeningSocket(on: address, number, isUDP: spot.isUDP), failure.map { systemText($0.errnoCode) })
+        return (try ListeningSocket(on: address, number, isUDP: spot.isUDP), failure.map { errnoMessage($0.errnoCode) })
       } catch {
         if ![EADDRINUSE, EACCES, EPERM].contains(error.errnoCode) { throw error }
         failure = failure ?? error
@@ -247,7 +247,7 @@ package final class PublishedPorts {
 
   /// Opens the lab's proxy on an address in the lab's loopback block, or on a free port if only 127.0.0.1 exists.
   package func openProxy() {
-    let address = Loopback.proxy(in: lab.plan.block)
+    let address = Loopback.proxyAddress(in: lab.plan.block)
     let numbers: [UInt16] = Loopback.isSingleAddress ? [0] : [3_128, 0]
     let folder = folder
     let lab = NIOLoopBound(lab, eventLoop: lab.loop)

@@ -14,7 +14,7 @@ public struct RaftID: Hashable, Comparable, Sendable {
   }
 
   /// Creates a random ID in `1 ... 2^63`. The caller retries if a current or removed member has that ID.
-  public init(drawnFrom rng: inout SeededRNG) { self.init(rng.below(1 << 63) + 1) }
+  public init(drawnFrom rng: inout SeededRNG) { self.init(rng.nextBelow(1 << 63) + 1) }
 
   /// Orders IDs numerically, which is the order in which members send messages to their peers.
   public static func < (a: RaftID, b: RaftID) -> Bool { a.raw < b.raw }

@@ -156,7 +156,7 @@ private struct TaskTemplateFunctions: TemplateFunctions {
 
   func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
     var texts: [String] = []
-    for index in call.arguments.indices { texts.append(try call.text(index)) }
+    for index in call.arguments.indices { texts.append(try call.stringArgument(index)) }
     guard let separator = texts.first else {
       throw TemplateFunctionError(message: "runtime error: slice bounds out of range [1:0]")
     }
@@ -183,7 +183,7 @@ public struct SecretTemplateFunctions: TemplateFunctions {
   public func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
     if call.name == "join" { return try TaskTemplateFunctions().result(of: call) }
     _ = try call.singleArgument()
-    let name = try call.text()
+    let name = try call.stringArgument()
     if call.name == "env" {
       let value = environment.first { $0.hasPrefix(name + "=") }?.dropFirst(name.count + 1)
       return .string(value.map(String.init) ?? "")

@@ -46,7 +46,7 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
     let weights = candidates.map { UInt64(max($0.weight, 0)) * 1000 + 1 }
     let total = weights.reduce(0, +)
     if total == 0 { return nil }
-    var draw = rng.below(total)
+    var draw = rng.nextBelow(total)
     for (candidate, weight) in zip(candidates, weights) {
       if draw < weight { return candidate.peer }
       draw -= weight

@@ -69,7 +69,7 @@ extension Storm {
     let everybody = UInt64.max
     let one = UInt64(1) << seats[place].id.raw
     trace.mix(rng.drawn)
-    switch rng.below(24) {
+    switch rng.nextBelow(24) {
     case 0...4:
       crash(place)
       // A quick restart comes back into the term that it died in.

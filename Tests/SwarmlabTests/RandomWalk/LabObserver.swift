@@ -51,7 +51,7 @@ struct LabObserver {
       for object in try list(kind) {
         let spec = object["Spec"]
         guard let name = spec["Name"].string ?? object["Name"].string, name.hasPrefix("walk") else { continue }
-        let data = spec["Data"].string.flatMap { Base64.bytes($0) }.map { String(decoding: $0, as: UTF8.self) }
+        let data = spec["Data"].string.flatMap { Base64.decode($0) }.map { String(decoding: $0, as: UTF8.self) }
         facts["\(kind) \(name)"] = data?.trimmed() ?? spec["Mode"]["Replicated"]["Replicas"].int.map(String.init) ?? ""
       }
     }

@@ -57,10 +57,10 @@ struct FuzzCases {
       return parts.joined()
     }
     var text = Array((rng.pick(samples) ?? []).joined())
-    for _ in 0...rng.below(2) where text.count > 8 {
+    for _ in 0...rng.nextBelow(2) where text.count > 8 {
       let start = rng.int(in: 4..<text.count)
       let range = start..<min(text.count, start + rng.int(in: 1..<8))
-      switch rng.below(4) {
+      switch rng.nextBelow(4) {
       case 0: text.removeSubrange(range)
       case 1: text.insert(contentsOf: rng.pick(Self.fragments) ?? "", at: start)
       case 2: text.replaceSubrange(range, with: rng.pick(Self.boundaries) ?? "")

@@ -76,7 +76,7 @@ struct Fuzzer {
     }
     var request = Simulation.makeRequest(method, target, [:])
     request.body = Array(body.utf8)
-    let answer = try cluster.simulation.send(DateRewriting.rewrite(request, with: .fixed), to: HostID(0))
+    let answer = try cluster.simulation.send(RequestDateRewriter.rewrite(request, with: .fixed), to: HostID(0))
     if answer.status >= 400 { return String(decoding: answer.body, as: UTF8.self) }
     return target.hasPrefix("/containers/create") ? try send("POST", "/containers/new/start") : nil
   }

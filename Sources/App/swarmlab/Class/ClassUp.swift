@@ -95,7 +95,7 @@ struct ClassUp: ParsableCommand {
     }
     if let url { record.url = url.isEmpty ? nil : url.hasSuffix("/") ? url : url + "/" }
     if let tlsCert, let tlsKey {
-      record.tls = tlsCert.isEmpty ? nil : (Files.absolute(tlsCert), Files.absolute(tlsKey))
+      record.tls = tlsCert.isEmpty ? nil : (Files.absolutePath(tlsCert), Files.absolutePath(tlsKey))
     }
     let chosen = try (lessons.isEmpty && record.lesson.isEmpty ? ["101"] : lessons).map(LabSources.lesson)
     // Repeating the same command line, as a container's restart does, keeps the class at its current lesson.

@@ -81,7 +81,7 @@ struct ClassOption: ParsableArguments {
   }
 
   func folder() throws -> ClassFolder {
-    try LabName.check(name, "class")
+    try LabName.validate(name, "class")
     return ClassFolder(name: name, among: try LabFolders.current())
   }
 

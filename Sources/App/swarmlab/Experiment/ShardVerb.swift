@@ -27,7 +27,7 @@ struct ShardVerb: ParsableCommand {
 
   /// Identifies the swarmlab build, because a seed is reproducible only within one build. Unlike `Build.identity`, the
   /// value is equal for all copies of a binary.
-  private static let build: String = "\(Build.version)+\(Files.size(of: CurrentProcess.executable))"
+  private static let build: String = "\(BuildInfo.version)+\(Files.size(of: CurrentProcess.executable))"
   private static let rounds: Int = 3
 
   func run() throws {
@@ -42,7 +42,7 @@ struct ShardVerb: ParsableCommand {
       // Docker splits longer lines.
       let bytes = result.archived()
       for start in stride(from: 0, to: bytes.count, by: 6_000) {
-        Terminal.printLine("\(seed) \(Base64.text(bytes[start...].prefix(6_000)))")
+        Terminal.printLine("\(seed) \(Base64.encode(bytes[start...].prefix(6_000)))")
       }
     }
   }
@@ -69,7 +69,7 @@ struct ShardVerb: ParsableCommand {
         var pieces: [UInt64: [UInt8]] = [:]
         for words in text.split(separator: "\n").map({ $0.split(separator: " ") }) where words.count == 2 {
           if words[0] == "build", words[1] != build { otherBuild = String(words[1]) }
-          if let seed = UInt64(words[0]) { pieces[seed, default: []] += Base64.bytes(String(words[1])) ?? [] }
+          if let seed = UInt64(words[0]) { pieces[seed, default: []] += Base64.decode(String(words[1])) ?? [] }
         }
         for (seed, bytes) in pieces {
           guard let result = SeedResult(archived: bytes) else { continue }

@@ -41,7 +41,7 @@ struct Diff: ParsableCommand {
   }
 
   private func facts(of name: String) throws -> LabInventory {
-    try LabName.check(name, "lab")
+    try LabName.validate(name, "lab")
     let client = try ControlClient(LabFolders.current().existing(name))
     do {
       return LabInventory(scene: try client.get("/scene"), objects: try client.get("/specs").array ?? [])

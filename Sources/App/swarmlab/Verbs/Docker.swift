@@ -58,7 +58,7 @@ struct Docker: ParsableCommand {
     if isStandard, let host = Terminal.environment("DOCKER_HOST"), folders.isLabHost(host) { return host }
     let own = name == nil ? Terminal.environment("SWARMLAB_LAB") : nil
     let lab = name ?? LabName.standard
-    try LabName.check(lab, "lab")
+    try LabName.validate(lab, "lab")
     let folder = try folders.existing(lab)
     try folder.checkRunning()
     guard own == nil, let first = try folder.plan().nodes.first else { return try folder.laptopHost() }

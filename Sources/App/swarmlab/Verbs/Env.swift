@@ -36,7 +36,7 @@ struct Env: ParsableCommand {
   private var changed: [String] { Env.dockerVariables + (proxy ? Env.proxyVariables : []) }
 
   private var saved: [JSON.Field] {
-    let bytes = Terminal.environment(Env.savedVariable).flatMap { Base64.bytes($0) } ?? []
+    let bytes = Terminal.environment(Env.savedVariable).flatMap { Base64.decode($0) } ?? []
     return ((try? JSON.parse(bytes))?.fields ?? []).filter {
       (Env.dockerVariables + Env.proxyVariables).contains($0.key)
     }
@@ -57,7 +57,7 @@ struct Env: ParsableCommand {
     var lines = [
       dialect.set("DOCKER_HOST", to: try node.map(folder.sockets.host) ?? folder.laptopHost()),
       dialect.unset(ShellStartup.conflictingVariables),
-      dialect.set(Env.savedVariable, to: Base64.text(Array(JSON.object(saved).text.utf8))),
+      dialect.set(Env.savedVariable, to: Base64.encode(Array(JSON.object(saved).text.utf8))),
     ]
     if proxy { lines += try proxyLines(of: folder) }
     let words = [proxy ? "--proxy" : nil, node].compactMap { $0 }.map { " " + $0 }.joined()

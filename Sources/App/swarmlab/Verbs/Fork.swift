@@ -20,7 +20,7 @@ struct Fork: ParsableCommand {
   var at: Instant?
 
   func run() throws {
-    try LabName.check(new, "lab")
+    try LabName.validate(new, "lab")
     let original = try lab.existing()
     let (file, instant) = try ControlClient(original).save(at: at)
     var saved = try SavedLab(file, from: "lab \(lab.name)")

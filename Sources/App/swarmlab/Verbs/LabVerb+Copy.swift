@@ -14,7 +14,7 @@ extension LabVerb {
     @Argument(help: "The new file, or a folder for it.") var destination: String = "."
 
     func run() throws {
-      guard let names = source == "all" ? BuiltInLabs.names : BuiltInLabs.name(of: source).map({ [$0] }) else {
+      guard let names = source == "all" ? BuiltInLabs.names : BuiltInLabs.resolveFileName(of: source).map({ [$0] }) else {
         throw LabError.refused("no built-in lab is called \(source). `\(Terminal.program) lab ls` lists them.")
       }
       let isFolder = names.count > 1 || destination.hasSuffix("/") || Files.isFolder(destination)
@@ -23,7 +23,7 @@ extension LabVerb {
         throw LabError.refused("\(taken) exists already, so nothing was written. Name another file or folder.")
       }
       for (name, path) in zip(names, paths) {
-        try Files.makeFolder(Files.folder(of: path), mode: 0o777)
+        try Files.makeFolder(Files.parentFolder(of: path), mode: 0o777)
         try OutputFile(path: path).create(with: BuiltInLabs.bytes(of: name))
         Terminal.printLine(path)
       }

@@ -84,7 +84,7 @@ extension LabVerb {
     private func isFile(_ word: String, for folder: LabFolder) -> Bool {
       guard let known = Lesson(of: folder) else { return true }
       if known.document.checks.contains(where: { $0.name == word }) { return false }
-      return Files.exists(word) || word.contains("/") || word.hasSuffix(".md") || BuiltInLabs.name(of: word) != nil
+      return Files.exists(word) || word.contains("/") || word.hasSuffix(".md") || BuiltInLabs.resolveFileName(of: word) != nil
     }
   }
 
@@ -131,7 +131,7 @@ struct RunningLabOption: ParsableArguments {
   /// Returns the lab's folder, whether or not the lab exists.
   static func folder(_ name: String?) throws -> LabFolder {
     let name = name ?? LabName.standard
-    try LabName.check(name, "lab")
+    try LabName.validate(name, "lab")
     return try LabFolders.current().lab(name)
   }
 

@@ -103,13 +103,13 @@ struct LabVerb: ParsableCommand {
       let real = try backend.realSwarm()
       var skipped = false
       for file in options.files {
-        if BuiltInLabs.substitute(for: file) != nil {
+        if BuiltInLabs.fallbackFileName(for: file) != nil {
           throw LabError.refused("\(file) is built in. `\(Terminal.program) lab copy \(file)` writes a copy to bless.")
         }
         let runner = try options.runner(of: file, on: real)
         let report = runner.run()
         try real?.finish()
-        let blessed: SavedText
+        let blessed: DecodedTextFile
         do throws(LabFileError) { blessed = try runner.document.blessed(with: report.steps) } catch {
           throw error.labError(of: file)
         }
@@ -178,7 +178,7 @@ struct LabRunOptions: ParsableArguments {
 enum LabSources {
   /// Reads a lab file. An error names the file and the line.
   static func read(_ file: String) throws -> LabDocument {
-    if !Files.exists(file), BuiltInLabs.name(of: file) == nil {
+    if !Files.exists(file), BuiltInLabs.resolveFileName(of: file) == nil {
       throw LabError.refused(
         "cannot read \(file): no such file or directory. `\(Terminal.program) lab ls` lists the built-in labs.")
     }
@@ -200,7 +200,7 @@ enum LabSources {
 
   /// Reads a lab file as a lesson, with the path by which a running lab remembers it.
   static func lesson(_ file: String) throws -> Lesson {
-    Lesson(try read(file), at: BuiltInLabs.substitute(for: file) ?? Terminal.resolved(file))
+    Lesson(try read(file), at: BuiltInLabs.fallbackFileName(for: file) ?? Terminal.resolved(file))
   }
 
   /// The seed with which a lab file's expected outputs were written.

@@ -22,7 +22,7 @@ struct Manual: ParsableCommand {
 
   private var roffLines: [String] {
     let head = [
-      ".TH SWARMLAB 1 \"\" \"swarmlab \(Build.version)\"", ".SH NAME", #"swarmlab \- a Docker Swarm cluster simulator"#,
+      ".TH SWARMLAB 1 \"\" \"swarmlab \(BuildInfo.version)\"", ".SH NAME", #"swarmlab \- a Docker Swarm cluster simulator"#,
       ".SH SYNOPSIS", ".B swarmlab", ".I command", "[options]", ".SH COMMANDS",
     ]
     let body = sections().flatMap { [".SS \($0.title)", ".nf", roff($0.help), ".fi"] }

@@ -18,7 +18,7 @@ extension LabFolder {
   /// Returns the lab whose folder is the working directory. A relative SWARMLAB_HOME would be wrong in such a process.
   static func ofWorkingDirectory() throws -> LabFolder {
     let path = Terminal.resolved(".")
-    let folders = LabFolders(state: Files.folder(of: path), runtime: try LabFolders.current().runtime)
+    let folders = LabFolders(state: Files.parentFolder(of: path), runtime: try LabFolders.current().runtime)
     return folders.lab(String(path.split(separator: "/").last ?? ""))
   }
 }

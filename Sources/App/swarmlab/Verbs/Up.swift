@@ -289,7 +289,7 @@ struct Up: ParsableCommand {
     var nodes: [LabPlan.Node] = []
     var seen: Set<String> = []
     for (index, entry) in named.enumerated() {
-      try LabName.check(entry.name, "node")
+      try LabName.validate(entry.name, "node")
       if !seen.insert(entry.name).inserted {
         throw LabError.malformed("two nodes are called \(entry.name): give each a name of its own.")
       }

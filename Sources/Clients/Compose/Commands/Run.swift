@@ -164,7 +164,7 @@ enum ComposeRunCommand {
         .wait(for: service.dependencies, by: service.name, among: replicas)
     }
     // The slug must be unique. A hash of the time and the arguments replaces Compose's random value.
-    let slug = SHA256.hex("\(project.name) \(service.name) \(call.session.now.rfc3339Nano) \(call.arguments)")
+    let slug = SHA256.hexDigest("\(project.name) \(service.name) \(call.session.now.rfc3339Nano) \(call.arguments)")
     let given = flags.stringValue("name")
     let separator = project.separator
     let name =

@@ -129,7 +129,7 @@ struct ProjectResourceProvisioner {
   }
 
   /// Returns the hash used to detect that a network's configuration has changed.
-  static func networkHash(_ network: JSON) -> String { SHA256.hex(network.goText) }
+  static func networkHash(_ network: JSON) -> String { SHA256.hexDigest(network.goText) }
 
   // MARK: Volumes
 
@@ -204,6 +204,6 @@ struct ProjectResourceProvisioner {
       fields.insert(.init("driver", "local"), at: place)
       volume = .object(fields)
     }
-    return SHA256.hex(volume.goText)
+    return SHA256.hexDigest(volume.goText)
   }
 }

@@ -64,7 +64,7 @@ struct ComposeFileMerger {
   /// here first.
   static func declaredProjectName(_ bytes: [UInt8], _ path: String) throws(CLIError) -> String? {
     do throws(YAMLError) {
-      guard let root = try YAMLStream.first(in: bytes) else { return nil }
+      guard let root = try YAMLStream.firstDocument(in: bytes) else { return nil }
       switch root.content {
       case .mapping(let pairs): return pairs.first { $0.key.text == "name" }?.value.text
       case .sequence: throw unmarshalError(root, "!!seq")
@@ -72,7 +72,7 @@ struct ComposeFileMerger {
       }
     } catch {
       // Compose words the error for a duplicate top-level key differently from that for a nested key.
-      let lines = SavedText(bytes).lines.map(\.text)
+      let lines = DecodedTextFile(bytes).lines.map(\.text)
       let line = error.line.flatMap { lines.indices.contains($0 - 1) ? lines[$0 - 1] : nil } ?? ""
       let isInside = error.message.includes("already defined") && line.first?.isWhitespace == true
       throw CLIError(isInside ? duplicateKeyMessage(error, in: path) : error.message)
@@ -240,7 +240,7 @@ struct ComposeResetTagCollector {
     case .mapping(let pairs):
       var kept: [YAMLNode.Pair] = []
       for var pair in pairs {
-        if let key = try? pair.key.scalar(), failure == nil, !key.isText {
+        if let key = try? pair.key.resolvedScalar(), failure == nil, !key.isText {
           let place = path.parts.isEmpty ? "at top level" : "in \(path)"
           failure = "non-string key \(place): \(pair.key.text ?? "")"
         }

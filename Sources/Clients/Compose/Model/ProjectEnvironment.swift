@@ -46,7 +46,7 @@ struct DotEnvParser {
     _ path: String, into values: inout SortedMap<String, String>, _ host: any CLIHost,
     known: @escaping (String) -> String?
   ) throws(CLIError) {
-    let saved = SavedText(try host.contents(of: path))
+    let saved = DecodedTextFile(try host.contents(of: path))
     // Real Compose fails on the first character of a UTF-16 file.
     if saved.encoding.isUTF16 { throw CLIError("line 1: unexpected character of UTF-16: save the file as UTF-8") }
     var reader = DotEnvParser(rest: saved.text[...], known: known)

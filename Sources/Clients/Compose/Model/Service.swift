@@ -69,7 +69,7 @@ struct ComposeProjectService: Sendable {
       json[field: "deploy"] = deploy
     }
     json = .object((json.fields ?? []).filter { !$0.key.hasPrefix("x-") })
-    return SHA256.hex(json.goText)
+    return SHA256.hexDigest(json.goText)
   }
 }
 

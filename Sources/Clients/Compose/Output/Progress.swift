@@ -125,7 +125,7 @@ class ComposeProgressDisplay {
     let (mark, colour) = markAndColour(entry.state, after: duration)
     let left = " \(coloured(mark, entry.state == .working ? "33" : colour)) \(text.padded(to: column)) "
     let shown = colour.isEmpty ? status : coloured(status, colour)
-    let time = "\(fixed(Double(duration.milliseconds) / 1000, 1))s "
+    let time = "\(formatFixedPoint(Double(duration.milliseconds) / 1000, 1))s "
     let used = 4 + max(column, displayWidth(text)) + displayWidth(status) + time.count
     return left + shown + String(repeating: " ", count: max(0, width - used)) + coloured(time, "34")
   }

@@ -35,7 +35,7 @@ struct BuildContextArchive {
     let root = cleanPath(host.absolute(folder))
     guard host.isFolder(root) else { throw CLIError("unable to prepare context: path \(folder.goQuoted) not found") }
     let file = try Self.resolvePath(ofDockerfile: named, root, host)
-    let rules = (try? host.readFile(root + "/.dockerignore")).map { SavedText($0).text }
+    let rules = (try? host.readFile(root + "/.dockerignore")).map { DecodedTextFile($0).text }
     var names = host.listDirectory(root)
     var archive = TarArchive()
     if file.hasPrefix(root + "/") {
@@ -43,14 +43,14 @@ struct BuildContextArchive {
     } else {
       // An outside Dockerfile gets a unique name and is added to `.dockerignore`, so that no `COPY` sees it.
       let text = file == "-" ? session.readAllInput() : try host.contents(of: file)
-      dockerfile = ".dockerfile." + SHA256.hex(root).prefix(20)
+      dockerfile = ".dockerfile." + SHA256.hexDigest(root).prefix(20)
       let extended = Array("\(rules ?? ".dockerignore")\n\(dockerfile)\n".utf8)
       archive.add(TarArchive.Item(path: dockerfile, kind: .file(text), mode: 0o600))
       archive.add(TarArchive.Item(path: ".dockerignore", kind: .file(extended), mode: 0o600))
       names.removeAll { $0 == ".dockerignore" }
     }
     // The engine needs both files, and leaves them out itself where they are ignored.
-    let ignored = rules.map { IgnoreFile($0) }
+    let ignored = rules.map { DockerIgnoreFile($0) }
     let kept = [dockerfile, ".dockerignore"]
     for name in names { try archive.addContextPath(name, under: root, without: ignored, keeping: kept, from: host) }
     bytes = archive.bytes
@@ -69,7 +69,7 @@ struct BuildContextArchive {
 extension TarArchive {
   /// Adds a path of the build context recursively, skipping what `.dockerignore` excludes.
   fileprivate mutating func addContextPath(
-    _ path: String, under root: String, without ignored: IgnoreFile?, keeping kept: [String], from host: any CLIHost
+    _ path: String, under root: String, without ignored: DockerIgnoreFile?, keeping kept: [String], from host: any CLIHost
   ) throws(CLIError) {
     let full = root + "/" + path
     let isOut = (ignored?.excludes(path) ?? false) && !kept.contains(path)

@@ -183,7 +183,7 @@ extension DaemonClient {
   /// Returns the mode of a path in a container, as Go `os.FileMode` bits.
   fileprivate func fetchPathMode(_ resource: String, _ path: String) throws(CLIError) -> Int64 {
     let answer = try send("HEAD", resource, ["path": path])
-    let stat = Base64.bytes(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
+    let stat = Base64.decode(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
     return (try? JSON.parse(stat))?["mode"].int ?? 0
   }
 }

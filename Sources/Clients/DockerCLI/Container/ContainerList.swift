@@ -102,7 +102,7 @@ package enum ContainerListCommand {
         ("ID", .string(isTruncated ? truncatedID(id) : id)), ("Names", .string(names.joined(separator: ","))),
         ("Image", .string(formatImageName(container, isTruncated))),
         ("Command", .string((isTruncated ? truncateWithEllipsis(command, 20) : command).goQuoted)),
-        ("CreatedAt", .string(goTime(created))), ("RunningFor", .string(formatAgeSince(created, now: now) + " ago")),
+        ("CreatedAt", .string(formatGoTime(created))), ("RunningFor", .string(formatAgeSince(created, now: now) + " ago")),
         ("Ports", .string(ContainerPortFormatter.formatPorts(container["Ports"].array ?? []))),
         ("State", .string(container["State"].string ?? "")), ("Status", .string(container["Status"].string ?? "")),
         ("Size", .string(whole > 0 ? "\(size) (virtual \(formatDecimalSize(Double(whole), digits: 3)))" : size)),

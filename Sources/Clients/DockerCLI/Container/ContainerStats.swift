@@ -57,7 +57,7 @@ package enum ContainerStatsCommand {
     let id = stats["id"].string ?? ""
     let name = String((stats["name"].string ?? "").drop { $0 == "/" })
     let (used, limit) = memoryUsage(stats)
-    func formatPercent(_ value: Double) -> GoValue { .string(fixed(value, 2) + "%") }
+    func formatPercent(_ value: Double) -> GoValue { .string(formatFixedPoint(value, 2) + "%") }
     func formatSizePair(_ a: Double, _ b: Double) -> GoValue {
       .string(formatDecimalSize(a, digits: 3) + " / " + formatDecimalSize(b, digits: 3))
     }

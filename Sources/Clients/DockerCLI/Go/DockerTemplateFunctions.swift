@@ -25,17 +25,17 @@ struct DockerTemplateFunctions: TemplateFunctions {
     case "title": return try transformText(call, capitalized)
     case "split":
       if isForHeaders { return call.arguments.first ?? .none }
-      _ = try call.exactly(2)
-      let text = try call.text()
-      let separator = try call.text(1)
+      _ = try call.requireArguments(2)
+      let text = try call.stringArgument()
+      let separator = try call.stringArgument(1)
       return .strings(separator.isEmpty ? text.map { String($0) } : text.splitKeepingEmpty(separatedBy: separator))
     case "join":
       if isForHeaders { return call.arguments.first ?? .none }
-      guard case .slice(.string, let list) = try call.exactly(2)[0] else { throw call.wrongType("[]string", at: 0) }
-      return .string((list ?? []).compactMap(\.string).joined(separator: try call.text(1)))
+      guard case .slice(.string, let list) = try call.requireArguments(2)[0] else { throw call.wrongTypeError("[]string", at: 0) }
+      return .string((list ?? []).compactMap(\.string).joined(separator: try call.stringArgument(1)))
     case "pad":
-      _ = try call.exactly(3)
-      let text = try call.text()
+      _ = try call.requireArguments(3)
+      let text = try call.stringArgument()
       let left = try call.nonNegativeInteger(1)
       let right = try call.nonNegativeInteger(2)
       if text.isEmpty { return .string("") }
@@ -43,8 +43,8 @@ struct DockerTemplateFunctions: TemplateFunctions {
       return .string(String(repeating: " ", count: left) + text + String(repeating: " ", count: right))
     default:
       if isForHeaders { return call.arguments.first ?? .none }
-      _ = try call.exactly(2)
-      let bytes = Array(try call.text().utf8.prefix(try call.nonNegativeInteger(1)))
+      _ = try call.requireArguments(2)
+      let bytes = Array(try call.stringArgument().utf8.prefix(try call.nonNegativeInteger(1)))
       return .string(String(decoding: bytes, as: UTF8.self))
     }
   }
@@ -53,7 +53,7 @@ struct DockerTemplateFunctions: TemplateFunctions {
     -> GoValue
   {
     _ = try call.singleArgument()
-    let text = try call.text()
+    let text = try call.stringArgument()
     return .string(isForHeaders ? text : change(text))
   }
 }
@@ -67,7 +67,7 @@ extension Template {
   /// Renders the template as a table header, for which string functions leave their argument unchanged.
   ///
   /// An error truncates the line at that point, because the real CLI ignores it.
-  func renderHeader(on value: GoValue) -> String { prefix(on: value, functions: DockerTemplateFunctions.headers) }
+  func renderHeader(on value: GoValue) -> String { partialOutput(on: value, functions: DockerTemplateFunctions.headers) }
 }
 
 /// Returns `text` with the first letter of each word in upper case.

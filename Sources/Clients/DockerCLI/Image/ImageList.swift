@@ -90,7 +90,7 @@ enum ImageListCommand {
           "CreatedSince",
           .string(created.unixNanoseconds <= 0 ? "N/A" : formatAgeSince(created, now: now) + " ago")
         ),
-        ("CreatedAt", .string(goTime(created))), ("Size", .string(formatDecimalSize(Double(size), digits: 3))),
+        ("CreatedAt", .string(formatGoTime(created))), ("Size", .string(formatDecimalSize(Double(size), digits: 3))),
         ("Containers", textOrNotAvailable(containers, String(containers))), ("VirtualSize", .string(formatDecimalSize(Double(size)))),
         ("SharedSize", textOrNotAvailable(shared, formatDecimalSize(Double(shared)))),
         (

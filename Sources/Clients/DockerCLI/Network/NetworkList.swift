@@ -42,7 +42,7 @@ enum NetworkListCommand {
         ("IPv4", .string(String(network["EnableIPv4"].bool ?? false))),
         ("IPv6", .string(String(network["EnableIPv6"].bool ?? false))),
         ("Internal", .string(String(network["Internal"].bool ?? false))), ("Labels", .string(joinedLabels(labels))),
-        ("CreatedAt", .string(goTime(parseGoTime(network["Created"].string ?? "")))),
+        ("CreatedAt", .string(formatGoTime(parseGoTime(network["Created"].string ?? "")))),
       ], labels: labels)
   }
 }

@@ -148,7 +148,7 @@ struct ServicePrettyPrinter {
       let pids = value["Pids"].integer
       if (cpus ?? 0) == 0, (memory ?? 0) == 0, (pids ?? 0) == 0 { return }
       out += " \(title):\n"
-      if let cpus, cpus > 0 { out += "  CPU:\t\t\(goFloat(Double(cpus) / 1e9))\n" }
+      if let cpus, cpus > 0 { out += "  CPU:\t\t\(formatGoFloat(Double(cpus) / 1e9))\n" }
       if let memory, memory > 0 { out += "  Memory:\t\(formatBinarySize(Double(memory)))\n" }
       if let pids, pids > 0 { out += "  PIDs:\t\t\(pids)\n" }
     }

@@ -12,9 +12,9 @@ struct ParsedStackFile {
 
   init(_ bytes: [UInt8]) throws(CLIError) {
     let node: YAMLNode?
-    do throws(YAMLError) { node = try YAMLStream.first(in: bytes) } catch { throw CLIError(error.message) }
+    do throws(YAMLError) { node = try YAMLStream.firstDocument(in: bytes) } catch { throw CLIError(error.message) }
     guard let node, case .mapping(let pairs) = node.content,
-      pairs.allSatisfy({ (try? $0.key.scalar()) == $0.key.text.map(YAMLScalar.text) })
+      pairs.allSatisfy({ (try? $0.key.resolvedScalar()) == $0.key.text.map(YAMLScalar.text) })
     else { throw CLIError("top-level object must be a mapping") }
     do throws(YAMLError) { root = try JSON(node) } catch { throw CLIError(error.message) }
     try scanScalars(in: node)
@@ -32,10 +32,10 @@ struct ParsedStackFile {
     case .sequence(let elements): for element in elements { try scanScalars(in: element) }
     case .mapping(let pairs): for pair in pairs { try scanScalars(in: pair.value) }
     case .scalar:
-      let scalar = try? node.scalar()
+      let scalar = try? node.resolvedScalar()
       if case .date(let text) = scalar { dates.append(text) }
       if case .double(let number) = scalar, !number.isFinite {
-        throw CLIError("json: unsupported value: \(goFloat(number))")
+        throw CLIError("json: unsupported value: \(formatGoFloat(number))")
       }
     }
   }

@@ -23,7 +23,7 @@ package enum ComposeValueNormalizer {
     switch json {
     case .string(let text): text
     case .null: ""
-    case .double(let number): goFloat(number)
+    case .double(let number): formatGoFloat(number)
     default: json.text
     }
   }

@@ -5,7 +5,7 @@ import YAML
 extension JSON {
   /// Parses the first document of a YAML file, as Docker does. An empty file is `null`.
   public init(yaml bytes: [UInt8]) throws(YAMLError) {
-    guard let document = try YAMLStream.first(in: bytes) else {
+    guard let document = try YAMLStream.firstDocument(in: bytes) else {
       self = .null
       return
     }
@@ -15,7 +15,7 @@ extension JSON {
   /// Converts a YAML node to JSON.
   package init(_ node: YAMLNode) throws(YAMLError) {
     switch node.content {
-    case .scalar: self = JSON(try node.scalar() ?? .null)
+    case .scalar: self = JSON(try node.resolvedScalar() ?? .null)
     case .sequence(let elements):
       var values: [JSON] = []
       for element in elements { values.append(try JSON(element)) }
@@ -39,7 +39,7 @@ extension JSON {
 
   /// Returns a mapping key as a string. Throws for other keys, such as numbers and booleans, which Docker rejects.
   private static func decodeMappingKey(_ node: YAMLNode) throws(YAMLError) -> String {
-    guard let scalar = try node.scalar() else {
+    guard let scalar = try node.resolvedScalar() else {
       // This is usually an unrendered template placeholder, such as `{{ NAME }}`.
       let problem = "invalid map key: \(try JSON(node).goSyntax)"
       throw YAMLError("yaml: \(problem)", problem: problem, line: node.line)

@@ -40,7 +40,7 @@ package enum YAMLWriter {
   private static func formatScalar(_ json: JSON) -> String {
     switch json {
     case .string(let text): quoteIfNeeded(text)
-    case .double(let number): goFloat(number)
+    case .double(let number): formatGoFloat(number)
     default: json.text
     }
   }

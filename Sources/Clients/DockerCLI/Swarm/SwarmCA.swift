@@ -87,7 +87,7 @@ enum SwarmCACommand {
       if isDone { return }
       let nodes = try engine.get("/nodes").array ?? []
       let root = cluster["TLSInfo"]["TrustRoot"].string ?? ""
-      progress.showStatus(digest, "sha256:" + SHA256.hex(root))
+      progress.showStatus(digest, "sha256:" + SHA256.hexDigest(root))
       let issuer = cluster["TLSInfo"]["CertIssuerPublicKey"]
       let subject = cluster["TLSInfo"]["CertIssuerSubject"]
       let issued = nodes.count {

@@ -223,7 +223,7 @@ enum ContextCommands {
         ? ["Endpoints": ["docker": ["Host": .string(session.defaultAddress), "SkipTLSVerify": false]]]
         : try loadExistingContext(name, session)
       let folder = isDefault ? "<IN MEMORY>" : session.configFolder + "/contexts"
-      let id = SHA256.hex(name)
+      let id = SHA256.hexDigest(name)
       let document: JSON = [
         "Name": .string(name), "Metadata": record["Metadata"].isNull ? [:] : record["Metadata"],
         "Endpoints": record["Endpoints"], "TLSMaterial": [:],

@@ -16,7 +16,7 @@ struct DockerContextStore {
   }
 
   /// Returns the path of a context's `meta.json`.
-  func metadataPath(of name: String) -> String { session.configFolder + "/contexts/meta/\(SHA256.hex(name))/meta.json" }
+  func metadataPath(of name: String) -> String { session.configFolder + "/contexts/meta/\(SHA256.hexDigest(name))/meta.json" }
 
   /// Returns a context's metadata, or nil if the context does not exist.
   func loadMetadata(of name: String) -> JSON? {
@@ -44,7 +44,7 @@ struct DockerContextStore {
   func remove(_ name: String) throws(CLIError) {
     if session.settings["currentContext"].string == name { try setCurrentContext("default") }
     for kind in ["meta", "tls"] {
-      let path = session.configFolder + "/contexts/\(kind)/\(SHA256.hex(name))"
+      let path = session.configFolder + "/contexts/\(kind)/\(SHA256.hexDigest(name))"
       do throws(HostFileError) { try session.host.remove(path) } catch {
         throw CLIError("failed to remove context \(name): remove \(path): \(error.reason)")
       }

@@ -30,7 +30,7 @@ package func truncatedID(_ id: String) -> String {
 package func capitalizedWord(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst().lowercased() }
 
 /// Formats a date as `inspect --pretty` does: `2026-11-21 03:05:54.384870186 +0000 utc`.
-package func formatPrettyDate(_ date: Timestamp?) -> String { goTime(date).lowercased() }
+package func formatPrettyDate(_ date: Timestamp?) -> String { formatGoTime(date).lowercased() }
 
 /// Converts `key=value` strings to a map. A string without `=` has an empty value.
 package func parseKeyValuePairs(_ words: [String]) -> SortedMap<String, String> {

@@ -44,16 +44,16 @@ package func formatSignificantDigits(_ value: Double, _ digits: Int) -> String {
     rest *= 10
     exponent -= 1
   }
-  var text = fixed(value.magnitude, max(0, digits - 1 - exponent))
+  var text = formatFixedPoint(value.magnitude, max(0, digits - 1 - exponent))
   let whole = text.prefix { $0 != "." }.count
   if exponent >= 0, whole > exponent + 1 {
     exponent += 1
-    text = fixed(value.magnitude, max(0, digits - 1 - exponent))
+    text = formatFixedPoint(value.magnitude, max(0, digits - 1 - exponent))
   }
   if exponent >= digits || exponent < -4 {
     var scale = 1.0
     for _ in 0..<abs(exponent) { scale *= 10 }
-    let mantissa = fixed(exponent < 0 ? value.magnitude * scale : value.magnitude / scale, digits - 1)
+    let mantissa = formatFixedPoint(exponent < 0 ? value.magnitude * scale : value.magnitude / scale, digits - 1)
     let power = abs(exponent)
     return "\(sign)\(trimmingTrailingZeros(mantissa))e\(exponent < 0 ? "-" : "+")\(power < 10 ? "0" : "")\(power)"
   }

@@ -156,7 +156,7 @@ package final class CLISession {
   /// The contents of `config.json`, or an empty object if it is missing or invalid.
   package lazy var settings: JSON = {
     guard let bytes = try? host.readFile(configFolder + "/config.json") else { return .object([]) }
-    return (try? JSON.parse(Array(SavedText(bytes).text.utf8))) ?? .object([])
+    return (try? JSON.parse(Array(DecodedTextFile(bytes).text.utf8))) ?? .object([])
   }()
 
   /// Writes `config.json`. The file keeps its permissions, and stays a symbolic link if it is one.

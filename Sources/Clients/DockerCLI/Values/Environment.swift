@@ -24,7 +24,7 @@ package enum EnvVariableReader {
     func invalidFileError(_ reason: String) -> CLIError { CLIError("invalid env file (\(path)): \(reason)") }
     if host.isFolder(host.absolute(path)) { throw invalidFileError("read \(path): is a directory") }
     let bytes = try host.contents(of: path)
-    let saved = SavedText(bytes)
+    let saved = DecodedTextFile(bytes)
     if let number = saved.encoding.isUTF16 ? 1 : saved.firstGuessedLine {
       let line =
         saved.encoding.isUTF16 ? Array(bytes.prefix { $0 != UInt8(ascii: "\n") }) : saved.lines[number - 1].bytes

@@ -30,7 +30,7 @@ enum SCPLocation {
     case .there(let home, let path):
       let archive = "\(try home.inventory.containerAPIPath(of: home.machine))/archive"
       guard let answer = try home.inventory.engine.head(archive, ["path": path]) else { return nil }
-      let facts = Base64.bytes(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
+      let facts = Base64.decode(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
       // The highest bit of Go's `os.FileMode` marks a directory.
       return ((try? JSON.parse(facts))?["mode"].int ?? 0) & 1 << 31 != 0
     }

@@ -182,7 +182,7 @@ private enum PrivilegesNormalizer {
     if knowsNewFields, let seccomp = try fields.nestedObject("Seccomp", "SeccompOpts") {
       var options = [JSON.Field("Mode", .string(try seccomp.decodeString("Mode")))]
       if let profile = try seccomp.decodeBase64("Profile") {
-        options.append(JSON.Field("Profile", .string(Base64.text(profile))))
+        options.append(JSON.Field("Profile", .string(Base64.encode(profile))))
       }
       entries.append(JSON.Field("Seccomp", .object(options)))
     }

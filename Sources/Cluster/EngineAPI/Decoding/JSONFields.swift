@@ -159,7 +159,7 @@ struct JSONObjectDecoder {
     if value.isNull { return nil }
     guard let text = value.string else { throw typeMismatchError(key, value, "[]uint8") }
     do throws(Base64.CorruptInputError) {
-      return try Base64.strictBytes(text)
+      return try Base64.decodeStrictly(text)
     } catch {
       throw .malformed(
         "invalid JSON: json: cannot unmarshal string into Go struct field \(path).\(key) of type []uint8: "

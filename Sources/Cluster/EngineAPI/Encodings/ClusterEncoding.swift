@@ -44,7 +44,7 @@ extension JSONWriter {
     object("Dispatcher") { $0.writeUnlessZero("HeartbeatPeriod", spec.heartbeatPeriod ?? .zero) }
     object("CAConfig") { writer in
       writer.writeUnlessZero("NodeCertExpiry", spec.nodeCertExpiry ?? .zero)
-      if !spec.externalCAs.isEmpty { writer.field("ExternalCAs") { $0.raw(spec.externalCAs) } }
+      if !spec.externalCAs.isEmpty { writer.field("ExternalCAs") { $0.writeRaw(spec.externalCAs) } }
       writer.writeUnlessZero("ForceRotate", spec.forceRotate)
     }
     object("TaskDefaults") { $0.writeIfPresent("LogDriver", spec.taskLogDriver) { $0.writeDriver($1) } }

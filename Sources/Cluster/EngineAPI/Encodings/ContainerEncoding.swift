@@ -221,7 +221,7 @@ extension JSONWriter {
       field("Source", "/var/lib/docker/volumes/\(mount.source)/_data")
     } else if mount.kind == .image {
       field("Name", mount.source)
-      field("Source", "/var/lib/docker/overlay2/\(SHA256.hex(mount.source))/merged")
+      field("Source", "/var/lib/docker/overlay2/\(SHA256.hexDigest(mount.source))/merged")
     } else {
       field("Source", mount.source)
     }

@@ -77,7 +77,7 @@ extension JSONWriter {
 
   /// Writes the storage paths of a container or image. They are derived from the ID and do not exist.
   mutating func writeGraphDriver(_ id: String, isContainer: Bool) {
-    let root = "/var/lib/docker/overlay2/\(SHA256.hex("layer \(id)"))"
+    let root = "/var/lib/docker/overlay2/\(SHA256.hexDigest("layer \(id)"))"
     object("Data") { writer in
       if isContainer {
         writer.field("ID", id)
@@ -176,7 +176,7 @@ extension JSONWriter {
       seen = text
       let bindings = bound[text] ?? []
       field(named: text) { writer in
-        if bindings.isEmpty { return writer.raw("null") }
+        if bindings.isEmpty { return writer.writeRaw("null") }
         writer.array { writer in
           for binding in bindings {
             writer.object { $0.writePortBinding(binding.address.description, String(binding.hostPort)) }

@@ -14,7 +14,7 @@ extension JSONWriter {
     writeUnlessEmpty("Dir", spec.dir)
     writeUnlessEmpty("User", spec.user)
     writeUnlessEmpty("Groups", spec.groups)
-    if !spec.privileges.isEmpty { field("Privileges") { $0.raw(spec.privileges) } }
+    if !spec.privileges.isEmpty { field("Privileges") { $0.writeRaw(spec.privileges) } }
     if let initProcess = spec.initProcess { field("Init", initProcess) }
     writeUnlessEmpty("StopSignal", spec.stopSignal)
     writeIfTrue("TTY", spec.tty)

@@ -156,7 +156,7 @@ extension JSONWriter {
     if !mount.propagation.isEmpty || !details.switches.isEmpty {
       object("BindOptions") { writer in
         writer.writeUnlessEmpty("Propagation", mount.propagation)
-        for name in details.switches { writer.field(named: name) { $0.raw("true") } }
+        for name in details.switches { writer.field(named: name) { $0.writeRaw("true") } }
       }
     }
     if mount.kind == .image, !details.subpath.isEmpty {

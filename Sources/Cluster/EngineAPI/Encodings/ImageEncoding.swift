@@ -101,7 +101,7 @@ extension JSONWriter {
       writer.object("Metadata") { $0.writeDateOrZeroTime("LastTagTime", view.taggedAt) }
       // Older API versions also get unused container fields. Docker builds this object from a map, so keys are sorted.
       writer.field("Config") { writer in
-        writer.sortedObject { writer in
+        writer.writeSortedObject { writer in
           writer.writeImageConfig(view)
           if version < APIVersion("1.50") { writer.writeContainerFields() }
         }

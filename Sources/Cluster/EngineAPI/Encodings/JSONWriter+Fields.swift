@@ -47,7 +47,7 @@ extension JSONWriter {
   mutating func object(_ key: StaticString, _ write: (inout JSONWriter) -> Void) { field(key) { $0.object(write) } }
   /// Writes a `Float` field in the shortest form that parses back to the same value.
   mutating func field(_ key: StaticString, _ value: Float) {
-    if let whole = Int64(exactly: value) { field(key, whole) } else { field(key) { $0.raw(value.description) } }
+    if let whole = Int64(exactly: value) { field(key, whole) } else { field(key) { $0.writeRaw(value.description) } }
   }
   /// Writes a swarm object version as `{"Index": n}`, or `{}` for 0.
   mutating func writeVersion(_ key: StaticString, _ index: UInt64) {

@@ -49,8 +49,8 @@ extension JSONWriter {
   /// Writes `TLSInfo`: the trust root and the issuer of the certificate.
   mutating func writeTLSInfo(_ trust: TrustInfo) {
     writeUnlessEmpty("TrustRoot", trust.trustRoot)
-    writeUnlessEmpty("CertIssuerSubject", Base64.text(trust.issuerSubject))
-    writeUnlessEmpty("CertIssuerPublicKey", Base64.text(trust.issuerPublicKey))
+    writeUnlessEmpty("CertIssuerSubject", Base64.encode(trust.issuerSubject))
+    writeUnlessEmpty("CertIssuerPublicKey", Base64.encode(trust.issuerPublicKey))
   }
 
   /// Writes CPU, memory, PID and generic resources.

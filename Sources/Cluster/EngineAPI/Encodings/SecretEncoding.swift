@@ -21,7 +21,7 @@ extension JSONWriter {
       writer.writeIDAndMeta(config.id, config.meta)
       writer.object("Spec") { writer in
         writer.writeAnnotations(config.annotations)
-        writer.writeUnlessEmpty("Data", Base64.text(config.data))
+        writer.writeUnlessEmpty("Data", Base64.encode(config.data))
         writer.writeIfPresent("Templating", config.templating) { $0.writeDriver($1) }
       }
     }

@@ -362,7 +362,7 @@ extension JSONWriter {
     }
     guard let summary = info.summary else {
       // A manager that cannot reach the control API shows Go's zero value of a cluster.
-      if info.isManager { field("Cluster") { $0.raw(EngineSwarmInfo.noCluster) } }
+      if info.isManager { field("Cluster") { $0.writeRaw(EngineSwarmInfo.noCluster) } }
       return
     }
     writeUnlessZero("Nodes", Int64(summary.nodes))

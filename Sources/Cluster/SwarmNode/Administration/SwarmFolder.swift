@@ -56,7 +56,7 @@ extension SwarmNode {
 
   var editedPaths: [String] { disk.records(Self.editsFile).map { String(decoding: $0, as: UTF8.self) } }
 
-  public var hasFolderEdits: Bool { disk.count(Self.editsFile) > 0 }
+  public var hasFolderEdits: Bool { disk.recordCount(Self.editsFile) > 0 }
 
   /// The machine's files as a shell sees them, including the swarm directory.
   public var filesForShell: FileTree { addingSwarmFolder(to: engine.filesForShell) }
@@ -150,7 +150,7 @@ extension SwarmNode {
 
   func swarmFileContents(of path: String, _ identity: NodeIdentity) -> [UInt8]? {
     if let name = SwarmDirectoryLayout.recordFiles[path] {
-      return disk.count(name) > 0 || name == Self.tasksFile ? SwarmDirectoryLayout.encodeRecordFile(of: disk.records(name)) : nil
+      return disk.recordCount(name) > 0 || name == Self.tasksFile ? SwarmDirectoryLayout.encodeRecordFile(of: disk.records(name)) : nil
     }
     if path == SwarmDirectoryLayout.rootCertificate { return Array(identity.trust.trustRoot.utf8) }
     let document: JSON =

@@ -12,21 +12,21 @@ struct FaultEventBuilder {
   func events(since before: [ActiveFault]) -> [TimelineEvent] {
     let now = world.faults.active
     let ended = before.filter { !now.contains($0) }.map { active in
-      TimelineEvent(.repair, endMessage(of: active.fault), about: names(active.fault.hosts))
+      TimelineEvent(.repair, endMessage(of: active.fault), about: hostnames(active.fault.hosts))
     }
     let begun = now.filter { !before.contains($0) }.map { active in
       let off = active.fault.downedHost.map { [$0] } ?? []
       return TimelineEvent(
-        .failure, startMessage(of: active.fault), about: names(active.fault.hosts),
-        keys: [.init(.fault, active.id)] + names(off).map { .init(.off, $0) })
+        .failure, startMessage(of: active.fault), about: hostnames(active.fault.hosts),
+        keys: [.init(.fault, active.id)] + hostnames(off).map { .init(.off, $0) })
     }
     return ended + begun
   }
 
-  private func names(_ hosts: [HostID]) -> [String] { hosts.map(world.name) }
+  private func hostnames(_ hosts: [HostID]) -> [String] { hosts.map(world.name) }
 
   private func startMessage(of fault: Fault) -> String {
-    let nodes = names(fault.hosts).englishList
+    let nodes = hostnames(fault.hosts).englishList
     return switch fault {
     case .kill: "\(nodes) is killed, and its containers with it."
     case .powerCut: "\(nodes) loses power, without a word to anybody."
@@ -48,7 +48,7 @@ struct FaultEventBuilder {
     case .cut: "The cable of \(nodes) is pulled. Its containers go on running."
     case .block: "Nothing passes between \(nodes) any more."
     case .partition(let some, let others):
-      "The network splits: \(names(some).englishList) on one side, \(names(others).englishList) on the other."
+      "The network splits: \(hostnames(some).englishList) on one side, \(hostnames(others).englishList) on the other."
     case .blockPort(_, let port, let transport):
       "Port \(port)\(transport.map { "/" + $0.name } ?? "") of \(nodes) is blocked."
     case .slow(_, let delay): "The cable of \(nodes) becomes slow: \(delay) more each way."
@@ -58,7 +58,7 @@ struct FaultEventBuilder {
   }
 
   private func endMessage(of fault: Fault) -> String {
-    let nodes = names(fault.hosts).englishList
+    let nodes = hostnames(fault.hosts).englishList
     return switch fault {
     case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host):
       world.isPresent(host) ? "\(nodes) starts again." : "\(nodes) is taken out of the lab."

@@ -8,7 +8,7 @@ import World
 
 /// Generates timeline events for tasks: why each was created, where it was placed and how it ended.
 extension StoreEventBuilder {
-  private typealias Reason = (words: String, causes: [TimelineEvent.Key])
+  private typealias ReplacementReason = (words: String, causes: [TimelineEvent.Key])
 
   func taskEvents(tasks changes: [(old: SwarmTask?, new: SwarmTask?)]) -> [TimelineEvent] {
     let changes = changes.compactMap { was, task in task.map { (was: was, task: $0) } }
@@ -18,17 +18,17 @@ extension StoreEventBuilder {
     let steps = changes.flatMap { was, task in
       (was.map { self.changeEvents(of: task, from: $0) } ?? []).addingSubjects(["\(task.id)"])
     }
-    return steps + made.flatMap { [creationEvent(of: $0, after: holders[label($0)])].addingSubjects(["\($0.id)"]) }
+    return steps + made.flatMap { [creationEvent(of: $0, after: holders[taskLabel($0)])].addingSubjects(["\($0.id)"]) }
   }
 
-  private func label(_ task: SwarmTask) -> String { task.label(on: task.nodeID.map(name)) }
+  private func taskLabel(_ task: SwarmTask) -> String { task.label(on: task.nodeID.map(nodeName)) }
 
   /// Returns the tasks that previously occupied the slots of these tasks' services, by task label.
   private func previousTasks(ofSlotsLike made: [SwarmTask]) -> SortedMap<String, SwarmTask> {
     var holders = SortedMap<String, SwarmTask>()
     for service in Set(made.compactMap(\.serviceID)).sorted() {
       let wanted = old.tasks(of: service).map(\.value).filter { $0.desiredState <= .complete }
-      for task in wanted.sorted(by: { $0.meta.createdAt < $1.meta.createdAt }) { holders[label(task)] = task }
+      for task in wanted.sorted(by: { $0.meta.createdAt < $1.meta.createdAt }) { holders[taskLabel(task)] = task }
     }
     return holders
   }
@@ -37,21 +37,21 @@ extension StoreEventBuilder {
     guard let holder else {
       let words = task.serviceSpec.value.mode.isGlobal ? "wants one on each node" : "needs one more"
       return TimelineEvent(
-        .detail, "The orchestrator makes the task \(label(task)): the service \(words).",
+        .detail, "The orchestrator makes the task \(taskLabel(task)): the service \(words).",
         because: task.serviceID.map { [.init(.size, $0)] } ?? [])
     }
     let reason = reason(toReplace: new.tasks[holder.id]?.value ?? holder)
     return TimelineEvent(
-      .news, "The orchestrator makes a new \(label(task)), because \(reason.words).", because: reason.causes)
+      .news, "The orchestrator makes a new \(taskLabel(task)), because \(reason.words).", because: reason.causes)
   }
 
-  private func reason(toReplace task: SwarmTask) -> Reason {
+  private func reason(toReplace task: SwarmTask) -> ReplacementReason {
     if task.status.state.isTerminal { return ("the last one has ended", [.init(.end, task.id)]) }
     guard let id = task.serviceID else { return ("it is not needed", []) }
     guard let service = new.services[id]?.value else { return ("its service is gone", [.init(.size, id)]) }
     if let member = task.nodeID {
       let node = new.nodes[member]?.value
-      let name = name(member)
+      let name = nodeName(member)
       if node?.spec.availability == .drain { return ("\(name) is drained", [.init(.availability, name)]) }
       if node?.isInvalid ?? true { return ("\(name) is \(node == nil ? "gone" : "Down")", [.init(.down, name)]) }
     }
@@ -61,7 +61,7 @@ extension StoreEventBuilder {
   }
 
   private func changeEvents(of task: SwarmTask, from was: SwarmTask) -> [TimelineEvent] {
-    let node = task.nodeID.map(name) ?? ""
+    let node = task.nodeID.map(nodeName) ?? ""
     var result: [TimelineEvent] = []
     if was.nodeID == nil, task.nodeID != nil {
       let preferences = task.spec.placement?.preferences ?? []
@@ -69,25 +69,25 @@ extension StoreEventBuilder {
       result.append(
         TimelineEvent(
           .detail,
-          "The scheduler places \(label(task)) on \(node). Among the nodes that fit, it \(rule)prefers those with the "
+          "The scheduler places \(taskLabel(task)) on \(node). Among the nodes that fit, it \(rule)prefers those with the "
             + "fewest tasks of the service."))
     }
     if task.isStuck, task.status.error != was.status.error {
-      result.append(TimelineEvent(.news, "\(label(task)) stays pending: \(task.status.error)."))
+      result.append(TimelineEvent(.news, "\(taskLabel(task)) stays pending: \(task.status.error)."))
     }
     if task.status.state != was.status.state, let step = stateEvent(of: task, from: was, on: node) {
       result.append(step)
     }
     if was.desiredState <= .complete, task.desiredState > .complete, !task.status.state.isTerminal {
       let reason = reason(toReplace: task)
-      let text = "\(label(task))\(node.isEmpty ? "" : " on \(node)") is to stop, because \(reason.words)."
+      let text = "\(taskLabel(task))\(node.isEmpty ? "" : " on \(node)") is to stop, because \(reason.words)."
       result.append(TimelineEvent(.detail, text, about: node.isEmpty ? [] : [node], because: reason.causes))
     }
     return result
   }
 
   private func stateEvent(of task: SwarmTask, from was: SwarmTask, on node: String) -> TimelineEvent? {
-    let label = label(task)
+    let label = taskLabel(task)
     let end = [TimelineEvent.Key(.end, task.id)]
     let outage = host(of: task).flatMap { roster.outages[$0] }.map { $0 >= was.status.timestamp } ?? false
     let restart = outage && was.status.state >= .starting ? [TimelineEvent.Key(.off, node)] : []

@@ -21,14 +21,14 @@ struct StoreEventBuilder {
       + taskEvents(tasks: new.tasks.differences(from: old.tasks))
   }
 
-  func name(_ member: NodeID) -> String { roster.name(of: member, in: new.nodes.contains(member) ? new : old, world) }
+  func nodeName(_ member: NodeID) -> String { roster.name(of: member, in: new.nodes.contains(member) ? new : old, world) }
 
   // MARK: Nodes
 
   private func nodeEvents(_ was: Node?, _ node: Node?) -> [TimelineEvent] {
     // A node without a description has no name to show yet.
     guard let known = node ?? was, known.description != nil else { return [] }
-    let name = name(known.id)
+    let name = nodeName(known.id)
     guard let node else {
       return [TimelineEvent(.news, "\(name) is removed from the swarm.", about: [name], keys: [.init(.down, name)])]
     }

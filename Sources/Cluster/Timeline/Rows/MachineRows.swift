@@ -9,7 +9,7 @@ import SwarmStore
 import World
 
 /// Builds the dashboard's rows for the actual state of machines and faults, which may differ from the swarm's view.
-struct MachineRows {
+struct MachineRowBuilder {
   let world: World
   let roster: MembershipCache
 
@@ -20,7 +20,7 @@ struct MachineRows {
       "number": .of(host.index), "address": .of(world.plan.nodes[host.index].ip), "up": .bool(node.isUp),
       "frozen": .bool(world.isFrozen(host)), "swarm": .of(node.localState.word),
       "member": .of(node.nodeID?.description),
-      "raft": raft(of: node), "containers": .array(running.map(row)),
+      "raft": raftStatusJSON(of: node), "containers": .array(running.map(row)),
     ]
   }
 
@@ -31,7 +31,7 @@ struct MachineRows {
     ]
   }
 
-  private func raft(of node: SwarmNode) -> JSON {
+  private func raftStatusJSON(of node: SwarmNode) -> JSON {
     guard let status = node.raftStatus, let store = node.store else { return .null }
     let members = node.raftMembers
     func name(_ member: NodeID) -> String { roster.name(of: member, in: store, world) }

@@ -14,7 +14,7 @@ package struct PlacementObstacle {
 }
 
 /// Explains why tasks are pending. Docker only counts the unsuitable nodes; this names each node and its reason.
-extension SwarmRows {
+extension SwarmRowBuilder {
   /// Adds a row with the placement obstacles for each service that has an unschedulable task.
   func addObstacles(to rows: inout SortedMap<String, JSON>) {
     var stuck = SortedMap<ServiceID, SwarmTask>()
@@ -22,13 +22,13 @@ extension SwarmRows {
       if let service = task.value.serviceID { stuck[service] = task.value }
     }
     if stuck.isEmpty { return }
-    for (service, found) in zip(stuck.keys, obstacles(to: Array(stuck.values))) {
+    for (service, found) in zip(stuck.keys, placementObstacles(to: Array(stuck.values))) {
       rows[service.description] = ["reasons": .of(found.map(\.message))]
     }
   }
 
   /// Returns the placement obstacles for each task.
-  package func obstacles(to tasks: [SwarmTask]) -> [[PlacementObstacle]] {
+  package func placementObstacles(to tasks: [SwarmTask]) -> [[PlacementObstacle]] {
     // A separate scheduler instance applies the same filters as the leader's scheduler.
     var scheduler = Scheduler()
     var rng = SeededRNG(seed: 0, label: "obstacles")
@@ -44,7 +44,7 @@ extension SwarmRows {
       }
       return groups.map { object, group in
         var obstacle = group.obstacle
-        let names = obstacle.nodes.map { name($0.id) }.sorted()
+        let names = obstacle.nodes.map { nodeName($0.id) }.sorted()
         obstacle.message =
           "\(names.count) node\(names.count == 1 ? "" : "s") \(group.verb) \(object): \(names.englishList)."
         return obstacle
@@ -72,7 +72,7 @@ extension SwarmRows {
   }
 
   /// Returns a node's unreserved CPU and memory, ignoring the reservations of one service.
-  package func unreserved(on node: Node, besides service: ServiceID? = nil) -> Resources {
+  package func unreservedResources(on node: Node, besides service: ServiceID? = nil) -> Resources {
     var free = node.description?.resources ?? Resources()
     for task in store.tasks(on: node.id).map(\.value) where !task.status.state.isTerminal {
       guard task.serviceID != service, let reserved = task.spec.resources?.reservations else { continue }
@@ -84,7 +84,7 @@ extension SwarmRows {
 
   private func missingResources(on node: Node, for task: SwarmTask) -> [String] {
     let wanted = task.spec.resources?.reservations ?? Resources()
-    let free = unreserved(on: node)
+    let free = unreservedResources(on: node)
     let missing =
       (wanted.nanoCPUs > max(0, free.nanoCPUs) ? ["\(Double(wanted.nanoCPUs) / 1e9) CPUs"] : [])
       + (wanted.memoryBytes > max(0, free.memoryBytes) ? ["\(wanted.memoryBytes >> 20) MiB of memory"] : [])

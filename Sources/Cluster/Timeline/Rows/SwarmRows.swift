@@ -9,13 +9,13 @@ import World
 
 /// Builds the dashboard's rows from a swarm's store. Secrets, configs, tokens and environment variables are omitted,
 /// because users share recordings.
-package struct SwarmRows {
+package struct SwarmRowBuilder {
   package let store: Store
   package let world: World
   let roster: MembershipCache
 
   /// Calls `set` with the row of each object that differs from another store, or with nil for a removed object.
-  func changes(since other: Store, _ set: (DashboardScene.Kind, String, JSON?) -> Void) {
+  func forEachChangedRow(since other: Store, _ set: (DashboardScene.Kind, String, JSON?) -> Void) {
     func compare<Key, Object: StoreObject>(
       _ kind: DashboardScene.Kind, _ table: (Store) -> SortedMap<Key, Shared<Object>>, _ row: (Object) -> JSON?
     ) {
@@ -23,17 +23,17 @@ package struct SwarmRows {
         if let id = (new ?? old)?.id { set(kind, "\(id)", new.flatMap(row)) }
       }
     }
-    compare(.members, \.nodes, row)
-    compare(.services, \.services, row)
-    compare(.tasks, \.tasks, row)
-    compare(.networks, \.networks, row)
+    compare(.members, \.nodes, makeRow)
+    compare(.services, \.services, makeRow)
+    compare(.tasks, \.tasks, makeRow)
+    compare(.networks, \.networks, makeRow)
   }
 
   /// Adds rows for the objects that differ in a manager's own store from the committed state.
   func addDivergentRows(of host: HostID, to beliefs: inout SortedMap<String, JSON>) {
     guard let own = world[host].store else { return }
     let manager = world.name(of: host)
-    SwarmRows(store: own, world: world, roster: roster).changes(since: store) { kind, id, row in
+    SwarmRowBuilder(store: own, world: world, roster: roster).forEachChangedRow(since: store) { kind, id, row in
       beliefs["\(manager)/\(id)"] = [
         "manager": .of(manager), "kind": .of(kind.rawValue), "of": .of(id), "row": row ?? .null,
       ]
@@ -42,18 +42,18 @@ package struct SwarmRows {
 
   package func host(of member: NodeID) -> HostID? { roster.host(of: member, in: store, world) }
 
-  package func name(_ member: NodeID) -> String { roster.name(of: member, in: store, world) }
+  package func nodeName(_ member: NodeID) -> String { roster.name(of: member, in: store, world) }
 
-  private func row(_ node: Node) -> JSON? {
+  private func makeRow(_ node: Node) -> JSON? {
     [
-      "node": .of(name(node.id)), "hostname": .of(node.hostname), "role": .of(node.role.word),
+      "node": .of(nodeName(node.id)), "hostname": .of(node.hostname), "role": .of(node.role.word),
       "status": .of(node.status.state.word),
       "availability": .of(node.spec.availability.word), "labels": .of(node.spec.annotations.labels),
-      "resources": row(node.description?.resources), "created": .of(node.meta.createdAt),
+      "resources": resourcesJSON(node.description?.resources), "created": .of(node.meta.createdAt),
     ]
   }
 
-  private func row(_ service: Service) -> JSON? {
+  private func makeRow(_ service: Service) -> JSON? {
     let spec = service.spec.value
     let ports = service.endpoint?.ports.map { port -> JSON in
       [
@@ -74,18 +74,18 @@ package struct SwarmRows {
     ]
   }
 
-  private func row(_ task: SwarmTask) -> JSON? {
+  private func makeRow(_ task: SwarmTask) -> JSON? {
     guard let service = task.serviceID else { return nil }
-    let node = task.nodeID.map(name)
+    let node = task.nodeID.map(nodeName)
     return [
       "name": .of(task.label(on: node)), "service": .of(service.description), "node": .of(node),
       "state": .of(task.status.state.word), "desired": .of(task.desiredState.word), "error": .of(task.status.error),
       "image": .of(task.spec.image), "template": .of(task.spec.fingerprint),
-      "reserved": row(task.spec.resources?.reservations), "created": .of(task.meta.createdAt),
+      "reserved": resourcesJSON(task.spec.resources?.reservations), "created": .of(task.meta.createdAt),
     ]
   }
 
-  private func row(_ network: Network) -> JSON? {
+  private func makeRow(_ network: Network) -> JSON? {
     if network.isPredefined { return nil }
     return [
       "name": .of(network.spec.annotations.name), "ingress": .bool(network.spec.isIngress),
@@ -93,7 +93,7 @@ package struct SwarmRows {
     ]
   }
 
-  private func row(_ resources: Resources?) -> JSON {
+  private func resourcesJSON(_ resources: Resources?) -> JSON {
     resources.map { ["cpus": .double(Double($0.nanoCPUs) / 1e9), "memory": .of($0.memoryBytes)] } ?? .null
   }
 }

@@ -4,7 +4,7 @@ import SimKernel
 
 /// Simulates `firewall-cmd` for the zone `public` and the sources of the zone `trusted`. Source: firewalld 1.3.
 extension World {
-  mutating func firewallCmd(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  mutating func runFirewallCmd(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
     let host = command.host
     let tool = FirewallTool.firewalld
     // A fault that closes a port makes firewalld appear to be running.
@@ -15,7 +15,7 @@ extension World {
       return NodeCommandReply(output: runs ? "running\n" : "not running\n", code: runs ? 0 : 252)
     }
     if !runs {
-      throw command.failure("FirewallD is not running\nswarmlab: `systemctl start firewalld` starts it", code: 252)
+      throw command.failureReply("FirewallD is not running\nswarmlab: `systemctl start firewalld` starts it", code: 252)
     }
     var options: [(name: String, value: String)] = []
     for word in command.arguments {
@@ -28,8 +28,8 @@ extension World {
     let isPermanent = options.contains { $0.name == "--permanent" }
     let zone = options.last { $0.name == "--zone" }?.value ?? "public"
     let actions = options.filter { !["--permanent", "--zone"].contains($0.name) }
-    if actions.isEmpty { throw command.failure("firewall-cmd: No option specified.", code: 2) }
-    var rules = rules(at: isPermanent ? tool.permanentPath : tool.activePath, on: host)
+    if actions.isEmpty { throw command.failureReply("firewall-cmd: No option specified.", code: 2) }
+    var rules = readFirewallRules(at: isPermanent ? tool.permanentPath : tool.activePath, on: host)
     var added = [FirewallRule]()
     var reply = NodeCommandReply(output: "success\n")
     for (name, value) in actions {
@@ -37,12 +37,12 @@ extension World {
       case "--reload", "--complete-reload":
         reloadFirewall(tool, on: host)
         return reply
-      case "--runtime-to-permanent": save(rules, at: tool.permanentPath, on: host)
+      case "--runtime-to-permanent": saveFirewallRules(rules, at: tool.permanentPath, on: host)
       case "--get-default-zone": return NodeCommandReply(output: "public\n")
       case "--list-ports", "--list-services", "--list-sources", "--list-all":
-        return NodeCommandReply(output: Self.listing(String(name.dropFirst(7)), of: rules))
+        return NodeCommandReply(output: Self.formatFirewalldRules(String(name.dropFirst(7)), of: rules))
       default:
-        let rule = try Self.rule(name, value, in: zone, command)
+        let rule = try Self.parseFirewalldRule(name, value, in: zone, command)
         let isThere = rules.contains(rule)
         if name.hasPrefix("--query") {
           return NodeCommandReply(output: isThere ? "yes\n" : "no\n", code: isThere ? 0 : 1)
@@ -58,21 +58,21 @@ extension World {
       }
     }
     if isPermanent {
-      save(rules, at: tool.permanentPath, on: host)
+      saveFirewallRules(rules, at: tool.permanentPath, on: host)
     } else {
-      activate(rules, of: tool, on: host, opening: added)
+      activateFirewallRules(rules, of: tool, on: host, opening: added)
     }
     return reply
   }
 
-  private static func rule(_ option: String, _ value: String, in zone: String, _ command: NodeCommand)
+  private static func parseFirewalldRule(_ option: String, _ value: String, in zone: String, _ command: NodeCommand)
     throws(NodeCommandReply) -> FirewallRule
   {
     let words = option.split(separator: "-")
     guard words.count == 2, ["add", "remove", "query"].contains(words[0]),
       zone == "trusted" ? words[1] == "source" : zone == "public" && ["port", "service", "protocol"].contains(words[1])
     else {
-      throw command.notModelled(
+      throw command.unsupportedReply(
         "\(option) in the zone \(zone)",
         use: "there are the ports and services of `public`, and the sources of `trusted`")
     }
@@ -81,13 +81,13 @@ extension World {
       ? FirewallRule(action: "allow", target: "any", source: value) : FirewallRule(action: "allow", target: value)
     let isRightKind = words[1] == "source" || (words[1] == "port" ? value.contains("/") : rule.isService)
     if rule.filterRules == nil || !isRightKind || value.contains(" ") {
-      throw command.failure(
+      throw command.failureReply(
         "Error: INVALID_\(words[1] == "source" ? "ADDR" : words[1].uppercased()): \(value)", code: 102)
     }
     return rule
   }
 
-  private static func listing(_ kind: String, of rules: [FirewallRule]) -> String {
+  private static func formatFirewalldRules(_ kind: String, of rules: [FirewallRule]) -> String {
     let lists = [
       ("sources", rules.filter { $0.source != "any" }.map(\.source)),
       ("services", rules.filter(\.isService).map(\.target).sorted()),

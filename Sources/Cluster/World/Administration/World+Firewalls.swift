@@ -9,34 +9,34 @@ import SwarmNode
 extension World {
   private static let firewalldLink: String = "/etc/systemd/system/multi-user.target.wants/firewalld.service"
 
-  func rules(at path: String, on host: HostID) -> [FirewallRule] {
+  func readFirewallRules(at path: String, on host: HostID) -> [FirewallRule] {
     let usual = path.includes("firewalld") ? ["dhcpv6-client", "ssh"] : []
     return self[host].engine.machineFiles.firewallRules(at: path)
       ?? usual.map { FirewallRule(action: "allow", target: $0) }
   }
 
-  mutating func save(_ rules: [FirewallRule], at path: String, on host: HostID) {
-    write(rules.map { "\($0.action) \($0.target) \($0.source)\n" }.joined(), to: path, on: host)
+  mutating func saveFirewallRules(_ rules: [FirewallRule], at path: String, on host: HostID) {
+    writeNodeFile(rules.map { "\($0.action) \($0.target) \($0.source)\n" }.joined(), to: path, on: host)
   }
 
   mutating func setFirewall(_ tool: FirewallTool, isOn: Bool, on host: HostID) {
     let lasting = faults.active.first { $0.fault == .firewall(host, tool) }
     if isOn, lasting == nil {
-      save(rules(at: tool.permanentPath, on: host), at: tool.activePath, on: host)
+      saveFirewallRules(readFirewallRules(at: tool.permanentPath, on: host), at: tool.activePath, on: host)
       applyFault(.firewall(host, tool))
     }
     if !isOn, let lasting { applyFault(.healFault(lasting.id)) }
   }
 
   mutating func reloadFirewall(_ tool: FirewallTool, on host: HostID) {
-    let before = rules(at: tool.activePath, on: host)
-    let permanent = rules(at: tool.permanentPath, on: host)
-    activate(permanent, of: tool, on: host, opening: permanent.filter { !before.contains($0) })
+    let before = readFirewallRules(at: tool.activePath, on: host)
+    let permanent = readFirewallRules(at: tool.permanentPath, on: host)
+    activateFirewallRules(permanent, of: tool, on: host, opening: permanent.filter { !before.contains($0) })
   }
 
   /// Puts `rules` in force. New rules that allow a port also end `block-port` and `reject-port` faults on that port.
-  mutating func activate(_ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, opening new: [FirewallRule]) {
-    save(rules, at: tool.activePath, on: host)
+  mutating func activateFirewallRules(_ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, opening new: [FirewallRule]) {
+    saveFirewallRules(rules, at: tool.activePath, on: host)
     changeFleet { $0.installFirewalls(of: host) }
     let opened = new.filter { $0.action == "allow" }.flatMap { $0.filterRules ?? [] }
     for active in faults.active {
@@ -51,7 +51,7 @@ extension World {
 
   mutating func installFirewalls(of host: HostID) {
     let firewalls = FirewallTool.allCases.filter { faults.contains(.firewall(host, $0)) }.map { tool in
-      let rules = rules(at: tool.activePath, on: host)
+      let rules = readFirewallRules(at: tool.activePath, on: host)
       let fallback = rules.last { $0.target == "default" }?.effect ?? (tool == .ufw ? .drop : .prohibit)
       return Firewall(rules.flatMap { $0.filterRules ?? [] }, otherwise: fallback)
     }
@@ -61,7 +61,7 @@ extension World {
   func isFirewalldEnabled(_ host: HostID) -> Bool { self[host].engine.machineFiles.exists(Self.firewalldLink) }
 
   mutating func setFirewalldEnabled(_ starts: Bool, on host: HostID) {
-    write(starts ? "" : nil, to: Self.firewalldLink, on: host)
+    writeNodeFile(starts ? "" : nil, to: Self.firewalldLink, on: host)
   }
 
   /// Drops firewalld's runtime rules at boot, and starts firewalld if it is enabled.
@@ -71,7 +71,7 @@ extension World {
   }
 
   /// Writes a file on the node, or removes the file if `text` is nil.
-  private mutating func write(_ text: String?, to path: String, on host: HostID) {
+  private mutating func writeNodeFile(_ text: String?, to path: String, on host: HostID) {
     let now = now
     changeFiles(of: host) { files in
       try? files.remove(path, recursive: true)

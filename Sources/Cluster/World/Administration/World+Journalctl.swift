@@ -11,7 +11,7 @@ struct JournalLine {
   let message: String
   let isError: Bool
 
-  func text(on hostname: String) -> String {
+  func formatted(on hostname: String) -> String {
     let date = Epoch.fixed.date(instant).rfc1123("UTC").split(separator: " ")
     return "\(date[2]) \(date[1]) \(date[4]) \(hostname) \(speaker): \(message)\n"
   }
@@ -59,16 +59,16 @@ private struct JournalQuery {
   var isBare: Bool = false
 
   init(_ command: NodeCommand, at now: Instant) throws(NodeCommandReply) {
-    var words = command.arguments.flatMap(Self.split)[...]
+    var words = command.arguments.flatMap(Self.splitOptions)[...]
     while let option = words.popFirst() {
       switch option {
       case "-u", "--unit":
         if ["docker", "docker.service"].contains(words.popFirst()) { continue }
-        throw command.notModelled("this unit's log", use: "use `-u docker`")
+        throw command.unsupportedReply("this unit's log", use: "use `-u docker`")
       case "-n", "--lines": count = words.first.flatMap { UInt16($0) } == nil ? 10 : Int(words.removeFirst()) ?? 10
       case "-S", "--since":
-        guard let instant = Self.instant(words.popFirst() ?? "", at: now) else {
-          throw command.notModelled("this time", use: "write it as '10 minutes ago'")
+        guard let instant = Self.parseSinceTime(words.popFirst() ?? "", at: now) else {
+          throw command.unsupportedReply("this time", use: "write it as '10 minutes ago'")
         }
         since = instant
       case "-p", "--priority": wantsErrors = !["info", "debug", "6", "7"].contains(words.popFirst())
@@ -76,13 +76,13 @@ private struct JournalQuery {
       case "-f", "--follow": follows = true
       case "-r", "--reverse": isReversed = true
       case "-x", "-e", "-l", "-a", "-q", "-b", "--no-pager", "--full", "--utc": break
-      default: throw command.notModelled("'\(option)'", use: "there are -u, -n, -f, -r, -p and --since")
+      default: throw command.unsupportedReply("'\(option)'", use: "there are -u, -n, -f, -r, -p and --since")
       }
     }
   }
 
   /// Splits `-xeu` into three options, and `-n5` or `--lines=5` into an option and its value.
-  private static func split(_ word: String) -> [String] {
+  private static func splitOptions(_ word: String) -> [String] {
     if word.hasPrefix("--") { return word.split(separator: "=", maxSplits: 1).map(String.init) }
     guard word.first == "-", word.dropFirst().first?.isLetter == true else { return [word] }
     let flags = word.dropFirst().prefix { !"unSpo".contains($0) }
@@ -91,7 +91,7 @@ private struct JournalQuery {
   }
 
   /// Parses a `--since` value such as `today`, `10 minutes ago` or `-1h`.
-  private static func instant(_ text: String, at now: Instant) -> Instant? {
+  private static func parseSinceTime(_ text: String, at now: Instant) -> Instant? {
     if text == "today" { return now - .seconds((now - Instant.zero).seconds % 86_400) }
     guard text.first == "-" || text.hasSuffix("ago") else { return nil }
     let digits = text.drop { $0 == "-" }.prefix(while: \.isNumber)
@@ -103,7 +103,7 @@ private struct JournalQuery {
 }
 
 extension World {
-  func journalctl(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  func runJournalctl(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
     let query = try JournalQuery(command, at: now)
     let entries = self[command.host].journal.entries
     let seen = command.progress
@@ -112,7 +112,7 @@ extension World {
       .filter { $0.isError || !query.wantsErrors }
     if seen == nil { lines = lines.suffix(query.follows && query.count == .max ? 10 : query.count) }
     if query.isReversed { lines.reverse() }
-    let text = lines.map { query.isBare ? $0.message + "\n" : $0.text(on: self[command.host].hostname) }.joined()
+    let text = lines.map { query.isBare ? $0.message + "\n" : $0.formatted(on: self[command.host].hostname) }.joined()
     if query.follows { return NodeCommandReply(output: text, code: nil) }
     return NodeCommandReply(output: text.isEmpty ? "-- No entries --\n" : text)
   }

@@ -19,10 +19,10 @@ struct NodeCommand: Sendable {
     self.host = host
   }
 
-  func failure(_ text: String, code: Int32 = 1) -> NodeCommandReply { NodeCommandReply(error: text + "\n", code: code) }
+  func failureReply(_ text: String, code: Int32 = 1) -> NodeCommandReply { NodeCommandReply(error: text + "\n", code: code) }
 
-  func notModelled(_ what: String, use remedy: String) -> NodeCommandReply {
-    failure("\(name): \(what) is not modelled; \(remedy)")
+  func unsupportedReply(_ what: String, use remedy: String) -> NodeCommandReply {
+    failureReply("\(name): \(what) is not modelled; \(remedy)")
   }
 }
 
@@ -35,22 +35,22 @@ extension World {
   mutating func continueNodeCommand(_ id: Int) {
     guard var command = nodeCommands.removeValue(id), self[laptop].engine.awaitsNodeCommand(id) else { return }
     let reply: NodeCommandReply
-    do { reply = try execute(&command) } catch { reply = error }
+    do { reply = try runNodeCommand(&command) } catch { reply = error }
     changeEngine(of: laptop) { $0.answerNodeCommand(id, with: reply, at: $1, into: &$2) }
     if reply.code != nil { return }
     nodeCommands[id] = command
     queue.schedule(.nodeCommand(id), at: now + .milliseconds(250), causedBy: 0)
   }
 
-  private mutating func execute(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  private mutating func runNodeCommand(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
     switch command.name {
-    case "systemctl", "service": return try systemctl(&command)
-    case "journalctl": return try journalctl(&command)
-    case "ufw": return try ufw(command)
-    case "firewall-cmd": return try firewallCmd(command)
+    case "systemctl", "service": return try runSystemctl(&command)
+    case "journalctl": return try runJournalctl(&command)
+    case "ufw": return try runUFW(command)
+    case "firewall-cmd": return try runFirewallCmd(command)
     case "netstat", "ss":
-      return NodeCommandReply(output: ListeningSocketInfo.formatListing(sockets(of: command.host), [command.name] + command.arguments))
-    case "exportfs": return try exportfs(command)
+      return NodeCommandReply(output: ListeningSocketInfo.formatListing(listeningSockets(of: command.host), [command.name] + command.arguments))
+    case "exportfs": return try runExportfs(command)
     case "ip", "ifconfig": applyFault(command.arguments.last == "up" ? .heal(command.host) : .cut(command.host))
     default: try shutDown(by: command)
     }
@@ -61,7 +61,7 @@ extension World {
     let words = command.arguments
     let isLater = command.name == "shutdown" && !words.contains { ["now", "0", "+0"].contains($0) }
     if isLater || !words.allSatisfy(["now", "0", "+0", "-r", "-h", "-P", "-p", "--reboot", "--poweroff"].contains) {
-      throw command.notModelled("this form", use: "use `reboot` or `shutdown -h now`")
+      throw command.unsupportedReply("this form", use: "use `reboot` or `shutdown -h now`")
     }
     switchOff(command.host, rebooting: command.name == "reboot" || words.contains("-r") || words.contains("--reboot"))
   }
@@ -70,21 +70,21 @@ extension World {
     applyFault(FaultParser.TimedFault(fault: .stop(host), duration: rebooting ? Self.rebootTime : nil))
   }
 
-  private func exportfs(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  private func runExportfs(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
     guard command.arguments.allSatisfy({ $0.first == "-" && $0.dropFirst().allSatisfy("arvs".contains) }) else {
-      throw command.notModelled("this form", use: "a node serves the folders in /etc/exports, so edit that file")
+      throw command.unsupportedReply("this form", use: "a node serves the folders in /etc/exports, so edit that file")
     }
     let engine = self[command.host].engine
     if let missing = engine.exportedFolders.first(where: { !engine.machineFiles.isDirectory($0.path) }) {
-      throw command.failure("exportfs: Failed to stat \(missing.path): No such file or directory")
+      throw command.failureReply("exportfs: Failed to stat \(missing.path): No such file or directory")
     }
     let lists = command.arguments.allSatisfy { $0.contains("v") || $0.contains("s") }
     return NodeCommandReply(output: lists ? engine.exportedFolders.map { "\($0.path)\t<world>\n" }.joined() : "")
   }
 
-  private mutating func sockets(of host: HostID) -> [ListeningSocketInfo] {
-    var survey = PortSurvey(of: self)
-    let published = survey.ports(of: host, in: &self).map {
+  private mutating func listeningSockets(of host: HostID) -> [ListeningSocketInfo] {
+    var survey = OpenPortLister(of: self)
+    let published = survey.openPorts(of: host, in: &self).map {
       ListeningSocketInfo($0.number, $0.transport, at: $0.address == .any ? "::" : $0.address.description, of: "dockerd")
     }
     let own = self[host].ownPorts.map {

@@ -5,7 +5,7 @@ import SwarmNode
 
 /// Simulates `systemctl` and `service` for a node's units. Source: systemd 252 with Docker's `docker.service`.
 extension World {
-  private enum Unit {
+  private enum SystemdUnit {
     case docker, containerd, nfs
     case firewall(FirewallTool)
 
@@ -21,11 +21,11 @@ extension World {
     }
   }
 
-  mutating func systemctl(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  mutating func runSystemctl(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
     let options = command.arguments.filter { $0.first == "-" }
     let plain = command.arguments.filter { $0.first != "-" }
     if let other = options.first(where: { !["--now", "--no-pager", "-l", "--full", "-q", "--quiet"].contains($0) }) {
-      throw command.notModelled("the option \(other)", use: "leave it out")
+      throw command.unsupportedReply("the option \(other)", use: "leave it out")
     }
     let words = command.name == "service" ? Array(plain.reversed()) : plain
     let verb = words.first ?? ""
@@ -36,13 +36,13 @@ extension World {
     if verb == "daemon-reload" {
       return NodeCommandReply(error: self[command.host].engine.unitFileGap.map { "swarmlab: \($0)\n" } ?? "")
     }
-    if words.count < 2 { throw command.notModelled("this form", use: "name a unit, as in `systemctl status docker`") }
+    if words.count < 2 { throw command.unsupportedReply("this form", use: "name a unit, as in `systemctl status docker`") }
     var reply = NodeCommandReply()
     for name in words.dropFirst() where name != "docker.socket" || words.count == 2 {
-      guard let unit = Unit(name) else {
-        throw command.failure("Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", code: 5)
+      guard let unit = SystemdUnit(name) else {
+        throw command.failureReply("Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", code: 5)
       }
-      let one = try perform(verb, on: unit, isNow: options.contains("--now"), &command)
+      let one = try runUnitAction(verb, on: unit, isNow: options.contains("--now"), &command)
       if one.code == nil { return one }
       (reply.output, reply.code) = (reply.output + one.output, one.code == 0 ? reply.code : one.code)
     }
@@ -50,13 +50,13 @@ extension World {
     return reply
   }
 
-  private mutating func perform(_ verb: String, on unit: Unit, isNow: Bool, _ command: inout NodeCommand)
+  private mutating func runUnitAction(_ verb: String, on unit: SystemdUnit, isNow: Bool, _ command: inout NodeCommand)
     throws(NodeCommandReply) -> NodeCommandReply
   {
     let host = command.host
     switch (verb, unit) {
     case ("is-active", _), ("status", .containerd), ("status", .nfs), ("status", .firewall):
-      let state = state(of: unit, on: host)
+      let state = unitState(of: unit, on: host)
       return NodeCommandReply(
         output: (verb == "status" ? "Active: " : "") + state + "\n", code: state == "active" ? 0 : 3)
     case ("status", .docker): return dockerStatus(on: host)
@@ -72,13 +72,13 @@ extension World {
     case ("reload", .firewall(let tool)), ("restart", .firewall(let tool)): reloadFirewall(tool, on: host)
     case ("stop", .firewall(let tool)): setFirewall(tool, isOn: false, on: host)
     case ("reload", .docker):
-      if !self[host].isUp { throw command.failure("docker.service is not active, cannot reload.") }
+      if !self[host].isUp { throw command.failureReply("docker.service is not active, cannot reload.") }
       reloadDaemon(of: host)
     case ("start", .docker), ("stop", .docker), ("restart", .docker): return try controlEngine(verb, &command)
     case ("enable", .docker) where isNow: return try controlEngine("start", &command)
     case ("enable", _), ("start", _), ("restart", .nfs), ("reload", .nfs): break
     default:
-      throw command.notModelled("`\(verb)` of this unit", use: "there are start, stop, restart and status of docker")
+      throw command.unsupportedReply("`\(verb)` of this unit", use: "there are start, stop, restart and status of docker")
     }
     return NodeCommandReply()
   }
@@ -95,9 +95,9 @@ extension World {
     command.progress = 0
     if nodeSlots[host].isStopping { return NodeCommandReply(code: nil) }
     if verb == "stop" || self[host].isUp { return NodeCommandReply() }
-    changeFleet { $0.start(host) }
+    changeFleet { $0.startMachine(host) }
     if self[host].isUp { return NodeCommandReply() }
-    throw command.failure(
+    throw command.failureReply(
       "Job for docker.service failed because the control process exited with error code.\n"
         + "See \"systemctl status docker.service\" and \"journalctl -xeu docker.service\" for details.")
   }
@@ -107,7 +107,7 @@ extension World {
     stepNode(host, cause: 0) { slot, now, _ in slot.node.reloadDaemonConfiguration(with: flags, at: now) }
   }
 
-  private func state(of unit: Unit, on host: HostID) -> String {
+  private func unitState(of unit: SystemdUnit, on host: HostID) -> String {
     switch unit {
     case .docker:
       if case .failed? = self[host].journal.lastChange?.event { return "failed" }
@@ -119,7 +119,7 @@ extension World {
   }
 
   private func dockerStatus(on host: HostID) -> NodeCommandReply {
-    let state = state(of: .docker, on: host)
+    let state = unitState(of: .docker, on: host)
     let (mark, detail) =
       state == "active" ? ("●", "running") : state == "failed" ? ("×", "Result: exit-code") : ("○", "dead")
     let since = Epoch.fixed.date(self[host].journal.lastChange?.instant ?? .zero).dateAndTime(" ")
@@ -133,6 +133,6 @@ extension World {
       """
     let lines = self[host].journal.entries.suffix(10).flatMap { $0.lines }.suffix(10)
     return NodeCommandReply(
-      output: head + lines.map { $0.text(on: self[host].hostname) }.joined(), code: state == "active" ? 0 : 3)
+      output: head + lines.map { $0.formatted(on: self[host].hostname) }.joined(), code: state == "active" ? 0 : 3)
   }
 }

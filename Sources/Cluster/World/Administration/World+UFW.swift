@@ -4,16 +4,16 @@ import SimKernel
 
 /// Simulates `ufw` for incoming IPv4 traffic. Source: ufw 0.36.
 extension World {
-  mutating func ufw(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  mutating func runUFW(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
     let host = command.host
     let words = command.arguments.filter { $0 != "--force" }
     let isOn = faults.contains(.firewall(host, .ufw))
-    var rules = rules(at: FirewallTool.ufw.activePath, on: host)
+    var rules = readFirewallRules(at: FirewallTool.ufw.activePath, on: host)
     let before = rules
     let output: String
     switch words.first {
     case "status":
-      return NodeCommandReply(output: isOn ? Self.table(of: rules, style: words.last) : "Status: inactive\n")
+      return NodeCommandReply(output: isOn ? Self.formatUFWStatus(of: rules, style: words.last) : "Status: inactive\n")
     case "enable":
       setFirewall(.ufw, isOn: true, on: host)
       output = "Firewall is active and enabled on system startup"
@@ -27,19 +27,19 @@ extension World {
       if direction == "incoming" {
         rules = rules.filter { $0.target != "default" } + [FirewallRule(action: words[1], target: "default")]
       } else if words[1] != "allow" {
-        throw command.notModelled("stopping \(direction) traffic", use: "use `swarmlab chaos block-one-way`")
+        throw command.unsupportedReply("stopping \(direction) traffic", use: "use `swarmlab chaos block-one-way`")
       }
       output = "Default \(direction) policy changed to '\(words[1])'\n(be sure to update your rules accordingly)"
     default:
-      let done = try Self.edit(&rules, as: words, command)
+      let done = try Self.editUFWRules(&rules, as: words, command)
       output = isOn || !done.hasPrefix("Rule") ? done : "Rules updated"
     }
-    let named = (try? Self.rule(words[...], command)).map { [$0] } ?? []
-    activate(rules, of: .ufw, on: host, opening: named + rules.filter { !before.contains($0) })
+    let named = (try? Self.parseUFWRule(words[...], command)).map { [$0] } ?? []
+    activateFirewallRules(rules, of: .ufw, on: host, opening: named + rules.filter { !before.contains($0) })
     return NodeCommandReply(output: output + "\n")
   }
 
-  private static func edit(_ all: inout [FirewallRule], as words: [String], _ command: NodeCommand)
+  private static func editUFWRules(_ all: inout [FirewallRule], as words: [String], _ command: NodeCommand)
     throws(NodeCommandReply) -> String
   {
     let policy = all.filter { $0.target == "default" }
@@ -47,13 +47,13 @@ extension World {
     all.removeAll { $0.target == "default" }
     defer { all += policy }
     if words.first == "delete" || words.first == "insert", let number {
-      guard number > 0, number <= all.count else { throw command.failure("ERROR: Could not find rule '\(number)'") }
+      guard number > 0, number <= all.count else { throw command.failureReply("ERROR: Could not find rule '\(number)'") }
       if words[0] == "delete" { all.remove(at: number - 1) }
-      if words[0] == "insert" { all.insert(try rule(words.dropFirst(2), command), at: number - 1) }
+      if words[0] == "insert" { all.insert(try parseUFWRule(words.dropFirst(2), command), at: number - 1) }
       return words[0] == "delete" ? "Rule deleted" : "Rule inserted"
     }
     let isPrefixed = words.first == "delete" || words.first == "prepend"
-    let rule = try rule(words.dropFirst(isPrefixed ? 1 : 0), command)
+    let rule = try parseUFWRule(words.dropFirst(isPrefixed ? 1 : 0), command)
     if words.first == "delete" {
       guard let index = all.firstIndex(of: rule) else { return "Could not delete non-existent rule" }
       all.remove(at: index)
@@ -69,9 +69,9 @@ extension World {
   }
 
   /// Parses a rule such as `allow 2377/tcp` or `allow from 10.0.0.0/24 to any port 2377 proto tcp`.
-  private static func rule(_ given: ArraySlice<String>, _ command: NodeCommand) throws(NodeCommandReply) -> FirewallRule
+  private static func parseUFWRule(_ given: ArraySlice<String>, _ command: NodeCommand) throws(NodeCommandReply) -> FirewallRule
   {
-    let refusal = command.notModelled("this form", use: "write `ufw allow|deny|reject [from ADDRESS to any port] PORT`")
+    let refusal = command.unsupportedReply("this form", use: "write `ufw allow|deny|reject [from ADDRESS to any port] PORT`")
     var words = given.prefix { $0 != "comment" }
     guard let action = words.popFirst(), ["allow", "deny", "reject"].contains(action), !words.isEmpty else {
       throw refusal
@@ -96,12 +96,12 @@ extension World {
       rule.target = transport == "esp" ? transport : (rule.target == "any" ? "1:65535" : rule.target) + "/" + transport
     }
     if rule.filterRules == nil || rule.target.isEmpty || rule.target.contains(" ") {
-      throw command.failure("ERROR: Bad port or address")
+      throw command.failureReply("ERROR: Bad port or address")
     }
     return rule
   }
 
-  private static func table(of rules: [FirewallRule], style: String?) -> String {
+  private static func formatUFWStatus(of rules: [FirewallRule], style: String?) -> String {
     let policy = rules.last { $0.target == "default" }?.action ?? "deny"
     let head = "Status: active\n" + (style == "verbose" ? "Default: \(policy) (incoming), allow (outgoing)\n" : "")
     func named(_ word: String) -> String { word == "any" ? "Anywhere" : word }

@@ -14,9 +14,9 @@ public enum FaultOutcome: Sendable, Equatable {
   public init(of actions: [FaultParser.TimedFault], in cluster: any FaultContext) {
     let faults = actions.map(\.fault)
     let lasting = cluster.activeFaults
-    if faults.contains(where: { Self.changes(cluster, $0) }) {
+    if faults.contains(where: { Self.wouldChange(cluster, $0) }) {
       self = .effective
-    } else if let obstacle = lasting.first(where: { active in faults.contains { Self.defeats(active.fault, $0) } }) {
+    } else if let obstacle = lasting.first(where: { active in faults.contains { Self.preventsRemedy(active.fault, $0) } }) {
       let words = FaultParser.commandText(for: obstacle.fault, in: cluster)
       self = .moot("the cause is \(obstacle.id), `\(words)`, which `chaos heal \(obstacle.id)` ends")
     } else if case .restart? = faults.first {
@@ -36,7 +36,7 @@ public enum FaultOutcome: Sendable, Equatable {
 
   public var isMoot: Bool { if case .moot = self { true } else { false } }
 
-  private static func changes(_ cluster: any FaultContext, _ fault: Fault) -> Bool {
+  private static func wouldChange(_ cluster: any FaultContext, _ fault: Fault) -> Bool {
     let isNew = !cluster.activeFaults.contains { $0.fault == fault }
     return switch fault {
     case .wipe: true
@@ -47,7 +47,7 @@ public enum FaultOutcome: Sendable, Equatable {
   }
 
   /// Returns whether an active fault keeps broken what the remedy is meant to heal.
-  private static func defeats(_ lasting: Fault, _ remedy: Fault) -> Bool {
+  private static func preventsRemedy(_ lasting: Fault, _ remedy: Fault) -> Bool {
     switch remedy {
     case .unblock(let a, let b): lasting.separates(a, b) || [.cut(a), .cut(b), .blockOneWay(b, a)].contains(lasting)
     case .unblockPort(let host, let port, let transport): lasting.closes(port, of: host, over: transport ?? .tcp)

@@ -6,7 +6,7 @@ import SimSockets
 /// Formats faults as text.
 extension FaultParser {
   /// Returns one table row per active fault, including its effect so far.
-  public static func listing(of world: World) -> [[String]] {
+  public static func activeFaultRows(of world: World) -> [[String]] {
     world.faults.active.map { active in
       [
         active.id.description, commandText(for: active.fault, in: world), "\((world.now - active.since).seconds) s",

@@ -42,70 +42,70 @@ public enum FaultParser {
     if duration != nil && !verb.lasts {
       throw ParseError(reason: "chaos \(word) does not last, so it takes no --for", isUsage: true)
     }
-    var targets = FaultTargets(world, forRemedy: verb.isRemedy)
-    return try faults(verb, typedAs: word, words, &targets, in: world).map { fault in
+    var targets = FaultTargetResolver(world, forRemedy: verb.isRemedy)
+    return try parseFaults(verb, typedAs: word, words, &targets, in: world).map { fault in
       let selectors = fault.hosts.count == 1 ? fault.hosts.flatMap { targets.selectors[$0] ?? [] } : []
       return TimedFault(fault: fault, duration: duration, selectors: selectors)
     }
   }
 
   /// Parses a verb's arguments. `word` is the verb as typed, which may be an alias, for error messages.
-  private static func faults(
-    _ verb: FaultVerb, typedAs word: String, _ words: [String], _ targets: inout FaultTargets,
+  private static func parseFaults(
+    _ verb: FaultVerb, typedAs word: String, _ words: [String], _ targets: inout FaultTargetResolver,
     in world: any FaultContext
   ) throws(ParseError) -> [Fault] {
     switch verb {
-    case .kill: return try each(words, word, &targets).map(Fault.kill)
-    case .powerCut: return try each(words, word, &targets).map(Fault.powerCut)
-    case .stop: return try each(words, word, &targets).map(Fault.stop)
-    case .fillDisk: return try each(words, word, &targets).map(Fault.fullDisk)
+    case .kill: return try resolveNodes(words, word, &targets).map(Fault.kill)
+    case .powerCut: return try resolveNodes(words, word, &targets).map(Fault.powerCut)
+    case .stop: return try resolveNodes(words, word, &targets).map(Fault.stop)
+    case .fillDisk: return try resolveNodes(words, word, &targets).map(Fault.fullDisk)
     case .mtu:
       guard words.count >= 2, let size = words.last.flatMap({ Int($0) }), (68..<1500).contains(size) else {
-        throw misused(verb)
+        throw usageError(verb)
       }
-      return try each(words.dropLast(), word, &targets).map { .narrowMTU($0, size) }
+      return try resolveNodes(words.dropLast(), word, &targets).map { .narrowMTU($0, size) }
     case .skew:
       let text = words.last ?? ""
       guard words.count >= 2, let duration = Duration(parsing: String(text.drop { "+-".contains($0) })),
         duration > .zero,
         duration <= InputLimits.virtualTime
-      else { throw misused(verb) }
-      return try each(words.dropLast(), word, &targets).map {
+      else { throw usageError(verb) }
+      return try resolveNodes(words.dropLast(), word, &targets).map {
         .skew($0, text.hasPrefix("-") ? .zero - duration : duration)
       }
-    case .restart: return try each(words, word, &targets).map(Fault.restart)
-    case .freeze: return try each(words, word, &targets).map(Fault.freeze)
-    case .thaw: return try each(words, word, &targets).map(Fault.thaw)
-    case .wipe: return try each(words, word, &targets).map(Fault.wipe)
+    case .restart: return try resolveNodes(words, word, &targets).map(Fault.restart)
+    case .freeze: return try resolveNodes(words, word, &targets).map(Fault.freeze)
+    case .thaw: return try resolveNodes(words, word, &targets).map(Fault.thaw)
+    case .wipe: return try resolveNodes(words, word, &targets).map(Fault.wipe)
     case .slow:
       guard words.count >= 2, let delay = words.last.flatMap({ Duration(parsing: $0) }), delay > .zero else {
-        throw misused(verb)
+        throw usageError(verb)
       }
-      return try each(words.dropLast(), word, &targets).map { .slow($0, delay) }
+      return try resolveNodes(words.dropLast(), word, &targets).map { .slow($0, delay) }
     case .lossy:
       let percent = words.last.flatMap { text in Int(text.hasSuffix("%") ? text.dropLast() : text[...]) }
-      guard words.count >= 2, let percent, (1...99).contains(percent) else { throw misused(verb) }
-      return try each(words.dropLast(), word, &targets).map { .lossy($0, percent: percent) }
-    case .cut: return try each(words, word, &targets).map(Fault.cut)
-    case .block: return try pairs(verb, words, &targets).map { .block($0.0, $0.1) }
-    case .blockOneWay: return try pairs(verb, words, &targets).map { .blockOneWay($0.0, $0.1) }
-    case .unblock: return try pairs(verb, words, &targets).map { .unblock($0.0, $0.1) }
+      guard words.count >= 2, let percent, (1...99).contains(percent) else { throw usageError(verb) }
+      return try resolveNodes(words.dropLast(), word, &targets).map { .lossy($0, percent: percent) }
+    case .cut: return try resolveNodes(words, word, &targets).map(Fault.cut)
+    case .block: return try parseNodePairs(verb, words, &targets).map { .block($0.0, $0.1) }
+    case .blockOneWay: return try parseNodePairs(verb, words, &targets).map { .blockOneWay($0.0, $0.1) }
+    case .unblock: return try parseNodePairs(verb, words, &targets).map { .unblock($0.0, $0.1) }
     case .partition:
       let sides = words.split(separator: "|", omittingEmptySubsequences: false)
-      guard sides.count == 2 else { throw misused(verb) }
-      let some = try each(Array(sides[0]), word, &targets)
-      let others = try each(Array(sides[1]), word, &targets)
+      guard sides.count == 2 else { throw usageError(verb) }
+      let some = try resolveNodes(Array(sides[0]), word, &targets)
+      let others = try resolveNodes(Array(sides[1]), word, &targets)
       if let both = some.first(where: others.contains) {
         throw ParseError(reason: "\(world.hostname(of: both)) is on both sides of the partition")
       }
       return [.partition(some, others)]
-    case .blockPort: return try portFaults(verb, words, &targets, make: Fault.blockPort)
-    case .rejectPort: return try portFaults(verb, words, &targets, make: Fault.rejectPort)
-    case .unblockPort: return try portFaults(verb, words, &targets, make: Fault.unblockPort)
-    case .killTask: return try taskFaults(.kill, verb, words, &targets)
-    case .oom: return try taskFaults(.outOfMemory, verb, words, &targets)
-    case .hang: return try taskFaults(.hang, verb, words, &targets)
-    case .unhealthy: return try taskFaults(.unhealthy, verb, words, &targets)
+    case .blockPort: return try parsePortFaults(verb, words, &targets, make: Fault.blockPort)
+    case .rejectPort: return try parsePortFaults(verb, words, &targets, make: Fault.rejectPort)
+    case .unblockPort: return try parsePortFaults(verb, words, &targets, make: Fault.unblockPort)
+    case .killTask: return try parseTaskFaults(.kill, verb, words, &targets)
+    case .oom: return try parseTaskFaults(.outOfMemory, verb, words, &targets)
+    case .hang: return try parseTaskFaults(.hang, verb, words, &targets)
+    case .unhealthy: return try parseTaskFaults(.unhealthy, verb, words, &targets)
     case .registryDown: return [.registry(try registryAddress(verb, words), .down)]
     case .registryLimit: return [.registry(try registryAddress(verb, words), .rateLimited)]
     case .heal: return try parseHeal(words, world, &targets)
@@ -113,42 +113,42 @@ public enum FaultParser {
   }
 
   /// Parses two selectors, and returns every pair of distinct nodes with one node from each.
-  private static func pairs(
-    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargets
+  private static func parseNodePairs(
+    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargetResolver
   ) throws(ParseError) -> [(HostID, HostID)] {
-    guard words.count == 2 else { throw misused(verb) }
-    let some = try targets.hosts(words[0])
-    let others = try targets.hosts(words[1])
+    guard words.count == 2 else { throw usageError(verb) }
+    let some = try targets.resolveHosts(words[0])
+    let others = try targets.resolveHosts(words[1])
     let pairs = some.flatMap { a in others.filter { $0 != a }.map { (a, $0) } }
     if pairs.isEmpty { throw ParseError(reason: "\(words[0]) and \(words[1]) are the same node: name two") }
     return pairs
   }
 
   /// Parses `NODES PORT[/udp]`, and returns one fault per node.
-  private static func portFaults(
-    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargets, make: (HostID, UInt16, TransportProtocol?) -> Fault
+  private static func parsePortFaults(
+    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargetResolver, make: (HostID, UInt16, TransportProtocol?) -> Fault
   ) throws(ParseError) -> [Fault] {
     let parts = (words.last ?? "").split(separator: "/", omittingEmptySubsequences: false).map(String.init)
     let transport = parts.count == 2 ? TransportProtocol(name: parts[1]) : nil
     guard words.count >= 2, let port = UInt16(parts[0]), parts.count == 1 || transport != nil else {
-      throw misused(verb)
+      throw usageError(verb)
     }
-    return try each(words.dropLast(), verb.word, &targets).map { make($0, port, transport) }
+    return try resolveNodes(words.dropLast(), verb.word, &targets).map { make($0, port, transport) }
   }
 
   /// Parses the optional address of a registry fault. The default, also written `hub`, is Docker Hub.
   private static func registryAddress(_ verb: FaultVerb, _ words: [String]) throws(ParseError) -> String {
-    if words.count > 1 || words.contains(where: { $0.contains("/") || $0.isEmpty }) { throw misused(verb) }
+    if words.count > 1 || words.contains(where: { $0.contains("/") || $0.isEmpty }) { throw usageError(verb) }
     return words.first.flatMap { $0 == "hub" ? nil : $0 } ?? "docker.io"
   }
 
-  private static func taskFaults(
-    _ fault: ContainerFault, _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargets
+  private static func parseTaskFaults(
+    _ fault: ContainerFault, _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargetResolver
   ) throws(ParseError) -> [Fault] {
-    if words.isEmpty { throw misused(verb) }
+    if words.isEmpty { throw usageError(verb) }
     var faults: [Fault] = []
     for word in words {
-      for (name, task) in try targets.tasks(word) {
+      for (name, task) in try targets.resolveTasks(word) {
         if fault == .unhealthy, !task.hasHealthCheck {
           throw ParseError(reason: "\(name) has no health check that could fail: give it one, or try `hang \(name)`")
         }
@@ -160,7 +160,7 @@ public enum FaultParser {
 
   /// Returns the remedies for `chaos heal`, whose arguments are fault IDs, nodes, tasks, registries or `all`.
   private static func parseHeal(
-    _ words: [String], _ world: any FaultContext, _ targets: inout FaultTargets
+    _ words: [String], _ world: any FaultContext, _ targets: inout FaultTargetResolver
   ) throws(ParseError) -> [Fault] {
     if words == ["all"] { return world.activeFaults.map { .healFault($0.id) } }
     var ids: [FaultID] = []
@@ -186,7 +186,7 @@ public enum FaultParser {
       throw ParseError(reason: "no fault \(gone) lasts now: `chaos ls` lists those that do")
     }
     if !others.isEmpty || words.isEmpty {
-      let hosts = try each(others, FaultVerb.heal.word, &targets)
+      let hosts = try resolveNodes(others, FaultVerb.heal.word, &targets)
       for fault in world.activeFaults where fault.fault.hosts.contains(where: hosts.contains) {
         ids.append(fault.id)
       }
@@ -197,7 +197,7 @@ public enum FaultParser {
   private static var list: String { verbs.map(\.word).joined(separator: ", ") }
 
   /// Returns the error for invalid arguments, with the verb's usage and an example.
-  private static func misused(_ verb: FaultVerb) -> ParseError {
+  private static func usageError(_ verb: FaultVerb) -> ParseError {
     let hint = verb.example.contains("|") ? " (quote it: a shell takes | for its own)" : ""
     return ParseError(
       reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(verb.example)`\(hint)", isUsage: true)
@@ -218,12 +218,12 @@ public enum FaultParser {
     return (rest, duration)
   }
 
-  private static func each(
-    _ words: [String], _ verb: String, _ targets: inout FaultTargets
+  private static func resolveNodes(
+    _ words: [String], _ verb: String, _ targets: inout FaultTargetResolver
   ) throws(ParseError) -> [HostID] {
     if words.isEmpty { throw ParseError(reason: "chaos \(verb) takes a node: `chaos \(verb) node1`", isUsage: true) }
     var hosts: [HostID] = []
-    for word in words { hosts += try targets.hosts(word) }
+    for word in words { hosts += try targets.resolveHosts(word) }
     return hosts.sorted().reduce(into: []) { if $0.last != $1 { $0.append($1) } }
   }
 

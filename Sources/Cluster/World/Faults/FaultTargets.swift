@@ -14,7 +14,7 @@ import SimKernel
 /// | `random(2,X)`, `random(30%,X)` | this number or share of X, chosen at random |
 /// | `majority(X)`, `minority(X)` | a random smallest majority, or largest minority, of X |
 /// | `node-of(web.2)` | where this task runs; `node-of(web)` for all tasks of a service |
-struct FaultTargets {
+struct FaultTargetResolver {
   private let cluster: any FaultContext
   private var rng: SeededRNG
 
@@ -28,18 +28,18 @@ struct FaultTargets {
   }
 
   /// Returns the nodes that a selector matches, in node order. Throws if it matches none.
-  mutating func hosts(_ word: String) throws(FaultParser.ParseError) -> [HostID] {
+  mutating func resolveHosts(_ word: String) throws(FaultParser.ParseError) -> [HostID] {
     // `heal leader` after `cut leader` targets the node that was cut, even if another node leads now.
     let earlier =
       areForRemedy ? cluster.activeFaults.filter { $0.selectors.contains(word) }.flatMap(\.fault.hosts) : []
-    let others = earlier.isEmpty ? try select(word) : word.contains("(") ? [] : (try? select(word)) ?? []
+    let others = earlier.isEmpty ? try evaluateSelector(word) : word.contains("(") ? [] : (try? evaluateSelector(word)) ?? []
     let found = SortedMap((earlier + others).map { ($0, true) }).keys
     for host in found { selectors[host, default: []].append(word) }
     return found
   }
 
   /// Returns the running tasks, with short names, that a selector such as `web`, `web.1` or `random(2,web)` matches.
-  mutating func tasks(_ word: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
+  mutating func resolveTasks(_ word: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
     var name = word
     var amount = "100%"
     if word.hasPrefix("one("), word.hasSuffix(")") {
@@ -53,10 +53,10 @@ struct FaultTargets {
     var found = try runningTasks(name)
     if found.isEmpty { throw FaultParser.ParseError(reason: "no task of \(name) runs now: see `docker service ps`") }
     rng.shuffle(&found)
-    return found.prefix(try count(amount, of: found.count)).sorted { $0.name < $1.name }
+    return found.prefix(try parseCount(amount, of: found.count)).sorted { $0.name < $1.name }
   }
 
-  private mutating func select(_ word: String) throws(FaultParser.ParseError) -> [HostID] {
+  private mutating func evaluateSelector(_ word: String) throws(FaultParser.ParseError) -> [HostID] {
     if word.utf8.count(where: { $0 == UInt8(ascii: "(") }) > InputLimits.nesting {
       throw FaultParser.ParseError(reason: "the selector is \(InputLimits.tooDeep)")
     }
@@ -102,20 +102,20 @@ struct FaultTargets {
   private mutating func evaluateFunction(_ function: String, _ inner: String) throws(FaultParser.ParseError) -> [HostID]
   {
     switch function {
-    case "one": return pickRandom(1, of: try select(inner))
+    case "one": return pickRandom(1, of: try evaluateSelector(inner))
     case "majority":
-      let set = try select(inner)
+      let set = try evaluateSelector(inner)
       return pickRandom(set.count / 2 + 1, of: set)
     case "minority":
-      let set = try select(inner)
+      let set = try evaluateSelector(inner)
       return pickRandom((set.count - 1) / 2, of: set)
     case "random":
       guard let comma = inner.firstIndex(of: ",") else {
         throw FaultParser.ParseError(
           reason: "random takes a count or a share and nodes: random(2,workers), random(30%,all)")
       }
-      let set = try select(String(inner[inner.index(after: comma)...]).trimmed())
-      return pickRandom(try count(String(inner[..<comma]).trimmed(), of: set.count), of: set)
+      let set = try evaluateSelector(String(inner[inner.index(after: comma)...]).trimmed())
+      return pickRandom(try parseCount(String(inner[..<comma]).trimmed(), of: set.count), of: set)
     case "node-of":
       let hosts = try runningTasks(inner).map(\.task.host)
       return cluster.machines.filter(hosts.contains)
@@ -124,7 +124,7 @@ struct FaultTargets {
     }
   }
 
-  private func count(_ text: String, of whole: Int) throws(FaultParser.ParseError) -> Int {
+  private func parseCount(_ text: String, of whole: Int) throws(FaultParser.ParseError) -> Int {
     if text.hasSuffix("%"), let share = Int(text.dropLast()), (0...100).contains(share) {
       // A nonzero percentage selects at least one.
       return share == 0 ? 0 : max(1, whole * share / 100)

@@ -9,7 +9,7 @@ import SwarmNode
 extension World {
   /// Returns a description of the fault's effect so far, and whether it has had any effect.
   public func effect(of active: ActiveFault) -> (text: String, isAny: Bool) {
-    let hits = faultHits[active.id, default: 0] + networkHits(of: active.fault)
+    let hits = faultHits[active.id, default: 0] + affectedMessageCount(of: active.fault)
     switch active.fault {
     case .kill, .powerCut, .stop, .wipe: return ("down for \((now - active.since).seconds) s", true)
     case .freeze(let host): return ("\(nodeSlots[host].stash.count) things wait", !nodeSlots[host].stash.isEmpty)
@@ -27,7 +27,7 @@ extension World {
   }
 
   /// Returns how many messages the network has blocked or lost at the fault's nodes since the world was created.
-  private func networkHits(of fault: Fault) -> Int {
+  private func affectedMessageCount(of fault: Fault) -> Int {
     switch fault {
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
       Int(network.blockedMessageCount(at: fault.hosts))
@@ -48,8 +48,8 @@ extension World {
   private mutating func dispatchFault(_ order: FaultParser.TimedFault) {
     if order.fault.isRemedy { healFaults(order.fault.ends) }
     switch order.fault {
-    case .kill(let host): if crash(host, losingPower: false) { activateFault(order) }
-    case .powerCut(let host): if crash(host, losingPower: true) { activateFault(order) }
+    case .kill(let host): if crashMachine(host, losingPower: false) { activateFault(order) }
+    case .powerCut(let host): if crashMachine(host, losingPower: true) { activateFault(order) }
     case .stop(let host):
       if !isOn(host) || nodeSlots[host].isStopping { return }
       activateFault(order)
@@ -57,7 +57,7 @@ extension World {
       beginStop(of: host)
     case .wipe(let host):
       // A machine that is already down can be wiped too.
-      let isNew = crash(host, losingPower: false)
+      let isNew = crashMachine(host, losingPower: false)
       stepNode(host, cause: 0) { slot, _, _ in slot.node.wipeDisk() }
       if isNew { activateFault(order) }
       healFaults { if case .firewall(host, _) = $0.fault { true } else { false } }
@@ -95,7 +95,7 @@ extension World {
   mutating func activateFault(_ order: FaultParser.TimedFault) {
     let until = order.duration.map { now + $0 }
     let id = faults.add(order.fault, since: now, until: until, selectors: order.selectors)
-    faultHits[id] = -networkHits(of: order.fault)
+    faultHits[id] = -affectedMessageCount(of: order.fault)
     if let until { queue.schedule(.faultEnds(id), at: until, causedBy: 0) }
     updateFaultEffects(for: order.fault)
   }
@@ -130,13 +130,13 @@ extension World {
     case .partition(let some, let others): for a in some { for b in others where a != b { updateLinkBlock(a, b) } }
     case .blockPort(let host, let port, _), .rejectPort(let host, let port, _): updatePortBlock(port, of: host)
     case .slow(let host, _), .lossy(let host, _): updateLinkQuality(of: host)
-    case .fullDisk(let host), .skew(let host, _): updateCondition(of: host)
+    case .fullDisk(let host), .skew(let host, _): updateDiskAndClockFaults(of: host)
     case .firewall(let host, _): installFirewalls(of: host)
     default: break
     }
   }
 
-  mutating func updateCondition(of host: HostID) {
+  mutating func updateDiskAndClockFaults(of host: HostID) {
     var condition = MachineCondition()
     condition.isDiskFull = faults.contains(.fullDisk(host))
     for case .skew(host, let duration) in faults.active.map(\.fault) { condition.clockSkew += duration }

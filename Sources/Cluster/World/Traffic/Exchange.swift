@@ -4,7 +4,7 @@ import SimKernel
 import SimSockets
 
 /// A request and its outcome, as an observer of the network sees them.
-public struct Exchange: Sendable {
+public struct ObservedExchange: Sendable {
   /// How a request ended.
   public enum Outcome: String, Sendable {
     /// A response has started to arrive.
@@ -42,14 +42,14 @@ extension World {
   }
 
   /// Records the outcome of the caller's pending request, if it has one.
-  mutating func recordExchange(_ id: FlowID, _ flow: Flow, as outcome: Exchange.Outcome) {
+  mutating func recordExchange(_ id: FlowID, _ flow: Flow, as outcome: ObservedExchange.Outcome) {
     guard flow.awaitsAnswer || !flow.isOpen else { return }
     traffic.flows.update(id) { $0.awaitsAnswer = false }
     let listener = flow.listener.flatMap { listener in listener.container.map { (listener.host, $0) } }
     let answerer = flow.isOpen ? listener : flow.missed ?? listener
     traffic.observations.append(
       .exchanged(
-        Exchange(origin: effectiveOrigin(flow.origin), target: flow.target, answerer: answerer, outcome: outcome)))
+        ObservedExchange(origin: effectiveOrigin(flow.origin), target: flow.target, answerer: answerer, outcome: outcome)))
   }
 
   /// Records which container the load balancer chose for a connection attempt that failed.

@@ -23,7 +23,7 @@ public struct LoadPlan: Sendable, Equatable {
   public var listsLosses: Bool = false
   /// Whether the list of losses includes 3xx and 4xx responses, which a proxy can send without the application.
   public var needsSuccess: Bool = false
-  public var thresholds: Thresholds = Thresholds()
+  public var thresholds: AvailabilityThresholds = AvailabilityThresholds()
 
   /// Invalid `load` arguments.
   public struct ArgumentError: Error, Sendable, Equatable {
@@ -58,8 +58,8 @@ public struct LoadPlan: Sendable, Equatable {
           throw ArgumentError(reason: "--rate takes a number per second, not '\(text)'")
         }
         self.rate = rate
-      case "--for": duration = try LoadPlan.duration(value(), "--for")
-      case "--timeout": timeout = try LoadPlan.duration(value(), "--timeout")
+      case "--for": duration = try LoadPlan.parseDuration(value(), "--for")
+      case "--timeout": timeout = try LoadPlan.parseDuration(value(), "--timeout")
       case "--json": isJSON = true
       case "--host": hostHeader = try value()
       case "--list-losses": listsLosses = true
@@ -85,7 +85,7 @@ public struct LoadPlan: Sendable, Equatable {
   /// The total number of requests to send.
   var requests: Int64 { max(1, duration.milliseconds.saturatingMultiply(rate) / 1_000) }
 
-  private static func duration(_ text: String, _ flag: String) throws(ArgumentError) -> Duration {
+  private static func parseDuration(_ text: String, _ flag: String) throws(ArgumentError) -> Duration {
     guard let duration = Duration(parsing: text), duration > .zero else {
       throw ArgumentError(reason: "\(flag) takes a span of time such as 30s, not '\(text)'")
     }

@@ -2,15 +2,15 @@ import SimBase
 
 /// The results of a load run: request counts and latencies, grouped by outcome and responding container.
 struct LoadReport: Sendable {
-  private struct Kind: Hashable, Comparable, Sendable {
+  private struct OutcomeKey: Hashable, Comparable, Sendable {
     var outcome: String
     var answerer: String
-    static func < (a: Kind, b: Kind) -> Bool { (a.outcome, a.answerer) < (b.outcome, b.answerer) }
+    static func < (a: OutcomeKey, b: OutcomeKey) -> Bool { (a.outcome, a.answerer) < (b.outcome, b.answerer) }
   }
 
   private let plan: LoadPlan
   /// How long each request took, in microseconds.
-  private var times = SortedMap<Kind, [UInt32]>()
+  private var times = SortedMap<OutcomeKey, [UInt32]>()
   /// When each lost request was sent.
   private var losses: [Duration] = []
 
@@ -25,7 +25,7 @@ struct LoadReport: Sendable {
 
   mutating func record(_ outcome: String, of number: Int, by answerer: String, after duration: Duration) {
     if Self.isLoss(outcome) { losses.append(plan.interval * Int64(number)) }
-    times[Kind(outcome: outcome, answerer: answerer), default: []].append(
+    times[OutcomeKey(outcome: outcome, answerer: answerer), default: []].append(
       UInt32(clamping: duration.nanoseconds / 1_000))
   }
 
@@ -42,7 +42,7 @@ struct LoadReport: Sendable {
     var rows = [["ANSWER", "FROM", "COUNT", "FASTEST", "MEDIAN", "SLOWEST"]]
     for (kind, durations) in times {
       let sorted = durations.sorted()
-      let figures = [sorted[0], sorted[sorted.count / 2], sorted[sorted.count - 1]].map(LoadReport.duration)
+      let figures = [sorted[0], sorted[sorted.count / 2], sorted[sorted.count - 1]].map(LoadReport.formatLatency)
       rows.append([kind.outcome, kind.answerer.isEmpty ? "-" : kind.answerer, String(durations.count)] + figures)
     }
     let widths = rows[0].indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
@@ -52,7 +52,7 @@ struct LoadReport: Sendable {
     return lines.joined() + (lost > 0 ? "\noutage \(outage.tenths) s" : "") + "\n\(total) requests, \(lost) lost\n"
   }
 
-  private static func duration(_ microseconds: UInt32) -> String {
+  private static func formatLatency(_ microseconds: UInt32) -> String {
     "\(microseconds / 1_000).\(microseconds / 100 % 10)ms"
   }
 

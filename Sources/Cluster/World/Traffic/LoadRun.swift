@@ -3,7 +3,7 @@ import SimSockets
 
 /// The `load` program. It sends requests at a fixed rate, each on a new connection, and counts the responses by status
 /// and responding container.
-struct LoadRun: NetProgram {
+struct LoadGenerator: NetProgram {
   /// A request in flight.
   private struct PendingRequest: Sendable {
     let began: Instant
@@ -47,11 +47,11 @@ struct LoadRun: NetProgram {
     switch event {
     case .started:
       if let known = IPv4Address(plan.host) {
-        begin(at: known, now, &out)
+        startSending(at: known, now, &out)
       } else {
         out.post(.resolve(DNSLookup(plan.host)))
       }
-    case .resolved(_, .addresses(let found)) where !found.isEmpty: begin(at: found[0], now, &out)
+    case .resolved(_, .addresses(let found)) where !found.isEmpty: startSending(at: found[0], now, &out)
     case .resolved:
       out.post(.write(.error, Array("load: there is no host '\(plan.host)' in this lab\n".utf8)))
       finish(6, &out)
@@ -76,7 +76,7 @@ struct LoadRun: NetProgram {
     }
   }
 
-  private mutating func begin(at address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startSending(at address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
     self.address = address
     began = now
     sendDueRequests(at: now, &out)

@@ -36,14 +36,14 @@ extension [Outage] {
 }
 
 /// The limits on outage time and lost requests that a run must stay within.
-public struct Thresholds: Sendable, Equatable {
+public struct AvailabilityThresholds: Sendable, Equatable {
   public private(set) var maxOutage: Duration?
   private var maxLost: Int?
   private var maxLostPercent: Double?
 
   public init() {}
 
-  public var isEmpty: Bool { self == Thresholds() }
+  public var isEmpty: Bool { self == AvailabilityThresholds() }
 
   public mutating func setMaxOutage(_ text: String) throws(LoadPlan.ArgumentError) {
     guard let duration = Duration(parsing: text), duration >= .zero else {

@@ -14,7 +14,7 @@ import SwarmNode
 /// and published ports resolve through each node's own view of the swarm's networks, built by gossip (`Dataplane`).
 ///
 /// **Differs from Docker:** there are no packets, windows or bandwidth; a datagram arrives if its path is open.
-struct Traffic: Sendable {
+struct TrafficState: Sendable {
   /// The network endpoints of all nodes' containers.
   var endpoints = EndpointTable()
   var gossip: GossipModel
@@ -52,7 +52,7 @@ struct Traffic: Sendable {
   }
 
   /// Schedules a delivery to a program or an external client.
-  mutating func deliver(_ delivery: Delivery, at instant: Instant) {
+  mutating func scheduleDelivery(_ delivery: Delivery, at instant: Instant) {
     schedule.append((.deliver(deliveries.insert(delivery)), instant))
   }
 }
@@ -124,7 +124,7 @@ struct Flow: Sendable {
   /// The end that accepted the connection. Nil until then, and for a machine's own port, which discards all data.
   var answerer: FlowEnd?
   /// The listener that the last connection attempt was routed to; `way` is the path to it.
-  var listener: Listener?
+  var listener: ConnectionListener?
   var way = NetworkPath()
   var isOpen = false
   /// Whether the connection was offered to a real container, which has not yet accepted or refused it.

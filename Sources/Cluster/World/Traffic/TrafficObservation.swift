@@ -11,7 +11,7 @@ public enum TrafficObservation: Sendable {
   /// A node resolved a name to these addresses.
   case named(String, [IPv4Address], by: HostID)
   /// A request has ended.
-  case exchanged(Exchange)
+  case exchanged(ObservedExchange)
 }
 
 extension World {

@@ -15,29 +15,29 @@ extension World {
     for call in nodeSlots[host].node.drainNetworkCalls() {
       switch call {
       case .order(let program, let container, let order):
-        perform(order, of: .program(host, program), from: .container(host, container))
+        performNetworkAction(order, of: .program(host, program), from: .container(host, container))
       case .ended(let program): closeSockets(of: .program(host, program))
       }
     }
   }
 
   /// Performs one network action of a program.
-  mutating func perform(_ action: NetAction, of speaker: Delivery.Recipient, from origin: Origin) {
+  mutating func performNetworkAction(_ action: NetAction, of speaker: Delivery.Recipient, from origin: Origin) {
     if forwardToEngine(action, of: speaker) { return }
     switch action {
     case .ask(let socket, let request, let streams):
       sendGuestRequest(request, streams: streams, for: speaker, on: socket, from: origin)
     case .resolve(let question):
-      let (answer, delay) = resolve(question, from: origin)
-      traffic.deliver(Delivery(to: speaker, event: .resolved(question, answer)), at: now + delay)
+      let (answer, delay) = resolveName(question, from: origin)
+      traffic.scheduleDelivery(Delivery(to: speaker, event: .resolved(question, answer)), at: now + delay)
     case .dial(let socket, let target, let transport):
-      open(speaker.end(socket), from: origin, to: target, over: transport)
-    case .send(let socket, let bytes): send(.bytes(bytes), from: speaker.end(socket))
-    case .finish(let socket): send(.finish, from: speaker.end(socket))
-    case .close(let socket): close(speaker.end(socket), with: .finish)
-    case .reset(let socket): close(speaker.end(socket), with: .reset)
+      openConnection(speaker.flowEnd(socket), from: origin, to: target, over: transport)
+    case .send(let socket, let bytes): sendSegment(.bytes(bytes), from: speaker.flowEnd(socket))
+    case .finish(let socket): sendSegment(.finish, from: speaker.flowEnd(socket))
+    case .close(let socket): closeConnectionEnd(speaker.flowEnd(socket), with: .finish)
+    case .reset(let socket): closeConnectionEnd(speaker.flowEnd(socket), with: .reset)
     case .echo(let number, let address, let hops, let size):
-      echo(number, to: address, hops: hops, size: size, for: speaker, from: origin)
+      sendPing(number, to: address, hops: hops, size: size, for: speaker, from: origin)
     // The program's own machine handles these actions.
     case .write, .readInput, .save, .exit: break
     }
@@ -46,7 +46,7 @@ extension World {
   // MARK: Making a connection
 
   /// Opens a connection. The caller later receives a `connected` or `failed` event.
-  mutating func open(_ caller: FlowEnd, from origin: Origin, to target: SocketAddress, over transport: TransportProtocol) {
+  mutating func openConnection(_ caller: FlowEnd, from origin: Origin, to target: SocketAddress, over transport: TransportProtocol) {
     traffic.lastFlow += 1
     let id = FlowID(number: traffic.lastFlow)
     traffic.flows[id] = Flow(origin: origin, target: target, transport: transport, caller: caller)
@@ -61,7 +61,7 @@ extension World {
     traffic.flows.update(id) { $0.synCount += 1 }
     traffic.previousBackend = flow.missed?.container
     defer { traffic.previousBackend = nil }
-    switch route(flow.origin, to: flow.target, over: flow.transport) {
+    switch routeConnection(flow.origin, to: flow.target, over: flow.transport) {
     case .reached(let listener, let way):
       guard isPathOpen(way) else { return handleBlockedSYN(id, on: way) }
       traffic.flows.update(id) { flow in
@@ -72,15 +72,15 @@ extension World {
     case .refused(let way):
       guard isPathOpen(way) else { return handleBlockedSYN(id, on: way) }
       recordFailedAttempt(of: id)
-      fail(id, .refused, at: now + travelTime(way) + travelTime(way))
+      failConnection(id, .refused, at: now + travelTime(way) + travelTime(way))
     case .silence: scheduleSYNRetry(id)
-    case .noRoute: fail(id, .noRoute, at: now + World.arpTimeout)
-    case .outside: fail(id, .refused, at: now + World.internetRoundTripTime)
+    case .noRoute: failConnection(id, .noRoute, at: now + World.arpTimeout)
+    case .outside: failConnection(id, .refused, at: now + World.internetRoundTripTime)
     }
   }
 
   private mutating func handleBlockedSYN(_ id: FlowID, on way: NetworkPath) {
-    if isRejected(way) { fail(id, .noRoute, at: now + travelTime(way) + travelTime(way)) } else { scheduleSYNRetry(id) }
+    if isRejected(way) { failConnection(id, .noRoute, at: now + travelTime(way) + travelTime(way)) } else { scheduleSYNRetry(id) }
   }
 
   /// Schedules the next SYN. Like Linux, it retries after 1, 3, 7, … seconds and gives up after 127.
@@ -88,12 +88,12 @@ extension World {
     recordFailedAttempt(of: id)
     let synCount = traffic.flows[id]?.synCount ?? 0
     let wait = Duration.seconds(1 << Int64(max(0, synCount - 1)))
-    if synCount > 6 { fail(id, .timedOut, at: now + wait) } else { traffic.schedule.append((.synDue(id), now + wait)) }
+    if synCount > 6 { failConnection(id, .timedOut, at: now + wait) } else { traffic.schedule.append((.synDue(id), now + wait)) }
   }
 
-  private mutating func fail(_ id: FlowID, _ failure: ConnectFailure, at instant: Instant) {
+  private mutating func failConnection(_ id: FlowID, _ failure: ConnectFailure, at instant: Instant) {
     guard let flow = traffic.flows[id] else { return }
-    traffic.deliver(
+    traffic.scheduleDelivery(
       Delivery(to: flow.caller.recipient, event: .failed(flow.caller.socket, failure), flow: (id, true)), at: instant)
   }
 
@@ -108,7 +108,7 @@ extension World {
           engine.listeningProgram(of: container, on: listener.port, at: now, into: &out)
         }
       }
-      guard let program else { return fail(id, .refused, at: now + travelTime(flow.way)) }
+      guard let program else { return failConnection(id, .refused, at: now + travelTime(flow.way)) }
       let socket = SocketNumber.accepted(Int(id.number))
       let end = FlowEnd.program(listener.host, program, socket)
       traffic.sockets[end] = id
@@ -120,28 +120,28 @@ extension World {
         realActions.append((listener.host, .offer(run, offer)))
         if flow.transport == .tcp { return traffic.flows.update(id) { $0.isOffered = true } ?? () }
       } else {
-        notify(end.recipient, .accepted(socket, port: listener.port.number, from: caller), cause: 0)
+        deliverNetworkEvent(end.recipient, .accepted(socket, port: listener.port.number, from: caller), cause: 0)
       }
     }
-    establish(id, flow)
+    establishConnection(id, flow)
   }
 
   /// Establishes or fails a connection that a real container has just accepted or refused.
-  private mutating func resolveOffer(_ id: FlowID, _ flow: Flow, by cargo: Segment, from end: FlowEnd) {
+  private mutating func completeRealHandshake(_ id: FlowID, _ flow: Flow, by cargo: Segment, from end: FlowEnd) {
     traffic.flows.update(id) { $0.isOffered = false }
-    if case .bytes = cargo { return establish(id, flow) }
+    if case .bytes = cargo { return establishConnection(id, flow) }
     traffic.sockets[end] = nil
     if traffic.sockets[flow.caller] == nil { traffic.flows[id] = nil }
-    fail(id, .refused, at: now + travelTime(flow.way))
+    failConnection(id, .refused, at: now + travelTime(flow.way))
   }
 
-  private mutating func establish(_ id: FlowID, _ flow: Flow) {
+  private mutating func establishConnection(_ id: FlowID, _ flow: Flow) {
     let now = now
     traffic.flows.update(id) {
       $0.isOpen = true
       $0.outbound.lastArrival = now
     }
-    traffic.deliver(
+    traffic.scheduleDelivery(
       Delivery(to: flow.caller.recipient, event: .connected(flow.caller.socket), flow: (id, true)),
       at: now + travelTime(flow.way))
     flushSegments(id, fromCaller: true)
@@ -150,10 +150,10 @@ extension World {
   // MARK: Data transfer
 
   /// Sends data, a FIN or a RST from one end of a connection.
-  mutating func send(_ cargo: Segment, from end: FlowEnd) {
+  mutating func sendSegment(_ cargo: Segment, from end: FlowEnd) {
     guard let id = traffic.sockets[end], let flow = traffic.flows[id] else { return }
     let fromCaller = flow.caller == end
-    if flow.isOffered, !fromCaller { return resolveOffer(id, flow, by: cargo, from: end) }
+    if flow.isOffered, !fromCaller { return completeRealHandshake(id, flow, by: cargo, from: end) }
     if flow[fromCaller].isFinished { return }
     traffic.flows.update(id) { flow in
       flow[fromCaller].waiting.append(cargo)
@@ -167,8 +167,8 @@ extension World {
   }
 
   /// Closes one end of a connection. That end receives nothing more, and the peer gets a FIN or RST.
-  mutating func close(_ end: FlowEnd, with cargo: Segment) {
-    send(cargo, from: end)
+  mutating func closeConnectionEnd(_ end: FlowEnd, with cargo: Segment) {
+    sendSegment(cargo, from: end)
     guard let id = traffic.sockets.removeValue(end), let flow = traffic.flows[id] else { return }
     if flow.caller == end, flow.transport == .tcp { recordExchange(id, flow, as: .unanswered) }
     // Discard the connection once both ends are closed.
@@ -181,8 +181,8 @@ extension World {
   private mutating func flushSegments(_ id: FlowID, fromCaller: Bool) {
     guard let flow = traffic.flows[id], flow.isOpen, !flow[fromCaller].waiting.isEmpty, !flow[fromCaller].isResending
     else { return }
-    if hasExpired(flow) { return expire(id, flow, fromCaller: fromCaller) }
-    guard isPathOpen(flow.way), !flow.isDead else { return resendLater(id, fromCaller: fromCaller) }
+    if hasIdleTimedOut(flow) { return handleIdleTimeout(id, flow, fromCaller: fromCaller) }
+    guard isPathOpen(flow.way), !flow.isDead else { return scheduleRetransmission(id, fromCaller: fromCaller) }
     guard let end = fromCaller ? flow.answerer : flow.caller else {
       // A machine's own port discards all data.
       return traffic.flows.update(id) { $0[fromCaller].waiting = [] } ?? ()
@@ -193,18 +193,18 @@ extension World {
       waiting.removeFirst()
       let arrival = max(now + travelTime(flow.way), traffic.flows[existing: id][fromCaller].lastArrival)
       traffic.flows.update(id) { $0[fromCaller].lastArrival = arrival }
-      traffic.deliver(
+      traffic.scheduleDelivery(
         Delivery(to: end.recipient, event: cargo.event(on: end.socket), flow: (id, !fromCaller)), at: arrival)
     }
     traffic.flows.update(id) { flow in
       flow[fromCaller].waiting = Array(waiting)
       if waiting.isEmpty { flow[fromCaller].resends = 0 }
     }
-    if !waiting.isEmpty { resendLater(id, fromCaller: fromCaller) }
+    if !waiting.isEmpty { scheduleRetransmission(id, fromCaller: fromCaller) }
   }
 
   /// Returns whether the load balancer has dropped the connection because it was idle for too long.
-  private func hasExpired(_ flow: Flow) -> Bool {
+  private func hasIdleTimedOut(_ flow: Flow) -> Bool {
     guard flow.way.isBalanced, flow.transport == .tcp,
       now - max(flow.outbound.lastArrival, flow.inbound.lastArrival) > World.idleLimit
     else { return false }
@@ -216,16 +216,16 @@ extension World {
   }
 
   /// Handles data on an expired connection: the caller's data gets a reset, and the server's data is lost.
-  private mutating func expire(_ id: FlowID, _ flow: Flow, fromCaller: Bool) {
-    guard fromCaller else { return resendLater(id, fromCaller: false) }
+  private mutating func handleIdleTimeout(_ id: FlowID, _ flow: Flow, fromCaller: Bool) {
+    guard fromCaller else { return scheduleRetransmission(id, fromCaller: false) }
     traffic.flows.update(id) { $0.outbound.waiting = [] }
-    traffic.deliver(
+    traffic.scheduleDelivery(
       Delivery(to: flow.caller.recipient, event: .reset(flow.caller.socket), flow: (id, true)),
       at: now + .microseconds(50))
   }
 
   /// Schedules a retransmission, after 200 ms at first and then with exponential backoff.
-  private mutating func resendLater(_ id: FlowID, fromCaller: Bool) {
+  private mutating func scheduleRetransmission(_ id: FlowID, fromCaller: Bool) {
     traffic.flows.update(id) { flow in
       flow[fromCaller].isResending = true
       flow[fromCaller].resends += 1
@@ -235,7 +235,7 @@ extension World {
       (.resend(id, fromCaller: fromCaller), now + .milliseconds(100) * (1 << Int64(min(resends, 10)))))
   }
 
-  mutating func resend(_ id: FlowID, fromCaller: Bool) {
+  mutating func retransmit(_ id: FlowID, fromCaller: Bool) {
     guard let flow = traffic.flows[id] else { return }
     traffic.flows.update(id) { $0[fromCaller].isResending = false }
     // Once gossip has dropped the peer node, the next packet reaches a host that does not know the connection.
@@ -245,19 +245,19 @@ extension World {
       recordExchange(id, flow, as: .reset)
       traffic.flows[id] = nil
       guard let end, traffic.sockets.removeValue(end) != nil else { return }
-      return notify(end.recipient, .reset(end.socket), cause: 0)
+      return deliverNetworkEvent(end.recipient, .reset(end.socket), cause: 0)
     }
     flushSegments(id, fromCaller: fromCaller)
   }
 
   /// Hands an arrived event to its recipient. Data that arrives at a closed end resets the other end.
   mutating func completeDelivery(_ delivery: Delivery, cause: UInt64) {
-    guard let (id, toCaller) = delivery.flow else { return notify(delivery.to, delivery.event, cause: cause) }
+    guard let (id, toCaller) = delivery.flow else { return deliverNetworkEvent(delivery.to, delivery.event, cause: cause) }
     guard let flow = traffic.flows[id], let end = toCaller ? flow.caller : flow.answerer else { return }
     if traffic.sockets[end] == nil {
       if case .received = delivery.event, let other = toCaller ? flow.answerer : flow.caller {
         traffic.flows[id] = nil
-        if traffic.sockets.removeValue(other) != nil { notify(other.recipient, .reset(other.socket), cause: cause) }
+        if traffic.sockets.removeValue(other) != nil { deliverNetworkEvent(other.recipient, .reset(other.socket), cause: cause) }
       }
       return
     }
@@ -268,7 +268,7 @@ extension World {
       traffic.flows[id] = nil
     default: break
     }
-    notify(delivery.to, delivery.event, cause: cause)
+    deliverNetworkEvent(delivery.to, delivery.event, cause: cause)
   }
 
   // MARK: Closing
@@ -276,9 +276,9 @@ extension World {
   /// Cleans up after a program exits: closes the connections that it opened, and resets those that it accepted.
   mutating func closeSockets(of speaker: Delivery.Recipient) {
     endGuestRequests(of: speaker)
-    for (end, _) in traffic.sockets.from(speaker.end(.own(.min))) {
+    for (end, _) in traffic.sockets.from(speaker.flowEnd(.own(.min))) {
       guard end.recipient == speaker else { break }
-      if case .accepted = end.socket { close(end, with: .reset) } else { close(end, with: .finish) }
+      if case .accepted = end.socket { closeConnectionEnd(end, with: .reset) } else { closeConnectionEnd(end, with: .finish) }
     }
   }
 
@@ -296,7 +296,7 @@ extension World {
       if silently || !isPathOpen(flow.way) {
         traffic.flows.update(id) { $0.isDead = true }
       } else {
-        traffic.deliver(
+        traffic.scheduleDelivery(
           Delivery(to: other.recipient, event: .reset(other.socket), flow: (id, other == flow.caller)),
           at: now + travelTime(flow.way))
       }
@@ -315,7 +315,7 @@ extension World {
 
 extension Delivery.Recipient {
   /// Returns the connection end for one of this recipient's sockets.
-  func end(_ socket: SocketNumber) -> FlowEnd {
+  func flowEnd(_ socket: SocketNumber) -> FlowEnd {
     switch self {
     case .program(let host, let program): .program(host, program, socket)
     case .hostCommand(let request): .hostCommand(request, socket)

@@ -36,11 +36,11 @@ extension World {
     from origin: Origin
   ) {
     guard let host = engineHost(of: origin) else {
-      return traffic.deliver(Delivery(to: speaker, event: .answered(socket, nil)), at: now + World.socketTime)
+      return traffic.scheduleDelivery(Delivery(to: speaker, event: .answered(socket, nil)), at: now + World.socketTime)
     }
     traffic.lastGuestRequest += 1
     let id = RequestID(RequestID.firstGuestID + traffic.lastGuestRequest)
-    let input = Input.request(id, node: host, DateRewriting.rewrite(request, with: .fixed))
+    let input = Input.request(id, node: host, RequestDateRewriter.rewrite(request, with: .fixed))
     traffic.guestRequests[id] = GuestRequest(speaker: speaker, socket: socket, streams: streams, inTransit: [input])
     traffic.schedule.append((.asked(id), now + World.socketTime))
   }
@@ -88,7 +88,7 @@ extension World {
   mutating func deliverGuestInput(_ id: RequestID) {
     guard let input = traffic.guestRequests[id]?.inTransit.first else { return }
     traffic.guestRequests.update(id) { $0.inTransit.removeFirst() }
-    perform(input)
+    performInput(input)
     if case .hangUp = input { traffic.guestRequests[id] = nil }
   }
 
@@ -132,6 +132,6 @@ extension World {
   }
 
   private mutating func notifyGuest(_ guestRequest: GuestRequest, _ event: NetEvent) {
-    traffic.deliver(Delivery(to: guestRequest.speaker, event: event), at: now + World.socketTime)
+    traffic.scheduleDelivery(Delivery(to: guestRequest.speaker, event: event), at: now + World.socketTime)
   }
 }

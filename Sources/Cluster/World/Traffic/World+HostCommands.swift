@@ -22,13 +22,13 @@ struct HostCommand: Sendable {
 /// connections of external clients.
 extension World {
   /// Runs a network command on a machine. Its output and exit code become outputs of the world.
-  mutating func run(_ words: [String], for id: RequestID, at origin: Origin) {
+  mutating func startHostCommand(_ words: [String], for id: RequestID, at origin: Origin) {
     let machine: any NetProgram
     var wantsAnswerers = false
     if words.first == "load" {
       do throws(LoadPlan.ArgumentError) {
         let plan = try LoadPlan(Array(words.dropFirst()))
-        machine = LoadRun(plan)
+        machine = LoadGenerator(plan)
         wantsAnswerers = !plan.listsLosses
       } catch {
         return failHostCommand(id, "load: \(error.reason)", code: 64)
@@ -43,14 +43,14 @@ extension World {
   }
 
   private mutating func failHostCommand(_ id: RequestID, _ reason: String, code: Int32) {
-    post(.wrote(id, .error, Array((reason + "\n").utf8)))
-    post(.exited(id, code))
+    emitOutput(.wrote(id, .error, Array((reason + "\n").utf8)))
+    emitOutput(.exited(id, code))
   }
 
   /// Reports to a `load` run which container accepted its connection.
   private mutating func reportResponder(of id: RequestID, on socket: SocketNumber) {
     guard traffic.hostCommands.read(id, { $0.wantsAnswerers }) == true,
-      var load = traffic.hostCommands[id]?.machine as? LoadRun,
+      var load = traffic.hostCommands[id]?.machine as? LoadGenerator,
       let flow = traffic.sockets[.hostCommand(id, socket)],
       let listener = traffic.flows[flow]?.listener, let container = listener.container,
       let name = self[listener.host].engine.container(container)?.name
@@ -69,16 +69,16 @@ extension World {
     guard let origin = traffic.hostCommands.read(id, { $0.origin }) else { return }
     var actions = Outbox<NetAction>()
     let now = now
-    let place = place(of: origin)
+    let place = programContext(of: origin)
     traffic.hostCommands.update(id) { $0.machine.step(event, in: place, at: now, into: &actions) }
     for action in actions.drain() {
       switch action {
-      case .write(let way, let bytes): post(.wrote(id, way == .output ? .output : .error, bytes))
-      case .save(let path, let bytes): post(.saved(id, path: path, bytes))
+      case .write(let way, let bytes): emitOutput(.wrote(id, way == .output ? .output : .error, bytes))
+      case .save(let path, let bytes): emitOutput(.saved(id, path: path, bytes))
       case .exit(let code):
         endHostCommand(id)
-        post(.exited(id, code))
-      default: perform(action, of: .hostCommand(id), from: origin)
+        emitOutput(.exited(id, code))
+      default: performNetworkAction(action, of: .hostCommand(id), from: origin)
       }
     }
     guard let due = traffic.hostCommands.read(id, { $0.machine.nextDeadline }) else { return }
@@ -99,7 +99,7 @@ extension World {
     if traffic.hostCommands.removeValue(id) != nil { closeSockets(of: .hostCommand(id)) }
   }
 
-  private func place(of origin: Origin) -> ProgramContext {
+  private func programContext(of origin: Origin) -> ProgramContext {
     switch origin {
     case .container(let host, _), .node(let host):
       ProgramContext(hostname: self[host].hostname, addresses: [address(of: host)], nameserver: .loopback)
@@ -116,7 +116,7 @@ extension World {
     case .closeWriting(let id): return forwardClientData(id, .finish, or: .inputEnded)
     case .hangUp(let id):
       if traffic.sockets[.caller(id)] != nil {
-        close(.caller(id), with: .finish)
+        closeConnectionEnd(.caller(id), with: .finish)
         return true
       }
       defer { endHostCommand(id) }
@@ -127,7 +127,7 @@ extension World {
 
   private mutating func forwardClientData(_ id: RequestID, _ cargo: Segment, or event: NetEvent) -> Bool {
     if traffic.sockets[.caller(id)] != nil {
-      send(cargo, from: .caller(id))
+      sendSegment(cargo, from: .caller(id))
       return true
     }
     if traffic.hostCommands[id] == nil { return false }
@@ -138,17 +138,17 @@ extension World {
   /// Converts an event on an external client's connection into an output of the world.
   private mutating func notifyClient(_ id: RequestID, _ event: NetEvent) {
     switch event {
-    case .received(_, let bytes): post(.bytes(id, DatedBytes(bytes)))
+    case .received(_, let bytes): emitOutput(.bytes(id, DatedBytes(bytes)))
     case .finished:
-      post(.end(id))
-      close(.caller(id), with: .finish)
-    case .failed, .reset: post(.closed(id))
+      emitOutput(.end(id))
+      closeConnectionEnd(.caller(id), with: .finish)
+    case .failed, .reset: emitOutput(.closed(id))
     default: break
     }
   }
 
   /// Delivers a network event to a program or an external client. A frozen node queues the event.
-  mutating func notify(_ recipient: Delivery.Recipient, _ event: NetEvent, cause: UInt64) {
+  mutating func deliverNetworkEvent(_ recipient: Delivery.Recipient, _ event: NetEvent, cause: UInt64) {
     switch recipient {
     case .caller(let id): notifyClient(id, event)
     case .hostCommand(let id): stepHostCommand(id, event)

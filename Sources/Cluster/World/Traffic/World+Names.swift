@@ -8,7 +8,7 @@ import SwarmNode
 /// Simulates DNS resolution and ping.
 extension World {
   /// Resolves a DNS query, and returns the answer and its latency.
-  mutating func resolve(_ question: DNSLookup, from origin: Origin) -> (DNSLookupResult, after: Duration) {
+  mutating func resolveName(_ question: DNSLookup, from origin: Origin) -> (DNSLookupResult, after: Duration) {
     let quick = Duration.microseconds(150) + traffic.rng.duration(in: .zero ..< .microseconds(100))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
     let origin = effectiveOrigin(origin)
@@ -73,7 +73,7 @@ extension World {
   private mutating func resolveExternally(
     _ question: DNSLookup, from origin: Origin, _ quick: Duration, isRefused: Bool
   ) -> (DNSLookupResult, after: Duration) {
-    guard let address = World.outsideAddress(of: question.name) else {
+    guard let address = World.simulatedInternetAddress(of: question.name) else {
       return (isRefused ? .failure : .unknown, quick)
     }
     if let host = origin.host, faults.contains(.cut(host)) { return (.failure, .seconds(4)) }
@@ -86,7 +86,7 @@ extension World {
   }
 
   /// Returns the simulated address of an internet host; nil for a name that can only be local.
-  private static func outsideAddress(of name: String) -> IPv4Address? {
+  private static func simulatedInternetAddress(of name: String) -> IPv4Address? {
     let parts = name.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count > 1, parts.allSatisfy({ !$0.isEmpty }), parts.first != "tasks", IPv4Address(name) == nil,
       !["local", "internal", "localhost", "lan", "invalid", "test", "example"].contains(parts.last ?? "")
@@ -97,7 +97,7 @@ extension World {
   // MARK: Pings
 
   /// Sends a program's ping to an address. An unreachable target sends no reply.
-  mutating func echo(
+  mutating func sendPing(
     _ number: Int, to address: IPv4Address, hops: Int, size: Int, for speaker: Delivery.Recipient, from origin: Origin
   ) {
     guard let (way, extra) = pingPath(origin, to: address), isPathOpen(way), fitsMTU(size + 28, through: way) else {
@@ -108,7 +108,7 @@ extension World {
     // Each link on the path counts as one hop, and the internet as three more.
     let isExpired = hops <= way.legs.count + (extra > .zero ? 3 : 0)
     let router = origin.host.map { self.address(of: $0) } ?? World.outsideAddress
-    traffic.deliver(
+    traffic.scheduleDelivery(
       Delivery(
         to: speaker, event: .echoed(number, from: isExpired ? router : address, after: time, isExpired: isExpired)),
       at: now + time)

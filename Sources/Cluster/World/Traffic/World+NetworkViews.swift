@@ -25,11 +25,11 @@ extension World {
   /// Applies a node's pending endpoint changes to the endpoint table.
   mutating func applyEndpointEvents(of host: HostID) {
     for news in nodeSlots[host].node.drainEndpointEvents() { traffic.endpoints.apply(news, of: host, at: now) }
-    occupyMeshPorts()
+    updateMeshPorts()
   }
 
   /// Updates the routing mesh ports on every node. A service's first task opens its ports, and its last closes them.
-  private mutating func occupyMeshPorts() {
+  private mutating func updateMeshPorts() {
     let ports = traffic.endpoints.meshPorts
     if ports == traffic.meshPorts { return }
     traffic.meshPorts = ports
@@ -77,7 +77,7 @@ extension World {
   }
 
   /// Returns whether all tasks behind a routing mesh port, in this node's view, are listening.
-  public mutating func isServed(_ port: UInt16, at host: HostID) -> Bool {
+  public mutating func areBackendsListening(_ port: UInt16, at host: HostID) -> Bool {
     for record in self[host].engine.networks where record.isIngress {
       guard let mesh = networkView(of: record.id, at: host).tasks(behind: port, over: .tcp) else { continue }
       return mesh.rotation.places.allSatisfy { place in

@@ -39,7 +39,7 @@ extension World {
   }
 
   /// Returns the name of the service or container behind a node's port; nil if there currently is none.
-  public mutating func destination(of port: SocketAddress, over transport: TransportProtocol, at host: HostID) -> String? {
+  public mutating func backendName(of port: SocketAddress, over transport: TransportProtocol, at host: HostID) -> String? {
     for record in self[host].engine.networks where record.isIngress {
       let picture = networkView(of: record.id, at: host)
       if let task = picture.tasks(behind: port.port, over: transport)?.rotation.places.first {
@@ -68,7 +68,7 @@ extension Container {
 
 /// Lists the open ports of many nodes. If all nodes can gossip with each other, one view of the routing mesh is reused
 /// for all of them.
-public struct PortSurvey: Sendable {
+public struct OpenPortLister: Sendable {
   private let isShared: Bool
   private var meshes = SortedMap<EngineNetworkID, [MeshPort]>()
 
@@ -80,7 +80,7 @@ public struct PortSurvey: Sendable {
 
   /// Returns a node's ports that lead to containers, sorted and without duplicates: those published on the routing mesh
   /// or the node, and those listened on in the host network.
-  public mutating func ports(of host: HostID, in world: inout World) -> [NodePort] {
+  public mutating func openPorts(of host: HostID, in world: inout World) -> [NodePort] {
     if !world[host].isUp { return [] }
     var ports = SortedMap<NodePort, Bool>()
     for record in world[host].engine.networks where record.isIngress {

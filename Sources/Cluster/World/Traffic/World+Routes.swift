@@ -10,7 +10,7 @@ import Workloads
 /// The result of routing a connection.
 enum RouteResult: Sendable {
   /// The connection reaches a listener.
-  case reached(Listener, NetworkPath)
+  case reached(ConnectionListener, NetworkPath)
   /// The address exists, but nothing listens on the port.
   case refused(NetworkPath)
   /// The packets are dropped without a reply.
@@ -22,7 +22,7 @@ enum RouteResult: Sendable {
 }
 
 /// The container or machine that accepts a connection, and the source address that it sees.
-struct Listener: Sendable {
+struct ConnectionListener: Sendable {
   var host: HostID
   /// Nil for a machine's own port, which accepts connections and never replies.
   var container: ContainerID?
@@ -41,7 +41,7 @@ extension World {
   /// The VXLAN port that carries overlay traffic between nodes.
   static let overlayPort: UInt16 = 4789
 
-  mutating func route(_ origin: Origin, to target: SocketAddress, over transport: TransportProtocol) -> RouteResult {
+  mutating func routeConnection(_ origin: Origin, to target: SocketAddress, over transport: TransportProtocol) -> RouteResult {
     switch effectiveOrigin(origin) {
     case .container(let host, let id): return routeFromContainer(id, on: host, to: target, over: transport)
     case .node(let host): return routeFromNode(host, to: target, over: transport)
@@ -58,7 +58,7 @@ extension World {
 
   /// Returns the origin, with a laptop container that represents a node replaced by that node.
   func effectiveOrigin(_ origin: Origin) -> Origin {
-    if case .container(let host, let container) = origin, let machine = machine(container, on: host) {
+    if case .container(let host, let container) = origin, let machine = representedNode(container, on: host) {
       return .node(machine)
     }
     return origin
@@ -116,7 +116,7 @@ extension World {
     let own = container.endpoints.compactMap(\.address)
     if container.host.value.effectiveNetworkMode == "host" { return routeFromNode(host, to: target, over: transport) }
     if target.ip.isLoopback || own.contains(target.ip) {
-      return listener(on: container.id, target.port, over: transport, at: host, from: target.ip, NetworkPath())
+      return routeToListener(on: container.id, target.port, over: transport, at: host, from: target.ip, NetworkPath())
     }
     let gateways = container.gatewayEndpoint.map { [$0] } ?? []
     for endpoint in container.endpoints + gateways where endpoint.isUp {
@@ -187,7 +187,7 @@ extension World {
     guard self[place.owner].isUp, let container = self[place.owner].engine.container(place.record.container),
       container.endpoints.contains(where: { $0.isUp && $0.address == place.record.address })
     else { return .silence }
-    return listener(on: container.id, port, over: transport, at: place.owner, from: source, way)
+    return routeToListener(on: container.id, port, over: transport, at: place.owner, from: source, way)
   }
 
   /// Routes to a container on one of a machine's local networks.
@@ -196,20 +196,20 @@ extension World {
     from source: IPv4Address
   ) -> RouteResult {
     guard let container = self[host].engine.container(at: target.ip, on: record.id) else { return .noRoute }
-    return listener(on: container, target.port, over: transport, at: host, from: source, NetworkPath())
+    return routeToListener(on: container, target.port, over: transport, at: host, from: source, NetworkPath())
   }
 
-  private mutating func listener(
+  private mutating func routeToListener(
     on container: ContainerID, _ number: UInt16, over transport: TransportProtocol, at host: HostID, from source: IPv4Address,
     _ way: NetworkPath
   ) -> RouteResult {
-    if let machine = machine(container, on: host) {
+    if let machine = representedNode(container, on: host) {
       return routeToHostPort(
         machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, way)
     }
     let port = ContainerPort(number, transport)
     guard self[host].engine.isListening(container, on: port) else { return .refused(way) }
-    return .reached(Listener(host: host, container: container, port: port, source: source), way)
+    return .reached(ConnectionListener(host: host, container: container, port: port, source: source), way)
   }
 
   // MARK: At a node's own ports
@@ -232,7 +232,7 @@ extension World {
       let isForwarded =
         source.isLoopback || self[host].engine.networks.contains { $0.subnet?.contains(source) ?? false }
       let seen = isForwarded ? self[host].engine.bridgeGateway(of: published.container) ?? source : source
-      return listener(on: published.container, published.port.number, over: transport, at: host, from: seen, way)
+      return routeToListener(on: published.container, published.port.number, over: transport, at: host, from: seen, way)
     }
     // Docker's iptables rules let published ports bypass the firewall, so it applies only from here on.
     if way != NetworkPath() {
@@ -244,11 +244,11 @@ extension World {
       }
     }
     if let container = self[host].engine.hostNetworkListener(on: ContainerPort(target.port, transport)) {
-      return listener(on: container, target.port, over: transport, at: host, from: source, way)
+      return routeToListener(on: container, target.port, over: transport, at: host, from: source, way)
     }
     if transport == .tcp, self[host].ownPorts.contains(target.port) {
       let port = ContainerPort(target.port, transport)
-      return .reached(Listener(host: host, container: nil, port: port, source: source), way)
+      return .reached(ConnectionListener(host: host, container: nil, port: port, source: source), way)
     }
     return .refused(way)
   }

@@ -78,7 +78,7 @@ package struct DaemonSettings: Sendable, Equatable {
 
   /// Parses a `daemon.json` and adds its settings.
   package mutating func add(configuration bytes: [UInt8]) throws(DaemonFlags.ConfigurationError) {
-    let bytes = Array(SavedText(bytes).text.utf8)
+    let bytes = Array(DecodedTextFile(bytes).text.utf8)
     if bytes.allSatisfy({ $0 <= 0x20 }) { return }
     let document: JSON
     do { document = try JSON.parse(bytes) } catch { throw .init(text: error.message) }

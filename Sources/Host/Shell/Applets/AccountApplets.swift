@@ -94,7 +94,7 @@ enum AccountApplets {
       return call.fail("only `-nb USER PASSWORD` and `[-c] -b FILE USER PASSWORD` are modelled", 2)
     }
     let user = words[words.count - 2]
-    let line = "\(user):{SHA}\(Base64.text(SHA1.digest(words[words.count - 1].utf8)))"
+    let line = "\(user):{SHA}\(Base64.encode(SHA1.digest(words[words.count - 1].utf8)))"
     if letters.contains("n") { return PrintApplets.printConstant(line + "\n", &call) }
     call.sink.writeError("Adding password for user \(user)")
     return rewriteFileLines(call.absolutePath(words[0]), &call) { lines in

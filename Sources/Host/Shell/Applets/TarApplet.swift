@@ -85,7 +85,7 @@ struct TarApplet {
       if member != "/" { archive.add(member.split(separator: "/").joined(separator: "/"), entry) }
       if isVerbose { file == "-" ? call.sink.writeError(member) : call.sink.print(member) }
     }
-    let bytes = gzips ? CompressionFormat.storedGzip(archive.bytes) : archive.bytes
+    let bytes = gzips ? CompressionFormat.gzipWithoutCompression(archive.bytes) : archive.bytes
     if file == "-" { return call.sink.out += bytes }
     do { try call.files.write(call.absolutePath(file), bytes, at: call.now) } catch {
       throw TarCommandError(text: "\(file): Cannot open: \(error.message)")

@@ -11,7 +11,7 @@ public struct FileChanges: Sendable, Equatable, Archivable {
 
   /// Computes the writes that change `old` into `new`.
   public init(from old: FileTree, to new: FileTree) {
-    new.entries.changes(since: old.entries) { path, before, after in
+    new.entries.forEachChange(since: old.entries) { path, before, after in
       if before != after { entries[path] = .some(after) }
     }
   }

@@ -394,7 +394,7 @@ extension FileTree: Archivable {
 
   /// Encodes the entries that were removed, added or changed since `old`. When reading, applies those changes.
   public mutating func archiveChanges(_ a: inout Archive, since old: FileTree) {
-    a.changes(
+    a.mapChanges(
       of: &entries, since: old.entries, "", FileEntry(.directory, mode: 0, modified: .zero),
       key: { $0.field(&$1) }, value: { $1.archive(&$0) })
   }

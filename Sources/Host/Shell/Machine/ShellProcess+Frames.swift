@@ -212,7 +212,7 @@ extension ShellProcess {
       abortCommand(&task, &context)
     case .ask(.random, _):
       var asked = expansion
-      asked.answers.append(String(context.rng.below(32_768)))
+      asked.answers.append(String(context.rng.nextBelow(32_768)))
       task.frames.append(.expand(asked))
     case .ask(.output(let command), let variables):
       guard canFork(&task, &context) else { return }

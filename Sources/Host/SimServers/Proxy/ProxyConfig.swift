@@ -190,7 +190,7 @@ extension WebMessage {
 
 extension ProgramContext {
   /// Returns the text of a configuration file, whatever its encoding and line endings.
-  func readTextFile(_ path: String) -> String? { read(path).map { SavedText($0).text } }
+  func readTextFile(_ path: String) -> String? { read(path).map { DecodedTextFile($0).text } }
 
   /// Replaces `${NAME}` and `$NAME` with the container's environment variables. Unset names are left unchanged.
   func substitutingVariables(in text: String) -> String {

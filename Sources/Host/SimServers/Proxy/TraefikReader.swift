@@ -17,12 +17,12 @@ struct TraefikSettings: Hashable, Sendable {
   init(file text: String, named path: String) {
     func addEntries(_ field: YAMLField) {
       if let pairs = try? field.pairs(), !pairs.isEmpty { return pairs.forEach { addEntries($0.value) } }
-      let texts = try? field.texts()
+      let texts = try? field.stringValues()
       if texts == nil { for element in (try? field.elements()) ?? [] { addEntries(element) } }
       entries.append(Entry(key: field.path.lowercased(), value: texts?.joined(separator: ",") ?? ""))
     }
     if !path.hasSuffix(".toml") {
-      for document in (try? YAMLField.documents(of: text, file: path)) ?? [] { addEntries(document) }
+      for document in (try? YAMLField.parseDocuments(of: text, file: path)) ?? [] { addEntries(document) }
       return
     }
     var table = ""

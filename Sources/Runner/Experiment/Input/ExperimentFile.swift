@@ -19,7 +19,7 @@ package struct ExperimentFile {
   package static func designs(in path: String, _ input: InputReader) throws(ExperimentError) -> [ExperimentSpec] {
     let text = try input.text(path)
     do throws(YAMLFileError) {
-      let documents = try YAMLField.documents(of: text, file: path)
+      let documents = try YAMLField.parseDocuments(of: text, file: path)
       guard documents.count == 1, let root = documents.first else {
         throw YAMLFileError(path, line: nil, "an experiment is one YAML document, with `stacks:` at least.")
       }
@@ -48,17 +48,17 @@ package struct ExperimentFile {
       switch key {
       case "cluster": try readCluster(value)
       case "stacks": design.stacks = try stacks(value)
-      case "env": for (name, text) in try value.assignments() { design.variables[name] = text }
-      case "personas": design.personas = path(try value.text())
+      case "env": for (name, text) in try value.keyValueStrings() { design.variables[name] = text }
+      case "personas": design.personas = path(try value.stringValue())
       case "startup" where value.isText: design.startups[""] = try duration(value)
       case "startup": for (image, time) in try value.pairs() { design.startups[image] = try duration(time) }
-      case "seeds": design.seeds = try value.number(in: ExperimentSpec.seedCounts)
+      case "seeds": design.seeds = try value.intValue(in: ExperimentSpec.seedCounts)
       case "for": design.window = try duration(value, least: .seconds(1))
-      case "rate": design.rate = try value.number(in: ExperimentSpec.rates)
+      case "rate": design.rate = try value.intValue(in: ExperimentSpec.rates)
       case "timeout": design.timeout = try duration(value, least: .milliseconds(1))
       case "probes": design.probes = try value.elements().map(probe)
       case "thresholds": try readThresholds(value)
-      case "update-to": design.updateFiles = try value.texts().map(path)
+      case "update-to": design.updateFiles = try value.stringValues().map(path)
       case "scenarios": design.scenarios = try scenarios(value)
       default: break
       }
@@ -68,7 +68,7 @@ package struct ExperimentFile {
   private func path(_ text: String) -> String { text.hasPrefix("/") ? text : folder + text }
 
   private func duration(_ field: YAMLField, least: Duration = .zero) throws(YAMLFileError) -> Duration {
-    let duration = try field.duration()
+    let duration = try field.durationValue()
     guard (least...ExperimentSpec.maxDuration).contains(duration) else {
       throw field.validationError("write a span from \(least) to 1h.")
     }
@@ -79,16 +79,16 @@ package struct ExperimentFile {
     for (key, value) in try field.pairs() {
       if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
-      case "managers": design.managers = try value.number(in: ExperimentSpec.managerCounts)
-      case "workers": design.workers = try value.number(in: ExperimentSpec.workerCounts)
-      case "cpus": design.cpus = try value.number(in: 1...1_024)
+      case "managers": design.managers = try value.intValue(in: ExperimentSpec.managerCounts)
+      case "workers": design.workers = try value.intValue(in: ExperimentSpec.workerCounts)
+      case "cpus": design.cpus = try value.intValue(in: 1...1_024)
       case "memory":
-        design.memoryBytes = ExperimentSpec.bytes(ofMemory: try value.text())
+        design.memoryBytes = ExperimentSpec.bytes(ofMemory: try value.stringValue())
         if design.memoryBytes == nil { throw value.validationError("write a size such as 512M or 8G.") }
       case "labels":
         design.labels = []
         for (nodes, labels) in try value.pairs() {
-          design.labels += try labels.assignments().map {
+          design.labels += try labels.keyValueStrings().map {
             ExperimentSpec.Label(nodes: nodes, key: $0.key, value: $0.value, origin: labels.origin)
           }
         }
@@ -100,11 +100,11 @@ package struct ExperimentFile {
   /// Parses a mapping from stack names to files, or a plain list of files for a stack named `s`.
   private func stacks(_ field: YAMLField) throws(YAMLFileError) -> [ExperimentSpec.Stack] {
     guard case .mapping = field.node.content else {
-      return [ExperimentSpec.Stack(name: "s", files: try field.texts().map(path))]
+      return [ExperimentSpec.Stack(name: "s", files: try field.stringValues().map(path))]
     }
     var stacks: [ExperimentSpec.Stack] = []
     for (name, files) in try field.pairs() {
-      stacks.append(ExperimentSpec.Stack(name: name, files: try files.texts().map(path)))
+      stacks.append(ExperimentSpec.Stack(name: name, files: try files.stringValues().map(path)))
     }
     return stacks
   }
@@ -112,7 +112,7 @@ package struct ExperimentFile {
   private mutating func readThresholds(_ field: YAMLField) throws(YAMLFileError) {
     for (key, value) in try field.pairs() where !value.isNull {
       guard ["max-outage", "max-lost"].contains(key) else { throw value.unknownKeyError(["max-outage", "max-lost"]) }
-      let text = try value.text()
+      let text = try value.stringValue()
       do { try key == "max-lost" ? design.thresholds.setMaxLost(text) : design.thresholds.setMaxOutage(text) } catch {
         throw value.validationError(error.reason + ".")
       }
@@ -123,17 +123,17 @@ package struct ExperimentFile {
     var probe = Probe(port: 0, rate: design.rate, timeout: design.timeout, origin: field.origin)
     for (key, value) in field.isText ? [("port", field)] : try field.pairs() where !value.isNull {
       switch key {
-      case "port": probe.port = UInt16(try value.number(in: 1...65_535))
+      case "port": probe.port = UInt16(try value.intValue(in: 1...65_535))
       case "path", "host":
-        let text = try value.text()
+        let text = try value.stringValue()
         guard text.utf8.allSatisfy({ 33...126 ~= $0 }), text.hasPrefix("/") == (key == "path") else {
           throw value.validationError(
             key == "path" ? "write a path such as /health." : "write a name such as shop.example.com.")
         }
         if key == "path" { probe.path = text } else { probe.hostHeader = text }
         probe.onlyConnects = probe.onlyConnects ?? false
-      case "protocol": probe.onlyConnects = try value.choice([("http", false), ("tcp", true)])
-      case "rate": probe.rate = try value.number(in: ExperimentSpec.rates)
+      case "protocol": probe.onlyConnects = try value.parseChoice([("http", false), ("tcp", true)])
+      case "rate": probe.rate = try value.intValue(in: ExperimentSpec.rates)
       case "timeout": probe.timeout = try duration(value, least: .milliseconds(1))
       default: throw value.unknownKeyError(["port", "path", "host", "protocol", "rate", "timeout"])
       }
@@ -147,12 +147,12 @@ package struct ExperimentFile {
   private func scenarios(_ field: YAMLField) throws(YAMLFileError) -> [FaultScenario] {
     var scenarios: [FaultScenario] = []
     for element in try field.elements() {
-      var scenario = FaultScenario(name: element.isText ? try element.text() : "scenario \(scenarios.count + 1)")
+      var scenario = FaultScenario(name: element.isText ? try element.stringValue() : "scenario \(scenarios.count + 1)")
       for (key, value) in element.isText ? [("steps", element)] : try element.pairs() {
         // A `storm` without settings is one with the defaults.
         if value.isNull, key != "storm" { continue }
         switch key {
-        case "name": scenario.name = try value.text()
+        case "name": scenario.name = try value.stringValue()
         case "steps": scenario.steps = try value.elements().map(step)
         case "storm": scenario.storm = try storm(value)
         case "for": scenario.window = try duration(value, least: .seconds(1))
@@ -178,7 +178,7 @@ package struct ExperimentFile {
       case "at": step.time = try duration(value)
       case "after": step.delay = try duration(value)
       case "when": step.trigger = try trigger(value)
-      case "run": actions.append(.command(try value.text()))
+      case "run": actions.append(.command(try value.stringValue()))
       case "update" where value.node.text == "force": actions.append(.update(nil))
       case "update":
         var updated = try stacks(value)
@@ -186,7 +186,7 @@ package struct ExperimentFile {
         if case .mapping = value.node.content {} else { updated[0].name = design.stacks.first?.name ?? "s" }
         actions.append(.update(updated[0]))
       case "fault":
-        let line = try value.text()
+        let line = try value.stringValue()
         do { actions.append(try FaultScenario.Action(fault: line)) } catch {
           throw value.validationError(error.reason + ".")
         }
@@ -199,7 +199,7 @@ package struct ExperimentFile {
   }
 
   private func trigger(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Trigger {
-    let words = try field.text().split(separator: " ")
+    let words = try field.stringValue().split(separator: " ")
     if words.count == 3, words[1] == "below", let count = Int(words[2]) {
       return .below(service: String(words[0]), count: count)
     }
@@ -216,12 +216,12 @@ package struct ExperimentFile {
     for (key, value) in try field.pairs() {
       if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
-      case "faults": storm.count = try value.number(in: 1...1_000)
+      case "faults": storm.count = try value.intValue(in: 1...1_000)
       case "over": storm.duration = try duration(value, least: .seconds(1))
       case "kinds":
         storm.kinds = []
         for kind in try value.elements() {
-          storm.kinds.append(try kind.choice(FaultScenario.Storm.allKinds.map { ($0, $0) }))
+          storm.kinds.append(try kind.parseChoice(FaultScenario.Storm.allKinds.map { ($0, $0) }))
         }
       default: throw value.unknownKeyError(["faults", "over", "kinds"])
       }

@@ -52,7 +52,7 @@ package struct ExperimentSpec: Sendable {
   package var updateFiles: [String] = []
   /// How long to watch a scenario that sets no duration of its own; nil means until the swarm has settled.
   package var window: Duration?
-  package var thresholds: Thresholds = Thresholds()
+  package var thresholds: AvailabilityThresholds = AvailabilityThresholds()
   package var seeds: Int?
 
   package static let managerCounts: ClosedRange<Int> = 1...9

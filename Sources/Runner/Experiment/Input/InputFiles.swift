@@ -59,8 +59,8 @@ package final class InputReader {
 
   /// Reads a YAML file as text, detecting its encoding. Throws if it is not Unicode.
   func text(_ path: String) throws(ExperimentError) -> String {
-    let saved: SavedText
-    do { saved = SavedText(try read(path)) } catch { throw .badInput("cannot read \(path): \(error.reason).") }
+    let saved: DecodedTextFile
+    do { saved = DecodedTextFile(try read(path)) } catch { throw .badInput("cannot read \(path): \(error.reason).") }
     if let line = saved.firstGuessedLine {
       throw .badInput("\(path):\(line): this line is not Unicode; save the file as UTF-8.")
     }

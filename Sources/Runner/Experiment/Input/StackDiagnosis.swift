@@ -14,7 +14,7 @@ struct StackDiagnosis {
         + "Export it, or add --env \(variable)=VALUE."
     }
     for (path, text) in files {
-      do { _ = try YAMLField.documents(of: text, file: path) } catch { return error.description }
+      do { _ = try YAMLField.parseDocuments(of: text, file: path) } catch { return error.description }
     }
     let unset = unsetVariables.filter { location(ofVariable: $0) != nil }
     let remedy =
@@ -49,7 +49,7 @@ struct StackDiagnosis {
       }
     }
     for (path, text) in files {
-      for root in (try? YAMLField.documents(of: text, file: path)) ?? [] { visit(root, score: 0) }
+      for root in (try? YAMLField.parseDocuments(of: text, file: path)) ?? [] { visit(root, score: 0) }
     }
     return best.place
   }

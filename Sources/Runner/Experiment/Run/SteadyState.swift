@@ -64,7 +64,7 @@ struct SteadyState {
     for node in testbed.firstNodeNames where !plan.supplies.files.isEmpty {
       do { try testbed.apply(plan.supplies.files, to: node) } catch { throw .cannotTell("\(error)") }
     }
-    let data = JSON.string(Base64.text(PlaceholderFile.contents))
+    let data = JSON.string(Base64.encode(PlaceholderFile.contents))
     let objects: [(kind: String, names: [String], field: JSON.Field)] = [
       ("networks", plan.supplies.networks, .init("Driver", "overlay")),
       ("secrets", plan.supplies.secrets, .init("Data", data)),

@@ -60,7 +60,7 @@ final class DashboardTerminal {
       hasUpdate = false
     }
     return [
-      "place": .string(promptSession.place.name), "pane": .int(Int64(pane)), "output": .string(Base64.text(output)),
+      "place": .string(promptSession.place.name), "pane": .int(Int64(pane)), "output": .string(Base64.encode(output)),
       "editing": promptSession.console.editedFile.map { ["place": .string($0.place.name), "path": .string($0.path)] }
         ?? .null,
       "prompt": isRunningCommand || isDrainingQueue ? .null : .string(prompt),

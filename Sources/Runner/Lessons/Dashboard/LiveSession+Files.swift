@@ -21,14 +21,14 @@ extension LiveSession {
       }
       let bytes = tree.exists(path) ? try tree.read(path) : []
       if bytes.count > Self.largestFile { return Self.tooLarge(path) }
-      return ["path": .string(path), "bytes": .string(Base64.text(bytes)), "version": Self.version(of: path, in: tree)]
+      return ["path": .string(path), "bytes": .string(Base64.encode(bytes)), "version": Self.version(of: path, in: tree)]
     } catch { return ["error": .string("\(path): \(error.message)")] }
   }
 
   /// Writes the request's `bytes` to a file. Returns a `conflict` if the request has a `version` that is out of date.
   func writeFile(_ path: String, at place: LabLocation, _ request: JSON) -> JSON {
     if let lack = place.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
-    guard let bytes = request["bytes"].string.flatMap({ Base64.bytes($0) }) else {
+    guard let bytes = request["bytes"].string.flatMap({ Base64.decode($0) }) else {
       return ["error": "the file did not arrive whole"]
     }
     if bytes.count > Self.largestFile { return Self.tooLarge(path) }

@@ -79,7 +79,7 @@ package final class TerminalServer {
         ])
       }
     case "click": click(Int(request["line"].int ?? 0))
-    case "open": open(Base64.bytes(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
+    case "open": open(Base64.decode(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
     case "translate": if let other = session.lesson?.translation { show(other) }
     case "read", "write":
       let path = FileTree.absolutePath(request["path"].string ?? ".", from: terminal(id).promptSession.directory)
@@ -152,7 +152,7 @@ package final class TerminalServer {
   private func open(_ bytes: [UInt8], named name: String) {
     if session.backend.plan.isConfined { return sendError("In a class, choose among the lessons under Lessons.") }
     let document: LabDocument
-    do { document = try LabDocument(SavedText(bytes)) } catch {
+    do { document = try LabDocument(DecodedTextFile(bytes)) } catch {
       return sendError("\(name):\(error.line): \(error.message)")
     }
     if document.commands.isEmpty { return sendError("\(name) is no lab: it has no block that begins with ```console.") }

@@ -32,12 +32,12 @@ package struct Lesson: Equatable, Sendable {
     }
     commands = commandsByItem.flatMap { $0 }
     let text = commandsByItem.map { $0.map { "\($0.place.name) \($0.script)\n" }.joined() }.joined(separator: "\0")
-    commandHash = Base64.text(SHA256.digest(text.utf8))
+    commandHash = Base64.encode(SHA256.digest(text.utf8))
   }
 
   /// Loads the built-in lesson with this file name, or returns nil if there is none.
   package init?(builtIn name: String) {
-    guard BuiltInLabs.lessons.contains(name), let document = try? LabDocument(SavedText(BuiltInLabs.bytes(of: name)))
+    guard BuiltInLabs.lessons.contains(name), let document = try? LabDocument(DecodedTextFile(BuiltInLabs.bytes(of: name)))
     else { return nil }
     self.init(document, at: name)
   }
@@ -46,7 +46,7 @@ package struct Lesson: Equatable, Sendable {
   package init?(of folder: LabFolder) {
     guard let kept = try? JSON.parse(Files.read(folder.lessonPath)), let path = kept["path"].string else { return nil }
     let isAtHand = path.hasPrefix("/") && FileStamp(path) != nil
-    let present = isAtHand ? try? LabDocument(SavedText(Files.read(path))) : nil
+    let present = isAtHand ? try? LabDocument(DecodedTextFile(Files.read(path))) : nil
     guard let document = present ?? Self.document(in: kept, at: path) else { return nil }
     self.init(document, at: path)
   }

@@ -35,8 +35,8 @@ struct GRPCError: Error {
 
   /// The error as gRPC trailers. To fit in one frame, a long message is truncated and large details are dropped.
   var trailers: [HTTPHeader] {
-    let text = DateRewriting.percentEncoded(String(decoding: message.utf8.prefix(4_000), as: UTF8.self))
-    let details = Base64.text(status.bytes, padded: false)
+    let text = RequestDateRewriter.percentEncoded(String(decoding: message.utf8.prefix(4_000), as: UTF8.self))
+    let details = Base64.encode(status.bytes, padded: false)
     let fits = text.utf8.count + details.utf8.count <= GRPCCall.headerLimit
     return [HTTPHeader("grpc-status", "\(code.rawValue)"), HTTPHeader("grpc-message", text)]
       + (fits ? [HTTPHeader("grpc-status-details-bin", details)] : [])

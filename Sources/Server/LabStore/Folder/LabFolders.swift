@@ -28,18 +28,18 @@ public struct LabFolders: Sendable {
   public init(environment: (String) -> String?) throws(LabError) {
     func value(_ name: String) -> String? { environment(name).flatMap { $0.isEmpty ? nil : $0 } }
     if let home = value("SWARMLAB_HOME") {
-      state = Files.absolute(home)
+      state = Files.absolutePath(home)
     } else if let shared = value("XDG_STATE_HOME") {
-      state = Files.absolute(shared) + "/swarmlab"
+      state = Files.absolutePath(shared) + "/swarmlab"
     } else if let home = value("HOME") {
-      state = Files.absolute(home) + "/.local/state/swarmlab"
+      state = Files.absolutePath(home) + "/.local/state/swarmlab"
     } else {
       throw .malformed("neither SWARMLAB_HOME nor HOME is set: there is no place to keep labs.")
     }
     if let shared = value("XDG_RUNTIME_DIR"), Files.exists(shared) {
-      runtime = Files.absolute(shared) + "/swarmlab"
+      runtime = Files.absolutePath(shared) + "/swarmlab"
     } else {
-      runtime = Files.absolute(value("TMPDIR") ?? "/tmp") + "/swarmlab-\(getuid())"
+      runtime = Files.absolutePath(value("TMPDIR") ?? "/tmp") + "/swarmlab-\(getuid())"
     }
   }
 
@@ -290,6 +290,6 @@ public struct LabFolder: Sendable {
       try Files.removeFile(file)
       try Files.removeFile(file + ".new")  // A temporary file left by a killed process.
     }
-    return [remainder, try Files.removeEmpty(path)].compactMap { $0 }
+    return [remainder, try Files.removeEmptyFolder(path)].compactMap { $0 }
   }
 }

@@ -14,7 +14,7 @@ import SimBase
 /// | 6 | the same; the journal's writes to a node's files may set attributes alone; the volume at a node container's data root stays empty, and a stale copy from it is set aside (`SwarmNode.setAsideStaleCopy`) |
 public enum LabFormat {
   /// The format that this build writes.
-  public static let current = Build.folderFormat
+  public static let current = BuildInfo.folderFormat
 
   /// Returns the first line for a file of this kind, such as `swarmlab journal 2`.
   static func heading(_ kind: String) -> [UInt8] { Array("swarmlab \(kind) \(current)\n".utf8) }

@@ -50,7 +50,7 @@ public struct LabPlan: Sendable, Equatable {
 
   static func newSecret() -> String { hexText((0..<32).map { _ in UInt8.random(in: 0...255) }) }
 
-  package var authority: DockerAuthority.KeySource { tlsSecret.map { .secret($0) } ?? .seed(seed) }
+  package var authority: DockerCertificateAuthority.KeySource { tlsSecret.map { .secret($0) } ?? .seed(seed) }
 
   public init(
     name: String, seed: UInt64, nodes: [Node], managers: Int, speed: Double = 1, block: Int = 99,

@@ -138,7 +138,7 @@ public struct LabSockets: Sendable {
     let others = Files.allNames(in: folder).filter { folder + "/" + $0 != markPath }
     if !others.isEmpty { return LeftoverFolder(folder: folder, names: others.sorted()) }
     try Files.removeFile(markPath)
-    return try Files.removeEmpty(folder)
+    return try Files.removeEmptyFolder(folder)
   }
 }
 

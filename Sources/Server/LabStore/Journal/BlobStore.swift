@@ -21,7 +21,7 @@ package final class BlobStore {
   private(set) var used: Set<[UInt8]> = []
   /// The digests whose files `get` found damaged or missing. `put` rewrites these files.
   private var damaged: Set<[UInt8]> = []
-  private var codes: [[UInt8]: RepairCode] = [:]
+  private var codes: [[UInt8]: ErrorCorrectingChecksum] = [:]
   /// The paths that were written but not yet synced to disk.
   private var unsynced: [String] = []
   /// If not nil, `put` collects blobs in this dictionary, by digest, instead of writing files.
@@ -74,8 +74,8 @@ package final class BlobStore {
   }
 
   /// Returns the error-correcting code of the blob with this digest.
-  package func repairCode(of bytes: [UInt8], _ digest: [UInt8]) -> RepairCode {
-    let code = codes[digest] ?? RepairCode(of: bytes)
+  package func repairCode(of bytes: [UInt8], _ digest: [UInt8]) -> ErrorCorrectingChecksum {
+    let code = codes[digest] ?? ErrorCorrectingChecksum(of: bytes)
     codes[digest] = code
     return code
   }

@@ -36,7 +36,7 @@ package struct PastEpoch {
       number = 0
       startBodies = []
       journal = try Journal.read(path, bodies: bodies)
-      if journal.header.epoch > 0 { throw .refused("\(Files.absolute(folder))/start is missing.") }
+      if journal.header.epoch > 0 { throw .refused("\(Files.absolutePath(folder))/start is missing.") }
       return
     }
     let blobs = BlobStore(folder + "/blobs")
@@ -49,7 +49,7 @@ package struct PastEpoch {
     startBodies = blobs.used
     journal = try Journal.read(path, bodies: bodies, from: start.serverState.journalStart)
     if start.serverState.journalStart == 0, journal.header.epoch != number {
-      throw .refused("\(Files.absolute(path)) is of another start of the lab.")
+      throw .refused("\(Files.absolutePath(path)) is of another start of the lab.")
     }
   }
 }

@@ -80,7 +80,7 @@ package struct Replay {
 
   private func divergence(_ index: Int, _ count: Int) -> LabError {
     let other =
-      build == Build.identity ? "" : " It was written by another build (\(build); this one is \(Build.identity))."
+      build == BuildInfo.identity ? "" : " It was written by another build (\(build); this one is \(BuildInfo.identity))."
     return .refused(
       "the journal cannot be replayed: the history parts from it before input \(index + 1) of \(count).\(other) "
         + "The lab itself is not touched by that: `swarmlab up` starts it.")

@@ -35,11 +35,11 @@ extension StateFile {
     var leastLength = 0
     if case .record(let text) = note.next() { leastLength = Int(String(decoding: text, as: UTF8.self).trimmed()) ?? 0 }
     if next != .end && next != .torn {
-      content.damage = "\(Files.absolute(path)) is damaged at byte \(frames.offset)."
+      content.damage = "\(Files.absolutePath(path)) is damaged at byte \(frames.offset)."
     } else if content.changes.isEmpty || frames.offset < leastLength {
-      content.damage = "\(Files.absolute(path)) is cut short or damaged from byte \(frames.offset) on."
+      content.damage = "\(Files.absolutePath(path)) is cut short or damaged from byte \(frames.offset) on."
     }
-    if frames.repairedCount > 0 { content.repaired.append(Files.absolute(path)) }
+    if frames.repairedCount > 0 { content.repaired.append(Files.absolutePath(path)) }
     return content
   }
 }
@@ -59,7 +59,7 @@ private struct RecordReader {
     var pieces: [[UInt8]] = []
     while pieces.count < count && archive.isValid {
       var isBlob = false
-      var code = RepairCode()
+      var code = ErrorCorrectingChecksum()
       var stored = [UInt8]()
       archive.field(&isBlob, adding: &code)
       archive.field(&stored)
@@ -74,8 +74,8 @@ private struct RecordReader {
   /// Corrects a damaged blob, or makes a substitute for it.
   ///
   /// Content can be padded to its length, which is the last field before it. Damaged fields are never decoded.
-  private mutating func salvage(_ digest: [UInt8], _ code: RepairCode, after pieces: [[UInt8]]) -> [UInt8] {
-    let path = Files.absolute(bodies.path(digest))
+  private mutating func salvage(_ digest: [UInt8], _ code: ErrorCorrectingChecksum, after pieces: [[UInt8]]) -> [UInt8] {
+    let path = Files.absolutePath(bodies.path(digest))
     let found = (try? Files.read(path)) ?? []
     for case let repaired? in [code.repairing(found), try? Files.read(path + BlobStore.copySuffix)]
     where SHA256.digest(repaired) == digest {

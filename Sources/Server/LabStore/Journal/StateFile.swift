@@ -162,7 +162,7 @@ package final class StateFile {
       if bodies.used.count > usedBefore { written += piece.count }
       // A lost change can be replayed from the journal, but the fields of the whole state need a backup.
       if isApart && isFields && isWhole { try bodies.duplicate(piece, stored) }
-      var code = isApart ? bodies.repairCode(of: piece, stored) : RepairCode()
+      var code = isApart ? bodies.repairCode(of: piece, stored) : ErrorCorrectingChecksum()
       archive.field(&isApart, adding: &code)
       archive.field(&stored)
     }

@@ -13,15 +13,15 @@ extension LabOpener {
   /// How many of the last changes are undone after the second crash in a row, the third, and so on.
   package static let rollbackSteps: [Int] = [1, 4, 16, .max]
 
-  private var backupNotice: String { "The earlier files are kept in \(Files.absolute(folder.recoveryPath))." }
+  private var backupNotice: String { "The earlier files are kept in \(Files.absolutePath(folder.recoveryPath))." }
 
   func restoreSmallFiles() throws(LabError) {
     if !Files.exists(folder.formedPath) {
-      remark("\(Files.absolute(folder.formedPath)) was missing, and has been made again.")
+      remark("\(Files.absolutePath(folder.formedPath)) was missing, and has been made again.")
       try Files.write([], to: folder.formedPath)
     }
     if (try? LabPlan.read(folder.planPath)) == nil {
-      remark("\(Files.absolute(folder.planPath)) was damaged or missing, and has been restored from its copy.")
+      remark("\(Files.absolutePath(folder.planPath)) was damaged or missing, and has been restored from its copy.")
       try folder.save(plan)
     }
   }
@@ -34,8 +34,8 @@ extension LabOpener {
       return state
     } catch {
       switch error {
-      case .system(_, _, ENOENT): return StateFile.Content(damage: "\(Files.absolute(path)) is missing.")
-      case .damaged: return StateFile.Content(damage: "\(Files.absolute(path)) is damaged at its beginning.")
+      case .system(_, _, ENOENT): return StateFile.Content(damage: "\(Files.absolutePath(path)) is missing.")
+      case .damaged: return StateFile.Content(damage: "\(Files.absolutePath(path)) is damaged at its beginning.")
       default: throw error
       }
     }
@@ -46,7 +46,7 @@ extension LabOpener {
     let length = Files.size(of: folder.journalPath)
     if length < serverState.journalEnd {
       remark(
-        "\(Files.absolute(folder.journalPath)) is short or missing. That costs only the history, not the lab's content."
+        "\(Files.absolutePath(folder.journalPath)) is short or missing. That costs only the history, not the lab's content."
       )
     }
     // If the length file exists, a truncated state has been detected already.
@@ -56,7 +56,7 @@ extension LabOpener {
       !later.changeOffsets.isEmpty
     else { return }
     remark(
-      "the journal's last \(later.changeOffsets.count) changes are missing from \(Files.absolute(folder.disksPath)): they "
+      "the journal's last \(later.changeOffsets.count) changes are missing from \(Files.absolutePath(folder.disksPath)): they "
         + "were never answered, or the file was cut short. " + backUpFiles())
   }
 
@@ -80,7 +80,7 @@ extension LabOpener {
         remark("the lab is as it was after \(kept.now - Instant.zero) of virtual time: what was changed later is lost.")
       }
       let users = content.lost.filter { !$0.substitute.isEmpty }.flatMap { lost in
-        let users = kept.users(of: lost.substitute, planned: plan.nodes.map(\.name))
+        let users = kept.itemNames(of: lost.substitute, planned: plan.nodes.map(\.name))
         return users.isEmpty ? ["log lines, a pushed image, or data that was removed since"] : users
       }
       for user in Set(users).sorted() { remark("damaged or lost: \(user).") }

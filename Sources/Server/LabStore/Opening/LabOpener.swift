@@ -95,7 +95,7 @@ package struct LabOpener {
     try Files.write([], to: folder.unfinishedPath, synced: false)
     for path in folder.historyPaths + [folder.formedPath] { try Files.remove(path) }
     let world = ServedWorld(plan)
-    let header = JournalHeader(build: Build.identity, seed: plan.seed)
+    let header = JournalHeader(build: BuildInfo.identity, seed: plan.seed)
     let journal = try Journal(creating: folder.journalPath, bodies: bodies, header)
     var serverState = ServerState()
     serverState.speed = plan.speed
@@ -113,7 +113,7 @@ package struct LabOpener {
       past.number == serverState.epoch ? past.journal.end >= serverState.journalEnd : past.number > serverState.epoch
     if past.journal.isDamaged || past.journal.isFull || !isCovered { throw .refused("the journal lacks something.") }
     // Only the next record's hash can show whether another build handled a change in the same way.
-    if state.damage == nil, past.journal.header.build != Build.identity,
+    if state.damage == nil, past.journal.header.build != BuildInfo.identity,
       past.journal.records.last?.input.isChange == true,
       past.journal.end == serverState.journalEnd
     {
@@ -172,7 +172,7 @@ package struct LabOpener {
     let start =
       Journal.hasDamage(folder.journalPath, from: serverState.journalStart) ? Files.size(of: folder.journalPath) : 0
     if start > 0 {
-      remark("\(Files.absolute(folder.journalPath)) is damaged. It stays until the next start, and is not used.")
+      remark("\(Files.absolutePath(folder.journalPath)) is damaged. It stays until the next start, and is not used.")
     }
     var serverState = serverState
     serverState.epoch += 1
@@ -186,7 +186,7 @@ package struct LabOpener {
     let whole = persisted.fullEncoding
     try state.writeWhole(serverState, whole)
     try Files.write(Files.read(folder.disksPath), to: folder.startPath)
-    let header = JournalHeader(build: Build.identity, seed: plan.seed, epoch: serverState.epoch)
+    let header = JournalHeader(build: BuildInfo.identity, seed: plan.seed, epoch: serverState.epoch)
     let journal =
       try start > 0
       ? Journal(resuming: folder.journalPath, bodies: bodies, at: start)

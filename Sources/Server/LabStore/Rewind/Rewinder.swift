@@ -138,7 +138,7 @@ package final class Rewinder {
     let (records, end) = try store.journal.records(
       in: start.journalEnd..<min(journalEnd, next.journalEnd), upTo: instant)
     let copy = ServedWorld(start.simulation)
-    let outcome = try Replay(world: copy, build: Build.identity, report: { _ in })
+    let outcome = try Replay(world: copy, build: BuildInfo.identity, report: { _ in })
       .run(records, to: instant, open: start.openRequests)
     return Snapshot(simulation: copy.simulation, journalEnd: end, openRequests: outcome.open)
   }

@@ -108,7 +108,7 @@ package enum SavedLabFile {
   /// The temporary file is hidden and has a fixed name, so the next save reuses one left by a killed process.
   package static func write(_ bytes: [UInt8], to path: String) throws(LabError) {
     let target = resolvingLinks(path)
-    let folder = Files.folder(of: target)
+    let folder = Files.parentFolder(of: target)
     let draft = "\(folder)/.\(target.split(separator: "/").last ?? "").saving"
     var lock: FileLock
     do throws(LabError) {

@@ -166,7 +166,7 @@ package class ServedWorld {
   }
 
   /// Returns the active faults as table rows, after a header row.
-  package func faults() -> [[String]] { [FaultParser.listingHeader] + FaultParser.listing(of: world) }
+  package func faults() -> [[String]] { [FaultParser.listingHeader] + FaultParser.activeFaultRows(of: world) }
 
   // MARK: Published ports
 
@@ -175,17 +175,17 @@ package class ServedWorld {
 
   /// Starts a scan of the ports that lead to containers. The returned function lists one node's ports.
   package func surveyPorts() -> (_ node: Int) -> [LabPort] {
-    var survey = PortSurvey(of: world)
+    var survey = OpenPortLister(of: world)
     return { [self] node in
       if node >= world.plan.nodes.count { return [] }
-      return survey.ports(of: HostID(node), in: &simulation.world).compactMap { LabPort($0, of: node, in: world) }
+      return survey.openPorts(of: HostID(node), in: &simulation.world).compactMap { LabPort($0, of: node, in: world) }
     }
   }
 
   /// Returns the name of the service or container behind a port.
   package func destination(_ port: LabPort) -> String? {
     let address = port.address(in: world)
-    return simulation.world.destination(of: address, over: port.transport, at: HostID(port.node))
+    return simulation.world.backendName(of: address, over: port.transport, at: HostID(port.node))
   }
 
   /// Returns whether data that an external client has sent is still crossing the simulated network.

@@ -14,7 +14,7 @@ extension RealEngine {
 
   private var filter: String {
     let filters: JSON = ["label": JSON(texts: ["\(RealEngine.ownerLabel)=\(owner)"])]
-    return "filters=" + DateRewriting.percentEncoded(filters.text)
+    return "filters=" + RequestDateRewriter.percentEncoded(filters.text)
   }
 
   func ownContainers() async throws -> [JSON] { try await call("GET", "/containers/json?all=1&" + filter).array ?? [] }

@@ -9,7 +9,7 @@ import SimBase
 /// records each alias, so that it can be cleaned up after a kill.
 extension RealEngine {
   private static let tagPrefix: String = "swarmlab-held-"
-  private var ownRepository: String { Self.tagPrefix + SHA256.hex(owner).prefix(12) }
+  private var ownRepository: String { Self.tagPrefix + SHA256.hexDigest(owner).prefix(12) }
 
   /// Returns the tags of an image on the real engine, without the tags that any lab added for its own use.
   static func userNames(of image: JSON) -> [String] {
@@ -50,7 +50,7 @@ extension RealEngine {
 
   func allImages() async throws -> [JSON] { try await call("GET", "/images/json", timeoutSeconds: 10).array ?? [] }
 
-  private static func marker(of alias: String) -> String { "alias-" + SHA256.hex(alias).prefix(16) }
+  private static func marker(of alias: String) -> String { "alias-" + SHA256.hexDigest(alias).prefix(16) }
 
   /// Returns an image's tags in short form. Podman reports them fully qualified.
   private static func tags(of image: JSON) -> [String] {

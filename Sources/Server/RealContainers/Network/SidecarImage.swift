@@ -69,7 +69,7 @@ import SimBase
         archive.add(
           TarArchive.Item(path: String(path.dropFirst()), kind: .file(try SidecarImage.read(source)), mode: 0o755))
       }
-      let target = "/images/create?fromSrc=-&changes=" + DateRewriting.percentEncoded(change)
+      let target = "/images/create?fromSrc=-&changes=" + RequestDateRewriter.percentEncoded(change)
       return EngineRequest("POST", target, archive: archive)
     }
     return try await engine.sendAwaitingProgress(request)["status"].string

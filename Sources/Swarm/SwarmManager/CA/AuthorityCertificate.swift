@@ -33,7 +33,7 @@ struct AuthorityCertificate {
   /// Parses all certificates in a PEM bundle; nil if any of them is invalid.
   static func parseBundle(in pem: String) -> [AuthorityCertificate]? {
     var found: [AuthorityCertificate] = []
-    for block in PEM.blocks(in: pem) {
+    for block in PEM.parseBlocks(in: pem) {
       guard let certificate = AuthorityCertificate(der: block.bytes) else { return nil }
       found.append(certificate)
     }
@@ -74,7 +74,7 @@ struct AuthorityCertificate {
   ///
   /// Source: cloudflare/cfssl `initca/initca.go`; moby/swarmkit `ca/certificates.go` (`CreateRootCA`).
   static func makeRootPEM(key: P256.PrivateKey, serial: [UInt8], at now: Instant) -> String {
-    let name = CertificateDraft.name("swarm-ca")
+    let name = CertificateDraft.encodeDistinguishedName("swarm-ca")
     let minutes = (now.nanoseconds + 30_000_000_000) / 60_000_000_000
     let start = Epoch.fixed.date(.zero + .minutes(minutes) - .minutes(5))
     let draft = CertificateDraft(
@@ -96,7 +96,7 @@ struct AuthorityKey {
 
   /// Parses a PEM private key; fails if it is invalid.
   init?(pem: String) {
-    guard let block = PEM.blocks(in: pem).first(where: { $0.label != "EC PARAMETERS" }),
+    guard let block = PEM.parseBlocks(in: pem).first(where: { $0.label != "EC PARAMETERS" }),
       block.label.hasSuffix("PRIVATE KEY"), let fields = DERValue(block.bytes)?.parts
     else { return nil }
     if block.label == "PRIVATE KEY", fields.count >= 3 {

@@ -12,12 +12,12 @@ public struct UnlockKey: Sendable, Equatable {
 
   /// Parses `SWMKEY-1-` followed by 43 base64 characters; fails otherwise (`invalid key string`).
   public init?(_ text: String) {
-    guard text.hasPrefix("SWMKEY-1-"), let bytes = Base64.bytes(String(text.dropFirst(9))), bytes.count == 32 else {
+    guard text.hasPrefix("SWMKEY-1-"), let bytes = Base64.decode(String(text.dropFirst(9))), bytes.count == 32 else {
       return nil
     }
     self.bytes = bytes
   }
 
   /// `SWMKEY-1-` and the bytes in unpadded base 64.
-  public var text: String { "SWMKEY-1-" + Base64.text(bytes, padded: false) }
+  public var text: String { "SWMKEY-1-" + Base64.encode(bytes, padded: false) }
 }

@@ -46,7 +46,7 @@ public struct KeyManager: LeaderComponent {
     guard var cluster = tx.store.cluster?.value else { return }
     isDue = false
     if cluster.encryptionKeyClock == 0 {
-      cluster.encryptionKeyClock = 1 + rng.below(65_536) + KeyManager.subsystems * KeyManager.keysPerSubsystem
+      cluster.encryptionKeyClock = 1 + rng.nextBelow(65_536) + KeyManager.subsystems * KeyManager.keysPerSubsystem
     } else {
       cluster.encryptionKeyClock += KeyManager.subsystems
     }

@@ -150,7 +150,7 @@ private struct ArchivePath {
       writer.field("mtime", Epoch.fixed.date(entry.modified).rfc3339)
       writer.field("linkTarget", target)
     }
-    return HTTPHeader("X-Docker-Container-Path-Stat", Base64.text(writer.bytes))
+    return HTTPHeader("X-Docker-Container-Path-Stat", Base64.encode(writer.bytes))
   }
 }
 

@@ -79,7 +79,7 @@ extension EngineAnswer {
       try engine.fileChanges(of: .typed(name), at: now)
     }
     return .jsonResponse { writer in
-      if changes.isEmpty { return writer.raw("null") }
+      if changes.isEmpty { return writer.writeRaw("null") }
       writer.array(changes) { writer, change in
         writer.object { writer in
           writer.field("Path", change.path)

@@ -140,7 +140,7 @@ struct ImageArchiveWriter {
   private func encodeDockerManifest() -> [UInt8] {
     var writer = JSONWriter()
     if entries.isEmpty {
-      writer.raw("null")
+      writer.writeRaw("null")
     } else {
       writer.array(entries) { writer, entry in
         writer.object { writer in

@@ -112,6 +112,6 @@ extension SwarmNode {
 extension NetworkView.Peer {
   /// Creates a peer. Docker's gossip name for a node is random; here it is derived from the node's ID.
   fileprivate init(of node: NodeID, address: String) {
-    self.init(name: String(SHA256.hex("gossip \(node)").prefix(12)), address: address)
+    self.init(name: String(SHA256.hexDigest("gossip \(node)").prefix(12)), address: address)
   }
 }

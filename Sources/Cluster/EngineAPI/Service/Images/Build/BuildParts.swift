@@ -70,7 +70,7 @@ struct BuildContext {
       throw APIError(.invalidParameter, error.message)
     }
     // Clients send `.dockerignore` and the Dockerfile even if they are ignored, because the builder needs them.
-    if let ignore = (try? files.read("/.dockerignore")).map({ IgnoreFile(SavedText($0).text) }) {
+    if let ignore = (try? files.read("/.dockerignore")).map({ DockerIgnoreFile(DecodedTextFile($0).text) }) {
       for name in [".dockerignore", String(path.dropFirst())] where ignore.excludes(name) {
         try? files.remove("/" + name)
       }

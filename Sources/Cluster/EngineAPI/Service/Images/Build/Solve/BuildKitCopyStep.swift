@@ -38,7 +38,7 @@ struct BuildKitCopyStep {
 
     copy = BuildFileCopier(from: FileTree(), isFromContext: false, isAddition: isAddition, owner: nil)
     copy.keepsOwners = true
-    copy.excluded = IgnoreFile(instruction.flagValues(of: "exclude").joined(separator: "\n"))
+    copy.excluded = DockerIgnoreFile(instruction.flagValues(of: "exclude").joined(separator: "\n"))
     if let owner {
       let name = try change.expandForBuildKit(of: owner, instruction)
       do throws(BuildError) { copy.owner = try ClassicCopyStep.resolveOwner(name, in: files) } catch {

@@ -165,5 +165,5 @@ struct BuildKitRunStep: Sendable {
 
 extension RunMount {
   /// The build cache key of this cache mount's directory.
-  var cacheKey: String { SHA256.hex("cache mount \(id)") }
+  var cacheKey: String { SHA256.hexDigest("cache mount \(id)") }
 }

@@ -42,7 +42,7 @@ struct BuildKitStage: Sendable {
   private var hasRun: Bool { history.dropFirst(base.history.count).contains { $0.createdBy.hasPrefix("RUN") } }
 
   /// Returns the stage's cache key after a step with these inputs.
-  func cacheKey(after facts: [String]) -> String { SHA256.hex(([key] + facts).joined(separator: "\0")) }
+  func cacheKey(after facts: [String]) -> String { SHA256.hexDigest(([key] + facts).joined(separator: "\0")) }
 
   /// Adds a history entry, by default for a step that only changes the config.
   mutating func recordHistory(_ text: String, isEmpty: Bool = true) {
