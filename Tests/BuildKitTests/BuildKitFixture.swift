@@ -43,8 +43,8 @@ final class BuildKitFixture: BuildEngine {
     files["Dockerfile"] = dockerfile
     builds += 1
     let (build, name) = (Build(), "build\(builds)")
-    let status = control.call("/moby.buildkit.v1.Control/Status")
-    status.on(PBStatusResponse.self) { news in
+    let status = control.startCall("/moby.buildkit.v1.Control/Status")
+    status.onMessage(PBStatusResponse.self) { news in
       let step = news.vertex
       if step.hasCompleted, !step.name.hasPrefix("[internal]") {
         build.steps.append((step.cached ? "CACHED " : step.error.isEmpty ? "" : "ERROR ") + step.name)
@@ -55,15 +55,15 @@ final class BuildKitFixture: BuildEngine {
     status.finish(with: PBStatusRequest.with { $0.ref = name })
 
     let metadata = [HTTPHeader("buildkit-controlapi-buildid", name)]
-    let gateway = control.call("/moby.buildkit.v1.frontend.LLBBridge/Solve", metadata)
-    gateway.on(PBGatewayResponse.self) { build.image = $0.result.metadata["containerimage.config"] }
+    let gateway = control.startCall("/moby.buildkit.v1.frontend.LLBBridge/Solve", metadata)
+    gateway.onMessage(PBGatewayResponse.self) { build.image = $0.result.metadata["containerimage.config"] }
     gateway.ended = { [self] fault in
-      control.call("/moby.buildkit.v1.frontend.LLBBridge/Return", metadata)
+      control.startCall("/moby.buildkit.v1.frontend.LLBBridge/Return", metadata)
         .finish(with: PBReturnRequest.with { if let fault { $0.error = fault.status } })
     }
     gateway.finish(with: PBGatewayRequest.with { ($0.frontend, $0.options) = ("dockerfile.v0", options) })
 
-    let solve = control.call("/moby.buildkit.v1.Control/Solve")
+    let solve = control.startCall("/moby.buildkit.v1.Control/Solve")
     solve.ended = { build.fault = $0 }
     var request = PBSolveRequest.with { ($0.ref, $0.session) = (name, session) }
     if let exporter { request.exporters = [.with { ($0.type, $0.options) = (exporter, ["name": "made"]) }] }
@@ -84,13 +84,13 @@ final class BuildKitFixture: BuildEngine {
     let ours = GRPCConnection(
       write: { bytes in self.due.append { theirs?.receive(bytes) } }, hangUp: { theirs?.close() }, serve: serve)
     let request = EngineRequest("POST", path, headers: [HTTPHeader("X-Docker-Expose-Session-Uuid", "s")])
-    theirs = server.open(request, write: { bytes in self.due.append { ours.receive(bytes) } }, hangUp: {})
+    theirs = server.openGRPCConnection(request, write: { bytes in self.due.append { ours.receive(bytes) } }, hangUp: {})
     return ours
   }
 
   private func serve(_ call: GRPCCall) {
     if call.method.hasSuffix("GetSecret") {
-      call.on(PBSecretRequest.self) { [self] request in
+      call.onMessage(PBSecretRequest.self) { [self] request in
         guard let secret = secrets[request.id] else { return call.finish(GRPCError("not found")) }
         call.finish(with: PBChunk.with { $0.data = Data(secret.utf8) })
       }
@@ -104,7 +104,7 @@ final class BuildKitFixture: BuildEngine {
         PBPacket.with { ($0.stat.path, $0.stat.mode, $0.stat.size) = (Data(path.utf8), 0o644, Int64(text.utf8.count)) })
     }
     call.send(PBPacket())
-    call.on(PBPacket.self) { packet in
+    call.onMessage(PBPacket.self) { packet in
       guard packet.kind == .request else { return call.finish(with: packet) }
       for piece in [listed[Int(packet.id)].value, ""] {
         call.send(PBPacket.with { ($0.kind, $0.id, $0.data) = (.data, packet.id, Data(piece.utf8)) })

@@ -9,14 +9,14 @@ import Testing
 @Suite struct WireTests {
   @Test("builds are forwarded to a real BuildKit and their names recorded, but prunes are not forwarded") func filter()
   {
-    let filter = CallFilter()
-    var verdicts: [CallFilter.Verdict] = []
+    let filter = BuildKitCallFilter()
+    var verdicts: [BuildKitCallFilter.FilterDecision] = []
     let client = GRPCConnection(write: { verdicts.append(filter.filter($0)) }, hangUp: {})
-    client.call("/moby.buildkit.v1.Control/Solve").send(
+    client.startCall("/moby.buildkit.v1.Control/Solve").send(
       PBSolveRequest.with { ($0.exporter, $0.exporterOptions) = ("moby", ["name": "app"]) })
     #expect(verdicts.last == .pass(building: ["app"]))
     var fault: GRPCError?
-    client.call("/moby.buildkit.v1.Control/Prune").ended = { fault = $0 }
+    client.startCall("/moby.buildkit.v1.Control/Prune").ended = { fault = $0 }
     let emptySettings: [UInt8] = [0, 0, 0, 4, 0, 0, 0, 0, 0]
     if case .refuse(let answer)? = verdicts.last { client.receive(emptySettings + answer) }
     #expect(fault?.message.includes("does not prune") == true)
@@ -26,15 +26,15 @@ import Testing
     var (there, back) = ([UInt8]()[...], [UInt8]()[...])
     let long = String(repeating: "ü", count: 1_000)
     let server = GRPCConnection(write: { back += $0 }, hangUp: {}) { call in
-      call.on(PBChunk.self) {
+      call.onMessage(PBChunk.self) {
         call.send($0)
         call.finish(GRPCError(long))
       }
     }
     let client = GRPCConnection(write: { there += $0 }, hangUp: {})
-    let call = client.call("/echo")
+    let call = client.startCall("/echo")
     var heard = (count: 0, fault: "")
-    call.on(PBChunk.self) { heard.count = $0.data.count }
+    call.onMessage(PBChunk.self) { heard.count = $0.data.count }
     call.ended = { heard.fault = $0?.message ?? "" }
     call.finish(with: PBChunk.with { $0.data = Data(repeating: 7, count: 3 << 20) })
     #expect(there.count < 66_000)

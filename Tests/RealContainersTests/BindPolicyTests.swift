@@ -6,13 +6,13 @@ import Testing
 @testable import RealContainers
 
 @Suite struct BindPolicyTests {
-  private func policy(sharing shared: [String], host: String = "unix:///srv/engine/api") -> BindPolicy {
-    BindPolicy(RealSettings(host: host, choice: .all, shared: shared, owner: ""), labSockets: ["/srv/labs"])
+  private func policy(sharing shared: [String], host: String = "unix:///srv/engine/api") -> BindMountPolicy {
+    BindMountPolicy(RealContainerSettings(host: host, choice: .all, shared: shared, owner: ""), labSockets: ["/srv/labs"])
   }
 
   @Test("a shared folder allows bind mounts of paths below it, but not of its siblings") func shared() {
     let paths = ["/srv/app", "/srv/app/x", "/srv/apple", "/srv", "/srv/app/../x"]
-    #expect(paths.filter { policy(sharing: ["/srv/app/"]).refusal(toBind: $0) == nil } == ["/srv/app", "/srv/app/x"])
+    #expect(paths.filter { policy(sharing: ["/srv/app/"]).refusalReason(toBind: $0) == nil } == ["/srv/app", "/srv/app/x"])
   }
 
   @Test(
@@ -24,7 +24,7 @@ import Testing
     ])
   func sockets(path: String) throws {
     for shared in [[], ["/"], [path]] {
-      #expect(try !#require(policy(sharing: shared).refusal(toBind: path)).message.contains("--share"))
+      #expect(try !#require(policy(sharing: shared).refusalReason(toBind: path)).message.contains("--share"))
     }
   }
 
@@ -38,7 +38,7 @@ import Testing
       try FileManager.default.createSymbolicLink(atPath: "\(root)/\(link)", withDestinationPath: target)
     }
     let policy = policy(sharing: [root + "/share"], host: "unix://\(root)/alias/api")
-    let verdicts = ["engine", "share/up", "share/out", "share/in"].map { policy.refusal(toBind: "\(root)/\($0)") }
+    let verdicts = ["engine", "share/up", "share/out", "share/in"].map { policy.refusalReason(toBind: "\(root)/\($0)") }
     #expect(verdicts.map(\.?.isFinal) == [true, true, false, nil])
   }
 }

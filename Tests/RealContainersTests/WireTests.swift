@@ -10,8 +10,8 @@ import Workloads
 
 @Suite struct WireTests {
   private func opened(window: UInt16) -> TCPEndpoint {
-    var end = TCPEndpoint(.own(1), calledBy: Segment(flags: .syn, number: .max - 1, acknowledged: 0, window: window))
-    end.handle(.connected(.own(1)))
+    var end = TCPEndpoint(.own(1), calledBy: TCPSegment(flags: .syn, number: .max - 1, acknowledged: 0, window: window))
+    end.handleNetworkEvent(.connected(.own(1)))
     end.segments = []
     return end
   }
@@ -19,14 +19,14 @@ import Workloads
   @Test("data sent to a container respects its TCP window, and is retransmitted if unacknowledged")
   func window() {
     var end = opened(window: 2)
-    end.handle(.received(.own(1), [1, 2, 3]))
-    end.handle(.finished(.own(1)))
-    end.tick()
-    end.tick()
-    end.receive(Segment(flags: .ack, number: .max, acknowledged: 3))
+    end.handleNetworkEvent(.received(.own(1), [1, 2, 3]))
+    end.handleNetworkEvent(.finished(.own(1)))
+    end.retransmitIfStalled()
+    end.retransmitIfStalled()
+    end.receive(TCPSegment(flags: .ack, number: .max, acknowledged: 3))
     #expect(end.segments.map(\.data) == [[1, 2], [1, 2], [3], []])
     #expect(end.segments.map(\.number) == [1, 1, 3, 4])
-    end.receive(Segment(flags: [.ack, .fin], number: .max, acknowledged: 5))
+    end.receive(TCPSegment(flags: [.ack, .fin], number: .max, acknowledged: 5))
     #expect(end.actions == [.finish(.own(1)), .close(.own(1))])
   }
 
@@ -34,7 +34,7 @@ import Workloads
   func order() {
     var end = opened(window: 9)
     let pieces: [(UInt32, [UInt8])] = [(1, [3]), (.max, [1, 2]), (.max, [1, 2]), (0, [2, 3])]
-    for (number, data) in pieces { end.receive(Segment(flags: .ack, number: number, acknowledged: 1, data: data)) }
+    for (number, data) in pieces { end.receive(TCPSegment(flags: .ack, number: number, acknowledged: 1, data: data)) }
     #expect(end.actions == [.send(.own(1), [1, 2]), .send(.own(1), [3])])
   }
 
@@ -42,8 +42,8 @@ import Workloads
   func short() {
     var actions: [NetAction] = []
     let board = PacketRouter(toPlug: { _, _ in }, order: { actions.append($0) })
-    let body: [UInt8] = [0, 9, 0, 80] + Segment(flags: .syn, number: 0, acknowledged: 0).bytes
-    let packet = Packet(kind: .tcp, source: .any, target: .loopback, body: body).bytes
+    let body: [UInt8] = [0, 9, 0, 80] + TCPSegment(flags: .syn, number: 0, acknowledged: 0).bytes
+    let packet = IPv4Packet(kind: .tcp, source: .any, target: .loopback, body: body).bytes
     let question = [UInt8](repeating: 0, count: 28) + [2, 100, 98, 0, 0, 1, 0, 1]
     for count in 0...packet.count { board.receive(packet: Array(packet[..<count])) }
     for count in 0...question.count { board.receive(question: Array(question[..<count])) }
@@ -63,7 +63,7 @@ import Workloads
       .wrote(id, .error, [9]), .exited(id, code: -1, isOutOfMemory: true),
     ]
     for report in reports + actions.map({ .talked(id, $0) }) {
-      #expect(ReportRecord(archived: ReportRecord(report).archived())?.report == report)
+      #expect(RealEngineReportRecord(archived: RealEngineReportRecord(report).archived())?.report == report)
     }
   }
 }

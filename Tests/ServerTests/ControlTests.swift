@@ -118,7 +118,7 @@ import Testing
   @Test("a dead node does not listen, as a dead engine would not, and a restarted one does again, on both doors")
   func deadNode() throws {
     let lab = try TestLab(nodes: 2)
-    let hosts = [lab.folder.sockets.host("node2"), "tcp://\(lab.plan.loopback(of: 1)):2375"]
+    let hosts = [lab.folder.sockets.dockerHost("node2"), "tcp://\(lab.plan.loopbackAddress(of: 1)):2375"]
     let kept = try BlockingClient(host: hosts[0])
     #expect(try kept.send(EngineRequest("GET", "/_ping")).status == 200)
     #expect(try lab.control("POST", "/chaos", ["words": ["kill", "node2"]]).status == 200)

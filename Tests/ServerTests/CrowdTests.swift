@@ -28,7 +28,7 @@ import Testing
   func burst(kind: String) throws {
     CurrentProcess.raiseDescriptorLimit()
     let lab = try TestLab()
-    let (socket, address) = (lab.folder.sockets.node("node1"), lab.plan.loopback(of: 0))
+    let (socket, address) = (lab.folder.sockets.nodeSocketPath("node1"), lab.plan.loopbackAddress(of: 0))
     // They come while the loop does nothing else: nobody is let in before the last is there.
     let clients = try lab.onLoop { _ in
       (0..<1_000).map { _ in kind == "unix" ? ImpatientClient(unix: socket) : ImpatientClient(tcp: address, 2_375) }

@@ -8,15 +8,15 @@ import Testing
 @Suite struct DaemonSettingsTests {
   private func settings(_ line: String) throws(LabError) -> DaemonSettings {
     try DaemonSettings(commandLine: line.split(separator: " ").map(String.init))
-      .completed(in: "/job", isRoot: false) { ["HOME": "/home/ci", "XDG_RUNTIME_DIR": "/run/ci"][$0] }
+      .resolvingDefaults(in: "/job", isRoot: false) { ["HOME": "/home/ci", "XDG_RUNTIME_DIR": "/run/ci"][$0] }
   }
 
   @Test("paths begin at the root, ports stay on the loopback interface, and defaults are rootless Docker's")
   func places() throws {
     let given = try settings("-Hunix://a.sock -H=tcp://0.0.0.0 --host 127.0.0.2:9 --data-root=a/ --init=false -D")
-    #expect(try given.addresses() == [.unix("/job/a.sock"), .tcp("127.0.0.1", port: 2375), .tcp("127.0.0.2", port: 9)])
+    #expect(try given.listenAddresses() == [.unix("/job/a.sock"), .tcp("127.0.0.1", port: 2375), .tcp("127.0.0.2", port: 9)])
     #expect(given.dataRoot == "/job/a" && given.isEnabled("debug") && !given.isEnabled("init"))
-    #expect(try settings("").addresses() == [.unix("/run/ci/docker.sock")])
+    #expect(try settings("").listenAddresses() == [.unix("/run/ci/docker.sock")])
     #expect(try settings("").dataRoot == "/home/ci/.local/share/docker")
   }
 

@@ -167,7 +167,7 @@ struct EchoWorld: Sendable {
 }
 
 /// Serves an `EchoWorld` in place of the simulation, which has no nodes and never runs.
-final class ServedEchoWorld: ServedWorld {
+final class ServedEchoWorld: ServedSimulation {
   private var echo = EchoWorld()
 
   init() { super.init(LabPlan(name: "echo", seed: 0, nodes: [], managers: 0)) }
@@ -180,28 +180,28 @@ final class ServedEchoWorld: ServedWorld {
   override func shutDown() {}
   override func traceHash() -> UInt64 { echo.traceHash }
   override func replayHash() -> UInt64 { echo.traceHash }
-  override func violations() -> [String] { echo.refusedMoves }
+  override func invariantViolations() -> [String] { echo.refusedMoves }
 
   override func machines() -> [LabMachine] { [] }
   override func isUp(_ node: Int) -> Bool { !echo.dead.contains(node) }
-  override func isOn(_ node: Int) -> Bool { false }
-  override func files(_ node: Int) -> FileTree { FileTree() }
+  override func isPoweredOn(_ node: Int) -> Bool { false }
+  override func nodeFiles(_ node: Int) -> FileTree { FileTree() }
 
-  override func check(fault arguments: [String]) -> FaultVerdict {
+  override func check(fault arguments: [String]) -> FaultCheckResult {
     arguments.isEmpty ? .misspoken("which fault?") : .possible(.effective)
   }
-  override func faults() -> [[String]] { [["ID"]] }
+  override func activeFaultRows() -> [[String]] { [["ID"]] }
 
-  override func portsMark() -> UInt64 { echo.mark + UInt64(echo.dead.count) << 32 }
-  override func surveyPorts() -> (_ node: Int) -> [LabPort] {
+  override func publishedPortsRevision() -> UInt64 { echo.mark + UInt64(echo.dead.count) << 32 }
+  override func beginPortScan() -> (_ node: Int) -> [LabPort] {
     { [self] node in echo.dead.contains(node) ? [] : echo.published.filter { $0.node == node } }
   }
-  override func destination(_ port: LabPort) -> String? { "echo" }
+  override func destinationName(_ port: LabPort) -> String? { "echo" }
   override func hasDataInFlight(from id: RequestID) -> Bool { echo.isCut }
 
-  override func stateChanges() -> [[UInt8]] {
+  override func encodeStateChanges() -> [[UInt8]] {
     defer { echo.news = [] }
-    return wholeState()
+    return encodeFullState()
   }
-  override func wholeState() -> [[UInt8]] { [Array("\(echo.now)".utf8)] + echo.news }
+  override func encodeFullState() -> [[UInt8]] { [Array("\(echo.now)".utf8)] + echo.news }
 }

@@ -47,7 +47,7 @@ import Testing
     past.records[0].input = .fault(["kill", "node1"])
     let world = ServedEchoWorld()
     let error = #expect(throws: LabError.self) {
-      try Replay(world: world, build: "older", report: { _ in }).run(past.records, to: .zero)
+      try JournalReplayer(world: world, build: "older", report: { _ in }).run(past.records, to: .zero)
     }
     #expect(error?.description.includes("before input 2 of 3") == true)
     #expect(error?.description.includes("another build (older") == true)
@@ -60,7 +60,7 @@ import Testing
     var past = try lab.past()
     past.records[1].replayHash ^= 1
     let world = ServedEchoWorld()
-    let outcome = try Replay(world: world, build: "older", report: { _ in }).run(
+    let outcome = try JournalReplayer(world: world, build: "older", report: { _ in }).run(
       past.records, to: .zero, parting: .accepted)
     #expect(outcome.divergedAt == 1 && outcome.lastRequest == 3)
     #expect(try lab.replayedHash() == world.traceHash())
@@ -72,8 +72,8 @@ import Testing
     let hash = world.replayHash()
     let record = JournalRecord(
       instant: .zero, replayHash: hash, input: .request(RequestID(5), node: 0, EngineRequest("GET", "/events")))
-    let outcome = try Replay(world: world, build: "b", report: { _ in }).run([record], to: .zero + .seconds(9))
-    #expect(outcome == Replay.Outcome(lastRequest: 5, open: [RequestID(5)], divergedAt: nil))
+    let outcome = try JournalReplayer(world: world, build: "b", report: { _ in }).run([record], to: .zero + .seconds(9))
+    #expect(outcome == JournalReplayer.Outcome(lastRequest: 5, open: [RequestID(5)], divergedAt: nil))
     #expect(world.now() == .zero + .seconds(9))
   }
 }

@@ -52,7 +52,7 @@ import Testing
   func names() throws {
     defer { try? Files.remove(root) }
     #expect(LabPlanTests.plan(1).name == "a")
-    #expect(try lab("b").plan().name == "b")
+    #expect(try lab("b").readPlan().name == "b")
   }
 
   @Test("a plan that cannot be written leaves the old one")
@@ -61,7 +61,7 @@ import Testing
     let folder = try lab()
     try Files.makeFolder(folder.planPath + ".new")
     #expect(throws: LabError.self) { try Files.write([1], to: folder.planPath) }
-    #expect(try folder.plan().nodes.count == 1)
+    #expect(try folder.readPlan().nodes.count == 1)
   }
 }
 
@@ -76,8 +76,8 @@ import Testing
 
   /// Takes the folder of the lab's sockets and leaves sockets there, as a killed server does.
   func die(_ folder: LabFolder) throws -> LabSockets {
-    let (sockets, _) = try folder.createSocketFolder(folder.plan()) { _ in }
-    for path in [sockets.control, sockets.node("n0"), sockets.node("n1")] { _ = try TestSocket(listeningAt: path) }
+    let (sockets, _) = try folder.createSocketFolder(folder.readPlan()) { _ in }
+    for path in [sockets.control, sockets.nodeSocketPath("n0"), sockets.nodeSocketPath("n1")] { _ = try TestSocket(listeningAt: path) }
     return sockets
   }
 
@@ -88,11 +88,11 @@ import Testing
     let sockets = try die(folder)
     let copy = try lab("copy")
     try Files.write(Files.read(folder.socketsPointerPath), to: copy.socketsPointerPath)
-    #expect(try copy.sockets.clear(for: copy) == nil)
+    #expect(try copy.sockets.removeStaleSockets(for: copy) == nil)
     #expect(Files.exists(sockets.control))
     let renamed = folder.folders.lab("renamed")
     #expect(rename(folder.path, renamed.path) == 0)
-    #expect(try renamed.sockets.clear(for: renamed) == nil)
+    #expect(try renamed.sockets.removeStaleSockets(for: renamed) == nil)
     #expect(!Files.exists(sockets.folder))
   }
 
@@ -102,10 +102,10 @@ import Testing
     let folder = try lab()
     let sockets = try die(folder)
     try Files.remove(sockets.folder + "/.lab")
-    #expect(try folder.sockets.clear(for: folder) == nil)
+    #expect(try folder.sockets.removeStaleSockets(for: folder) == nil)
     #expect(!Files.exists(sockets.folder))
     try Files.makeFolder(sockets.folder)
-    #expect(try folder.sockets.clear(for: folder) == LeftoverFolder(folder: sockets.folder, names: []))
+    #expect(try folder.sockets.removeStaleSockets(for: folder) == LeftoverFolder(folder: sockets.folder, names: []))
     #expect(Files.exists(sockets.folder))
   }
 
@@ -113,12 +113,12 @@ import Testing
   func served() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
-    let (first, listener) = try folder.createSocketFolder(folder.plan()) { sockets throws(LabError) in
+    let (first, listener) = try folder.createSocketFolder(folder.readPlan()) { sockets throws(LabError) in
       try TestSocket(listeningAt: sockets.control)
     }
     defer { withExtendedLifetime(listener) {} }
     let twin = try lab(home: "s2")
-    let (second, _) = try twin.createSocketFolder(twin.plan()) { _ in }
+    let (second, _) = try twin.createSocketFolder(twin.readPlan()) { _ in }
     #expect(first.folder == root + "/r/lab" && second.folder == root + "/r/lab-2")
     #expect(Files.exists(first.control))
   }
@@ -129,10 +129,10 @@ import Testing
     let folder = try lab()
     let sockets = try die(folder)
     let twin = try lab(home: "s2")
-    #expect(try twin.createSocketFolder(twin.plan()) { _ in }.0.folder == root + "/r/lab-2")
+    #expect(try twin.createSocketFolder(twin.readPlan()) { _ in }.0.folder == root + "/r/lab-2")
     #expect(Files.exists(sockets.control))
     try Files.remove(folder.path)
-    #expect(try twin.createSocketFolder(twin.plan()) { _ in }.0.folder == sockets.folder)
+    #expect(try twin.createSocketFolder(twin.readPlan()) { _ in }.0.folder == sockets.folder)
     #expect(!Files.exists(sockets.control) && !Files.exists(root + "/r/lab-2"))
   }
 
@@ -142,7 +142,7 @@ import Testing
     let folder = try lab()
     try Files.makeFolder(root + "/r/lab")
     try Files.write([1], to: root + "/r/lab/n0.sock")
-    let (sockets, _) = try folder.createSocketFolder(folder.plan()) { _ in }
+    let (sockets, _) = try folder.createSocketFolder(folder.readPlan()) { _ in }
     #expect(sockets.folder == root + "/r/lab-2")
     #expect(try Files.read(root + "/r/lab/n0.sock") == [1])
   }

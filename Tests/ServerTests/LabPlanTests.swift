@@ -35,21 +35,21 @@ import Testing
   @Test(
     "node n is reached at 127.k.(n div 250).(1 + n mod 250)",
     arguments: [(0, "127.101.0.1"), (249, "127.101.0.250"), (250, "127.101.1.1"), (4_999, "127.101.19.250")])
-  func loopback(node: Int, address: String) { #expect(LabPlanTests.plan(1).loopback(of: node) == address) }
+  func loopback(node: Int, address: String) { #expect(LabPlanTests.plan(1).loopbackAddress(of: node) == address) }
 
   @Test("nodes get 192.168.99.100 and up, and a subnet that is too small says how to get a wider one")
   func addresses() throws {
-    let wide = try NodeAddresses(subnet: "192.168.99.0/24")
+    let wide = try NodeAddressAllocator(subnet: "192.168.99.0/24")
     #expect(try wide.address(0) == "192.168.99.100")
     #expect(try wide.address(154) == "192.168.99.254")
     #expect(throws: LabError.self) { try wide.address(155) }
-    #expect(try NodeAddresses(subnet: "10.1.2.64/28").address(0) == "10.1.2.65")
+    #expect(try NodeAddressAllocator(subnet: "10.1.2.64/28").address(0) == "10.1.2.65")
   }
 
   @Test(
     "a malformed subnet is a fault of the command line", arguments: ["", "10.0.0.0", "10.0.0/24", "1.2.3.4/99", "a/8"])
   func badSubnet(text: String) {
-    let error = #expect(throws: LabError.self) { try NodeAddresses(subnet: text) }
+    let error = #expect(throws: LabError.self) { try NodeAddressAllocator(subnet: text) }
     #expect(error?.exitCode == 64)
   }
 

@@ -27,8 +27,8 @@ import Testing
   func roundTrip() throws {
     let large = [UInt8](repeating: 7, count: 9_000)
     let state = StateFile(path, bodies: blobs)
-    try state.writeWhole(ServerState(), [[1, 2], large])
-    try state.add(serverState, [[3]])
+    try state.writeFullState(ServerState(), [[1, 2], large])
+    try state.appendChanges(serverState, [[3]])
     try state.sync()
     let content = try StateFile.read(path, bodies: blobs)
     #expect(content.changes == [[[1, 2], large], [[3]]])
@@ -42,8 +42,8 @@ import Testing
   func pieces() throws {
     let pieces = (0..<3).map { [UInt8](repeating: $0, count: 5_000) }
     let state = StateFile(path, bodies: blobs)
-    try state.writeWhole(serverState, pieces)
-    try state.writeWhole(serverState, [pieces[2]], keeping: [SHA256.digest(pieces[0])])
+    try state.writeFullState(serverState, pieces)
+    try state.writeFullState(serverState, [pieces[2]], keeping: [SHA256.digest(pieces[0])])
     let left = Files.names(in: folder + "/blobs")
     #expect(Set(left.map { String($0.prefix(64)) }) == Set([pieces[0], pieces[2]].map { hexText(SHA256.digest($0)) }))
   }
@@ -51,8 +51,8 @@ import Testing
   @Test("what a crash tore off is as if it had not been written; damage before the end is named with its place")
   func damage() throws {
     let state = StateFile(path, bodies: blobs)
-    try state.writeWhole(serverState, [[UInt8](repeating: 1, count: 600)])
-    for number in 0..<20 { try state.add(serverState, [[UInt8(number)]]) }
+    try state.writeFullState(serverState, [[UInt8](repeating: 1, count: 600)])
+    for number in 0..<20 { try state.appendChanges(serverState, [[UInt8(number)]]) }
     var bytes = try Files.read(path)
     try Files.write(Array(bytes.dropLast(3)), to: path)
     let torn = try StateFile.read(path, bodies: blobs)

@@ -20,23 +20,23 @@ import Testing
     defer { try? Files.remove(folder) }
     try Files.makeFolder(folder + "/stack")
     try Files.write(Array("one".utf8), to: folder + "/stack/a.yml")
-    let files = LaptopFiles { Issue.record("said \($0)") }
-    let first = files.requests(before: creation(folder + "/stack:/stack:rw", "pages:/d"), binds: { [] })
+    let files = BindMountUploader { Issue.record("said \($0)") }
+    let first = files.uploadRequests(before: creation(folder + "/stack:/stack:rw", "pages:/d"), binds: { [] })
     #expect(first.map(\.method) == ["PUT"])
     let archive = try #require(first.first.flatMap { TarArchive($0.body) })
     #expect(archive.items.contains { $0.path == "/a.yml" && $0.kind == .file(Array("one".utf8)) })
     let start = EngineRequest("POST", "/v1.51/containers/x/start")
-    #expect(files.requests(before: start, binds: { [folder + "/stack"] }) == [])
+    #expect(files.uploadRequests(before: start, binds: { [folder + "/stack"] }) == [])
     try Files.write(Array("two and more".utf8), to: folder + "/stack/a.yml")
-    #expect(files.requests(before: start, binds: { [folder + "/stack"] }).count == 1)
+    #expect(files.uploadRequests(before: start, binds: { [folder + "/stack"] }).count == 1)
   }
 
   @Test("the system's own paths stay the simulated machine's, and nothing is read for who only looks at lists")
   func untouched() {
-    let files = LaptopFiles { Issue.record("said \($0)") }
+    let files = BindMountUploader { Issue.record("said \($0)") }
     #expect(
-      files.requests(before: creation("/:/host", "/etc:/e", "/var/run/docker.sock:/s"), binds: { ["/proc"] }) == [])
-    #expect(files.requests(before: EngineRequest("GET", "/v1.51/containers/json"), binds: { ["/tmp"] }) == [])
+      files.uploadRequests(before: creation("/:/host", "/etc:/e", "/var/run/docker.sock:/s"), binds: { ["/proc"] }) == [])
+    #expect(files.uploadRequests(before: EngineRequest("GET", "/v1.51/containers/json"), binds: { ["/tmp"] }) == [])
   }
 
   @Test("a folder with more than a lab can take is left out, and the log says so once")
@@ -45,8 +45,8 @@ import Testing
     try Files.makeFolder(folder)
     try Files.write([UInt8](repeating: 1, count: 33 << 20), to: folder + "/large", synced: false)
     var said: [String] = []
-    let files = LaptopFiles { said.append($0) }
-    for _ in 0..<2 { #expect(files.requests(before: creation(folder + ":/d"), binds: { [] }) == []) }
+    let files = BindMountUploader { said.append($0) }
+    for _ in 0..<2 { #expect(files.uploadRequests(before: creation(folder + ":/d"), binds: { [] }) == []) }
     #expect(said.count == 1 && said[0].includes("is not shown to containers"))
   }
 }

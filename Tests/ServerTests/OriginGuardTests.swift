@@ -59,7 +59,7 @@ import Testing
   func ports(request: String) throws {
     let lab = try TestLab()
     let before = try lab.onLoop { $0.world.traceHash() }
-    let connection = try SocketConnection(to: EngineAddress("tcp://\(lab.plan.loopback(of: 0)):2375"))
+    let connection = try SocketConnection(to: EngineAddress("tcp://\(lab.plan.loopbackAddress(of: 0)):2375"))
     try connection.write(Array(request.utf8))
     let text = connection.readAllText()
     #expect(text.hasPrefix("HTTP/1.1 403 Forbidden\r\n") && text.includes(#"{"message":""#))
@@ -80,6 +80,6 @@ import Testing
       #expect(try lab.control("POST", "/chaos", ["words": [.string(word), "node1"]]).status == 200)
     }
     let request = EngineRequest("GET", "/_ping", headers: [HTTPHeader("Host", "evil.example")])
-    #expect(try BlockingClient(host: "tcp://\(lab.plan.loopback(of: 0)):2375").send(request).status == 403)
+    #expect(try BlockingClient(host: "tcp://\(lab.plan.loopbackAddress(of: 0)):2375").send(request).status == 403)
   }
 }

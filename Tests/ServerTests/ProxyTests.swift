@@ -73,7 +73,7 @@ import Testing
       client.closeWriting()
       return client.readAllText()
     }
-    for host in ["node2", "NODE2", lab.plan.nodes[1].address, lab.plan.loopback(of: 1)] {
+    for host in ["node2", "NODE2", lab.plan.nodes[1].address, lab.plan.loopbackAddress(of: 1)] {
       #expect(try ask("GET http://\(host):\(number)/x").hasPrefix("GET /x HTTP/1.1\r\n"), "the port echoes")
       #expect(try ask("CONNECT \(host):\(number)").hasPrefix("HTTP/1.1 200 "))
     }

@@ -20,7 +20,7 @@ import Testing
     #expect(try lab.answers(of: 0).isEmpty)
     try lab.ask("/publish?port=\(number)", of: "node2")
     let places = try lab.answers(of: 1)[0]
-    #expect(places.count == 2 && places[0] == "\(lab.plan.loopback(of: 1)):\(number)")
+    #expect(places.count == 2 && places[0] == "\(lab.plan.loopbackAddress(of: 1)):\(number)")
     let clients = try places.map(lab.call)
     for client in clients { #expect(try client.echoed("hello") == "hello") }
     try lab.ask("/publish?port=\(number)", of: "node1")
@@ -111,7 +111,7 @@ import Testing
     let places = try lab.answers(of: 0)[0]
     #expect(places.count == 2)
     let number = try #require(places[0].split(separator: ":").last.flatMap { UInt16($0) })
-    let clients = try (0..<3).map { _ in try DatagramClient(to: lab.plan.loopback(of: 0), number) }
+    let clients = try (0..<3).map { _ in try DatagramClient(to: lab.plan.loopbackAddress(of: 0), number) }
     for (index, client) in clients.enumerated() { client.send("client \(index)") }
     for (index, client) in clients.enumerated() { #expect(client.receive() == "client \(index)") }
   }

@@ -99,7 +99,7 @@ extension TestLab {
     let end = try onLoop { $0.world.now() } + duration
     while case let now = try onLoop({ $0.world.now() }), now < end {
       try pass(min(.milliseconds(50), end - now))
-      try eventually("the world catches up") { try onLoop { $0.world.now() >= $0.pace.due($0.clock) } }
+      try eventually("the world catches up") { try onLoop { $0.world.now() >= $0.pace.dueInstant($0.clock) } }
     }
   }
 }

@@ -51,7 +51,7 @@ final class TestLab {
     server = try loop.submit {
       let journal = try Journal(
         creating: folder.journalPath, bodies: BlobStore(folder.bodiesPath), JournalHeader(build: "test", seed: 7))
-      let world = isReal ? ServedWorld(plan) : ServedEchoWorld()
+      let world = isReal ? ServedSimulation(plan) : ServedEchoWorld()
       var endpoint = ServerState()
       endpoint.speed = plan.speed
       let store = LabStore(
@@ -61,19 +61,19 @@ final class TestLab {
       let server = LabServer(plan: plan, world: world, loop: loop, clock: wall, store: journaled ? store : nil)
       return NIOLoopBound(server, eventLoop: loop)
     }.wait()
-    let listeners = Listeners(loop: loop, server: server)
+    let listeners = ListenerFactory(loop: loop, server: server)
     let bound = try bind(listeners)
     try onLoop {
       $0.endpoints = NodeListeners(bound, listeners)
       $0.ports = PublishedPorts($0, beside: bound.endpoints.map(\.tcp), folder: folder.path)
       $0.ports?.openProxy()
       try $0.formSwarm(plan)
-      $0.begin()
+      $0.startClock()
     }
   }
 
   /// Binds the lab's sockets. Other tests, and other people's, take addresses too: then it takes others.
-  private func bind(_ listeners: Listeners) throws -> Listeners.Bound {
+  private func bind(_ listeners: ListenerFactory) throws -> ListenerFactory.BoundSockets {
     for _ in 0..<50 {
       do {
         return try listeners.bindAll(folder, plan)
@@ -101,13 +101,13 @@ final class TestLab {
     let clock = clock
     try onLoop {
       clock.pass(duration)
-      $0.pump()
+      $0.processPendingWork()
     }
   }
 
   /// A client of a node, over its unix socket.
   func client(_ node: String = "node1") throws -> BlockingClient {
-    try BlockingClient(host: "unix://" + folder.sockets.node(node))
+    try BlockingClient(host: "unix://" + folder.sockets.nodeSocketPath(node))
   }
 
   /// A client of the control socket.
@@ -123,7 +123,7 @@ final class TestLab {
 
   /// A bare connection to a node.
   func connect(_ node: String = "node1") throws -> SocketConnection {
-    try SocketConnection(to: EngineAddress("unix://" + folder.sockets.node(node)))
+    try SocketConnection(to: EngineAddress("unix://" + folder.sockets.nodeSocketPath(node)))
   }
 
   /// What the journal holds.
@@ -133,7 +133,7 @@ final class TestLab {
   func replayedHash() throws -> UInt64 {
     let past = try past()
     let world = ServedEchoWorld()
-    _ = try Replay(world: world, build: BuildInfo.identity, report: { _ in }).run(past.records, to: .zero)
+    _ = try JournalReplayer(world: world, build: BuildInfo.identity, report: { _ in }).run(past.records, to: .zero)
     return world.traceHash()
   }
 }

@@ -33,18 +33,18 @@ package struct ClassFolder: Sendable {
   /// The names of all classes in the same state folder.
   package var knownNames: [String] { Files.names(in: server.folders.state) }
 
-  package func lab(of number: Int) -> LabFolder { labs.lab("student\(number)") }
+  package func labFolder(of number: Int) -> LabFolder { labs.lab("student\(number)") }
 
   /// Restores damaged files from their copies and upgrades them to the current format. Returns notices for the teacher.
   /// The caller must hold the class's lock.
   package func repair(_ record: ClassRecord) throws(LabError) -> [String] {
-    let files = [recordFile] + record.students.map { StudentResults.file(of: lab(of: $0.number)) }
+    let files = [recordFile] + record.students.map { StudentResults.file(of: labFolder(of: $0.number)) }
     var damagedPaths: [String] = []
     for file in files { if let path = try file.read().damagedPath { damagedPaths.append(path) } }
     try record.write(to: self)
-    try labs.prepare()
+    try labs.createDirectories()
     for student in record.students {
-      let lab = lab(of: student.number)
+      let lab = labFolder(of: student.number)
       try StudentResults.update(of: lab) { results in
         if StudentLabRepair.isLost(lab, results) { results.add(notice: StudentLabRepair.missingLabNotice) }
       }
@@ -61,15 +61,15 @@ package struct ClassFolder: Sendable {
   func stopLabs() throws(LabError) {
     let running = labs.labs.filter { $0.holder != nil }
     // Signal all labs first, so that they persist their state in parallel.
-    for lab in running { lab.send(SIGTERM) }
+    for lab in running { lab.signalServer(SIGTERM) }
     for lab in running { try lab.stopIfRunning() }
   }
 
   /// Stops the class and deletes all of its data.
-  package func clear() throws(LabError) {
+  package func stopAndDelete() throws(LabError) {
     try server.stopIfRunning()
     for lab in labs.labs {
-      lab.send(SIGKILL)
+      lab.signalServer(SIGKILL)
       _ = try lab.stopAndRemove()
     }
     try Files.remove(server.absolutePath)
@@ -78,7 +78,7 @@ package struct ClassFolder: Sendable {
 
 extension LabFolder {
   /// Sends a signal to the lab's server process, if one is running.
-  func send(_ signal: Int32) {
+  func signalServer(_ signal: Int32) {
     if let pid = holder?.pid, pid != CurrentProcess.pid, isHeld(by: pid) { kill(pid, signal) }
   }
 

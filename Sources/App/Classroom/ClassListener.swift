@@ -15,7 +15,7 @@ import TLS
 /// Accepts connections on the class's TCP port, with or without TLS.
 final class ClassListener {
   let classroom: Classroom
-  private let gateway: Gateway
+  private let gateway: ClassGateway
   private let tls: TLSContext?
   private let limiter: ConnectionLimiter
   private var socket: (any Channel)?
@@ -23,7 +23,7 @@ final class ClassListener {
 
   init(_ classroom: Classroom, credentials: DockerCredentials?) throws(LabError) {
     self.classroom = classroom
-    gateway = Gateway(classroom)
+    gateway = ClassGateway(classroom)
     // Each client may need a second file descriptor, for the connection to its lab.
     limiter = ConnectionLimiter(fileLimit: CurrentProcess.descriptorLimit / 2, log: CurrentProcess.log)
     do throws(TLSError) { tls = try credentials.map { own throws(TLSError) in try TLSContext(.webServer, own) } } catch
@@ -46,7 +46,7 @@ final class ClassListener {
       }
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
       .childChannelOption(.socketOption(.so_keepalive), value: 1)
-      .childChannelInitializer { channel in channel.eventLoop.makeCompletedFuture { try own.value.accept(channel) } }
+      .childChannelInitializer { channel in channel.eventLoop.makeCompletedFuture { try own.value.acceptConnection(channel) } }
     return bootstrap.bind(host: address.host, port: address.port == 0 ? ListenAddress.defaultPort : address.port)
       .assumeIsolated()
       .flatMapError { [loop = classroom.loop] error in
@@ -58,7 +58,7 @@ final class ClassListener {
       }
       .flatMapThrowing { [self] channel in
         socket = channel
-        try classroom.update { $0.listen.port = channel.localAddress?.port ?? 0 }
+        try classroom.updateRecord { $0.listen.port = channel.localAddress?.port ?? 0 }
       }.nonisolated()
   }
 
@@ -70,7 +70,7 @@ final class ClassListener {
     return .andAllComplete(classroom.labs.values.map(\.idle), on: classroom.loop)
   }
 
-  private func accept(_ channel: any Channel) throws {
+  private func acceptConnection(_ channel: any Channel) throws {
     let peer = channel.remoteAddress?.ipAddress ?? ""
     let id = ObjectIdentifier(channel)
     // The limit admits a whole class behind one IP address without exhausting this process's file descriptors.

@@ -13,7 +13,7 @@ import TLS
 #endif
 
 /// The process that serves a class until it receives SIGTERM or SIGINT.
-package struct ClassProcess {
+package struct ClassServerProcess {
   private let folder: ClassFolder
   private let lessons: [ClassLesson]
   private let credentials: DockerCredentials?
@@ -28,7 +28,7 @@ package struct ClassProcess {
   /// Call it before the process has started any other thread.
   package func run(_ hold: LabLock, ready: () throws -> Void) throws {
     let record = try ClassRecord(reading: folder)
-    try folder.labs.prepare()
+    try folder.labs.createDirectories()
     prepareForChildren()
     var signals = sigset_t()
     sigemptyset(&signals)

@@ -45,7 +45,7 @@ package struct ClassRecord: Sendable {
   }
 
   /// Returns an unused student number. It also checks the folder, in case this record came from an old backup.
-  func nextNumber(in folder: ClassFolder) -> Int {
+  func nextStudentNumber(in folder: ClassFolder) -> Int {
     let highest = (students.map(\.number) + folder.storedNumbers).filter { $0 < .max }.max() ?? 0
     return max(lastNumber, highest) + 1
   }
@@ -69,7 +69,7 @@ package struct ClassRecord: Sendable {
       "\(folder.recordFile.path) is damaged or missing, and no copy can take its place, so nobody's link is known. Put it "
         + "back from a backup, or begin another class with `swarmlab class up --name OTHER`. The students' labs and "
         + "results stay in \(folder.labs.state).")
-    func key(_ value: JSON) throws(LabError) -> String {
+    func parseAccessKey(_ value: JSON) throws(LabError) -> String {
       guard let key = value.string, key.count >= 10 else { throw damage }
       return key
     }
@@ -79,13 +79,13 @@ package struct ClassRecord: Sendable {
     self.listen = listen
     self.seats = Int(seats)
     self.lastNumber = Int(lastNumber)
-    (joinKey, teacherKey) = (try key(stored["joinKey"]), try key(stored["teacherKey"]))
+    (joinKey, teacherKey) = (try parseAccessKey(stored["joinKey"]), try parseAccessKey(stored["teacherKey"]))
     (url, isOpen) = (stored["url"].string, stored["open"] == true)
     (lessonPaths, lesson) = (stored["lessonPaths"].strings, stored["lesson"].string ?? "")
     if let certificate = stored["tls"][0].string, let key = stored["tls"][1].string { tls = (certificate, key) }
     for student in students {
       guard let number = student["number"].int, let name = student["name"].string else { throw damage }
-      self.students.append(Student(number: Int(number), name: name, key: try key(student["key"])))
+      self.students.append(Student(number: Int(number), name: name, key: try parseAccessKey(student["key"])))
     }
     // Format 1 has no checksum, and a changed digit must not lead a student to another's lab.
     let numbers = Set(self.students.map(\.number))

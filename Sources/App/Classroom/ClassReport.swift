@@ -12,13 +12,13 @@ package struct ClassReport: Sendable {
   package init(_ record: ClassRecord, in folder: ClassFolder) {
     self.record = record
     self.folder = folder
-    rows = record.students.map { ($0, StudentResults(of: folder.lab(of: $0.number))) }
+    rows = record.students.map { ($0, StudentResults(of: folder.labFolder(of: $0.number))) }
   }
 
   /// One line for each lost or damaged file, for the teacher's terminal.
   package var problems: [String] {
     let ofStudents = rows.flatMap { student, results in results.problems.map { "\(student.name): \($0)".printable } }
-    let unknown = folder.storedNumbers.subtracting(record.students.map(\.number)).sorted().map(folder.lab(of:))
+    let unknown = folder.storedNumbers.subtracting(record.students.map(\.number)).sorted().map(folder.labFolder(of:))
     let ownerless = unknown.filter(\.hasContent).map {
       "\($0.absolutePath) is the lab of a student whom class.json does not name. It and its results are given to nobody."
     }
@@ -34,7 +34,7 @@ package struct ClassReport: Sendable {
     let students = rows.map { student, results in
       JSON.merging(
         ["number": .int(Int64(student.number)), "name": .string(student.name)], results.json, extra(student),
-        ["problem": results.problem(after: startFailure(student))])
+        ["problem": results.problemJSON(after: startFailure(student))])
     }
     return [
       "joinURL": .string(record.joinURL), "open": .bool(record.isOpen), "seats": .int(Int64(record.seats)),
@@ -65,7 +65,7 @@ package struct ClassReport: Sendable {
 
 extension StudentResults {
   /// Returns the lab's start failure and the student's file problems as one JSON string, or null if there are none.
-  func problem(after startFailure: String?) -> JSON {
+  func problemJSON(after startFailure: String?) -> JSON {
     let messages = (startFailure.map { [$0] } ?? []) + problems
     return messages.isEmpty ? .null : .string(messages.joined(separator: " "))
   }

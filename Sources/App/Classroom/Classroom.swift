@@ -22,15 +22,15 @@ final class Classroom {
   /// Creates the classroom. `lessons` must not be empty.
   init(_ record: ClassRecord, in folder: ClassFolder, lessons: [ClassLesson], loop: any EventLoop) {
     (self.record, self.folder, self.lessons, self.loop) = (record, folder, lessons, loop)
-    for student in record.students { add(student) }
+    for student in record.students { registerLab(student) }
   }
 
   /// Changes the class record. The change takes effect only after it has been written to disk.
   @discardableResult
-  func update<Result>(_ change: (inout ClassRecord) -> Result) throws(ClassRequestError) -> Result {
+  func updateRecord<Result>(_ change: (inout ClassRecord) -> Result) throws(ClassRequestError) -> Result {
     var changed = record
     let result = change(&changed)
-    try store { try changed.write(to: folder) }
+    try performStorageWrite { try changed.write(to: folder) }
     record = changed
     return result
   }
@@ -47,7 +47,7 @@ final class Classroom {
     } catch { CurrentProcess.log("\(error)") }
   }
 
-  private func store(_ write: () throws -> Void) throws(ClassRequestError) {
+  private func performStorageWrite(_ write: () throws -> Void) throws(ClassRequestError) {
     do { try write() } catch {
       CurrentProcess.log("\(error)")
       throw ClassRequestError(500, "the class cannot be stored; its log says why")
@@ -59,11 +59,11 @@ final class Classroom {
   func lab(withKey key: Substring) -> StudentLab? { byKey[SHA256.digest(key.utf8)] }
   func lab(withSiteKey key: Substring) -> StudentLab? { bySiteKey[SHA256.digest(key.utf8)] }
 
-  func join(as typedName: String) throws(ClassRequestError) -> ClassRecord.Student {
+  func enrollStudent(as typedName: String) throws(ClassRequestError) -> ClassRecord.Student {
     if !record.isOpen {
       throw ClassRequestError(403, "This class is closed to new students. Ask your teacher to open it.")
     }
-    let name = try Self.checkedName(typedName)
+    let name = try Self.validatedStudentName(typedName)
     if record.students.contains(where: { $0.name.lowercased() == name.lowercased() }) {
       throw ClassRequestError(
         409, "Somebody has joined under this name. Add to yours, or ask your teacher for your lab's link.")
@@ -71,15 +71,15 @@ final class Classroom {
     if record.students.count >= record.seats {
       throw ClassRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
     }
-    let number = record.nextNumber(in: folder)
-    try store { try StudentResults.create(for: folder.lab(of: number)) }
-    let student = try update { $0.addStudent(named: name, number: number) }
-    add(student).start()
+    let number = record.nextStudentNumber(in: folder)
+    try performStorageWrite { try StudentResults.create(for: folder.labFolder(of: number)) }
+    let student = try updateRecord { $0.addStudent(named: name, number: number) }
+    registerLab(student).start()
     return student
   }
 
-  func remove(_ lab: StudentLab) throws(ClassRequestError) -> EventLoopFuture<Void> {
-    try update { $0.students.removeAll { $0.number == lab.student.number } }
+  func removeStudent(_ lab: StudentLab) throws(ClassRequestError) -> EventLoopFuture<Void> {
+    try updateRecord { $0.students.removeAll { $0.number == lab.student.number } }
     labs[lab.student.number] = nil
     byKey = byKey.filter { $0.value !== lab }
     bySiteKey = bySiteKey.filter { $0.value !== lab }
@@ -87,7 +87,7 @@ final class Classroom {
   }
 
   @discardableResult
-  private func add(_ student: ClassRecord.Student) -> StudentLab {
+  private func registerLab(_ student: ClassRecord.Student) -> StudentLab {
     let lab = StudentLab(student, in: folder, loop: loop) { [unowned self] in currentLesson(of: $0) }
     labs[student.number] = lab
     byKey[SHA256.digest(student.key.utf8)] = lab
@@ -95,7 +95,7 @@ final class Classroom {
     return lab
   }
 
-  private static func checkedName(_ typed: String) throws(ClassRequestError) -> String {
+  private static func validatedStudentName(_ typed: String) throws(ClassRequestError) -> String {
     let name = typed.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     if name.unicodeScalars.allSatisfy({ $0 == " " || $0.properties.isDefaultIgnorableCodePoint }) {
       throw ClassRequestError(400, "Enter your name.")

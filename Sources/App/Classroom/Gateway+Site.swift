@@ -8,7 +8,7 @@ import SimBase
 ///
 /// The student controls the content and the teacher may open it, so every response is sandboxed: it has no origin,
 /// storage or cookies, and loads nothing from other sites.
-extension Gateway {
+extension ClassGateway {
   private static let sandboxHeaders: [HTTPHeader] = [
     HTTPHeader(
       "Content-Security-Policy",
@@ -19,7 +19,7 @@ extension Gateway {
   ]
 
   /// Proxies a request to a published port. `path` is `NODE/PORT/…`.
-  func serveSite(_ request: EngineRequest, _ path: Substring, of lab: StudentLab, _ client: HTTPConnection)
+  func proxyToPublishedPort(_ request: EngineRequest, _ path: Substring, of lab: StudentLab, _ client: HTTPConnection)
     throws(ClassRequestError)
   {
     try checkRateLimits(request, to: lab)
@@ -34,7 +34,7 @@ extension Gateway {
       headers: headers + [HTTPHeader("Host", host)], body: request.body)
     let root = "./" + String(repeating: "../", count: parts[2].count { $0 == "/" })
     lab.requestCount += 1
-    lab.openCall(\.proxy).flatMap { $0.fetch(onward) }.whenComplete { result in
+    lab.openConnection(\.proxy).flatMap { $0.fetch(onward) }.whenComplete { result in
       lab.requestCount -= 1
       switch result {
       case .success(let answer) where !lab.byteLimit.tryConsume(answer.body.count):

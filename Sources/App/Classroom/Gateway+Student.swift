@@ -6,14 +6,14 @@ import LabStore
 import NIOCore
 
 /// A student's routes: those of the lab's dashboard, plus two that work even when the lab is down.
-extension Gateway {
+extension ClassGateway {
   private static let maxConcurrentRequests: Int = 24
   private static let maxOpenPages: Int = 4
   private static let socketHeaders: Set<String> = [
     "connection", "upgrade", "sec-websocket-key", "sec-websocket-version",
   ]
 
-  func serveStudent(_ request: EngineRequest, _ path: Substring, _ lab: StudentLab, _ client: HTTPConnection)
+  func handleStudentRequest(_ request: EngineRequest, _ path: Substring, _ lab: StudentLab, _ client: HTTPConnection)
     throws(ClassRequestError)
   {
     try checkRateLimits(request, to: lab)
@@ -22,21 +22,21 @@ extension Gateway {
       client.answer(json: [
         "lessons": .array(classroom.lessons.map(\.json)), "student": .string(lab.student.name),
         "sites": .string("../../site/\(lab.student.siteKey)/"),
-        "problem": StudentResults(of: lab.folder).problem(after: lab.startFailure),
+        "problem": StudentResults(of: lab.folder).problemJSON(after: lab.startFailure),
       ])
     case ("POST", "lesson"):
-      let lesson = try request.object["id"].isNull ? classroom.currentLesson(of: lab) : lesson(in: request)
+      let lesson = try request.object["id"].isNull ? classroom.currentLesson(of: lab) : requestedLesson(in: request)
       if !lab.renewalLimit.tryConsume() {
         throw ClassRequestError(429, "This lab was reset too often. Try again in 20 seconds.")
       }
-      client.answer(after: lab.renew(for: lesson))
+      client.answer(after: lab.recreate(for: lesson))
     case ("GET", _), ("POST", _):
       let isPage = path == "desk"
       if isPage, lab.pageCount >= Self.maxOpenPages {
         throw ClassRequestError(429, "this lab is open in too many pages")
       }
       let headers = isPage ? request.headers.filter { Self.socketHeaders.contains($0.name.lowercased()) } : []
-      relay(EngineRequest(request.method, "/" + path, headers: headers, body: request.body), isPage, to: lab, client)
+      relayToLab(EngineRequest(request.method, "/" + path, headers: headers, body: request.body), isPage, to: lab, client)
     default: throw .notFound
     }
   }
@@ -49,21 +49,21 @@ extension Gateway {
     }
   }
 
-  func lesson(in request: EngineRequest) throws(ClassRequestError) -> ClassLesson {
+  func requestedLesson(in request: EngineRequest) throws(ClassRequestError) -> ClassLesson {
     guard let lesson = classroom.lesson(withID: try request.object["id"].string) else {
       throw ClassRequestError(400, "the class has no lesson of this `id`")
     }
     return lesson
   }
 
-  private func relay(_ request: EngineRequest, _ isPage: Bool, to lab: StudentLab, _ client: HTTPConnection) {
-    func count(_ step: Int) {
+  private func relayToLab(_ request: EngineRequest, _ isPage: Bool, to lab: StudentLab, _ client: HTTPConnection) {
+    func adjustRequestCounts(_ step: Int) {
       lab.requestCount += step
       if isPage { lab.pageCount += step }
     }
     let startsProcess = isPage || request.target == "/history"
-    count(1)
-    lab.openCall(\.page).whenComplete { [self] result in
+    adjustRequestCounts(1)
+    lab.openConnection(\.page).whenComplete { [self] result in
       switch result {
       case .success(let call) where startsProcess && !lab.helperLimit.tryConsume():
         call.cancel()
@@ -72,12 +72,12 @@ extension Gateway {
         relays[ObjectIdentifier(client)] = (call, lab)
         return call.relay(request, to: client) { [self] in
           relays[ObjectIdentifier(client)] = nil
-          count(-1)
+          adjustRequestCounts(-1)
         }
       case .success(let call): call.cancel()
       case .failure(let error): client.refuse(error)
       }
-      count(-1)
+      adjustRequestCounts(-1)
     }
   }
 }

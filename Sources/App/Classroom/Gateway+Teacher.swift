@@ -8,13 +8,13 @@ import NIOCore
 import SimBase
 
 /// The teacher's routes; `docs/reference/class.md` lists them.
-extension Gateway {
-  func serveTeacher(_ request: EngineRequest, _ path: Substring, _ client: HTTPConnection) throws(ClassRequestError) {
+extension ClassGateway {
+  func handleTeacherRequest(_ request: EngineRequest, _ path: Substring, _ client: HTTPConnection) throws(ClassRequestError) {
     switch (request.method, path) {
-    case ("GET", "roster"): withReport(for: client) { [self] in client.answer(json: roster($0)) }
+    case ("GET", "roster"): withReport(for: client) { [self] in client.answer(json: rosterJSON($0)) }
     case ("GET", "results.csv"):
       withReport(for: client) { report in
-        var head = EngineResponse.page("text/csv; charset=utf-8")
+        var head = EngineResponse.secureResponseHead("text/csv; charset=utf-8")
         head.headers.append(HTTPHeader("Content-Disposition", "attachment; filename=results.csv"))
         client.sendResponse(head, Array(report.csv.utf8))
       }
@@ -22,19 +22,19 @@ extension Gateway {
       guard let isOpen = try request.object["open"].bool else {
         throw ClassRequestError(400, "send `open`: true or false")
       }
-      try classroom.update { $0.isOpen = isOpen }
+      try classroom.updateRecord { $0.isOpen = isOpen }
       client.answer(json: [:])
-    case ("POST", "lesson"): try assignToAllStudents(lesson(in: request), client)
-    case ("POST", "fault"): try injectInAll(request.object["words"].strings, client)
+    case ("POST", "lesson"): try assignToAllStudents(requestedLesson(in: request), client)
+    case ("POST", "fault"): try injectFaultInAllLabs(request.object["words"].strings, client)
     case ("POST", "reset"):
-      let lab = try lab(in: request)
-      client.answer(after: lab.renew(for: classroom.currentLesson(of: lab)))
-    case ("POST", "remove"): client.answer(after: try classroom.remove(lab(in: request)))
+      let lab = try requestedLab(in: request)
+      client.answer(after: lab.recreate(for: classroom.currentLesson(of: lab)))
+    case ("POST", "remove"): client.answer(after: try classroom.removeStudent(requestedLab(in: request)))
     default: throw .notFound
     }
   }
 
-  private func lab(in request: EngineRequest) throws(ClassRequestError) -> StudentLab {
+  private func requestedLab(in request: EngineRequest) throws(ClassRequestError) -> StudentLab {
     guard let number = try request.object["student"].int, let lab = classroom.labs[Int(number)] else {
       throw ClassRequestError(400, "the class has no `student` of this number")
     }
@@ -47,7 +47,7 @@ extension Gateway {
     classroom.loop.offload { ClassReport(record, in: folder) }.assumeIsolated().whenSuccess(use)
   }
 
-  private func roster(_ report: ClassReport) -> JSON {
+  private func rosterJSON(_ report: ClassReport) -> JSON {
     let students = report.json { [self] student in
       let lab = classroom.labs[student.number]
       return ["lab": .string("../../lab/\(student.key)/"), "online": .bool(lab?.pageCount ?? 0 > 0)]
@@ -64,20 +64,20 @@ extension Gateway {
 
   /// Assigns a lesson to every student. Students who already have it keep their labs.
   private func assignToAllStudents(_ lesson: ClassLesson, _ client: HTTPConnection) throws(ClassRequestError) {
-    try classroom.update { $0.lesson = lesson.lesson.id }
+    try classroom.updateRecord { $0.lesson = lesson.lesson.id }
     runOnAllLabs(client) { [classroom] lab in
       if StudentResults(of: lab.folder).lesson == lesson.lesson.name {
         return classroom.loop.makeFailedFuture(ClassRequestError(409, "has this lesson already"))
       }
-      return lab.renew(for: lesson)
+      return lab.recreate(for: lesson)
     }
   }
 
-  private func injectInAll(_ words: [String], _ client: HTTPConnection) throws(ClassRequestError) {
+  private func injectFaultInAllLabs(_ words: [String], _ client: HTTPConnection) throws(ClassRequestError) {
     if words.isEmpty { throw ClassRequestError(400, "name a fault, as after `swarmlab chaos`: kill leader") }
     let request = EngineRequest("POST", "/chaos", body: Array((["words": .strings(words)] as JSON).text.utf8))
     runOnAllLabs(client, failsIfNone: true) { lab in
-      lab.openCall(\.page).flatMap { $0.fetch(request) }.flatMapThrowing { answer in
+      lab.openConnection(\.page).flatMap { $0.fetch(request) }.flatMapThrowing { answer in
         let body = try JSON.parse(answer.body)
         if answer.status >= 400 { throw ClassRequestError(answer.status, body["message"].string ?? "refused") }
         if body["moot"] == true { throw ClassRequestError(409, body["reason"].string ?? "that is so already") }

@@ -17,19 +17,19 @@ import SimBase
 /// | `/teacher/KEY/…` | the teacher |
 ///
 /// There are no cookies, and all links are relative, so that a reverse proxy may put a path before these.
-final class Gateway: HTTPService {
+final class ClassGateway: HTTPService {
   let classroom: Classroom
   /// The request being relayed for each client connection.
-  var relays: [ObjectIdentifier: (call: LabCall, lab: StudentLab)] = [:]
+  var relays: [ObjectIdentifier: (call: StudentLabRequest, lab: StudentLab)] = [:]
   private var joinLimits: [String: RateLimit] = [:]
 
   init(_ classroom: Classroom) { self.classroom = classroom }
 
   func received(_ request: EngineRequest, from client: HTTPConnection) {
-    do { try route(request, client) } catch { client.refuse(error) }
+    do { try routeRequest(request, client) } catch { client.refuse(error) }
   }
 
-  private func route(_ request: EngineRequest, _ client: HTTPConnection) throws(ClassRequestError) {
+  private func routeRequest(_ request: EngineRequest, _ client: HTTPConnection) throws(ClassRequestError) {
     var parts = localPath(of: request).split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false).dropFirst()
     let area = parts.popFirst() ?? ""
     let key = parts.popFirst() ?? ""
@@ -37,21 +37,21 @@ final class Gateway: HTTPService {
     let isDocument = request.method == "GET" && rest?.isEmpty != false
     try checkOrigin(of: request, isDocument: isDocument, isSite: area == "site")
     let lab = area == "site" ? classroom.lab(withSiteKey: key) : classroom.lab(withKey: key)
-    func show(_ page: [UInt8]) {
+    func servePage(_ page: [UInt8]) {
       // A page switches its URL to `dashboard` after storing its key. The HTML contains no class data.
       if rest != nil || key == "dashboard" { return client.answer(html: page) }
       client.redirect(to: key + "/")
     }
     let isKeyless = isDocument && key == "dashboard" && rest == nil
     switch (area, lab) {
-    case ("join", _) where rest == nil && key.lowercased().isKey(classroom.record.joinKey): try join(request, client)
-    case ("join", _) where isDocument && key.lowercased().isKey(classroom.record.joinKey):
+    case ("join", _) where rest == nil && key.lowercased().matchesSecretKey(classroom.record.joinKey): try handleJoinRequest(request, client)
+    case ("join", _) where isDocument && key.lowercased().matchesSecretKey(classroom.record.joinKey):
       client.redirect(to: "../" + key)
-    case ("site", let lab?): try serveSite(request, rest ?? "", of: lab, client)
-    case ("lab", _) where isDocument && (isKeyless || lab != nil): show(DashboardPage.dashboard)
-    case ("lab", let lab?): try serveStudent(request, rest ?? "", lab, client)
-    case ("teacher", _) where isKeyless || key.isKey(classroom.record.teacherKey):
-      if isDocument { show(DashboardPage.teacher) } else { try serveTeacher(request, rest ?? "", client) }
+    case ("site", let lab?): try proxyToPublishedPort(request, rest ?? "", of: lab, client)
+    case ("lab", _) where isDocument && (isKeyless || lab != nil): servePage(DashboardPage.dashboard)
+    case ("lab", let lab?): try handleStudentRequest(request, rest ?? "", lab, client)
+    case ("teacher", _) where isKeyless || key.matchesSecretKey(classroom.record.teacherKey):
+      if isDocument { servePage(DashboardPage.teacher) } else { try handleTeacherRequest(request, rest ?? "", client) }
     default:
       throw ClassRequestError(
         403, "This link is not, or no longer, one of this class. Ask your teacher for the join link.")
@@ -85,7 +85,7 @@ final class Gateway: HTTPService {
     throw ClassRequestError(403, "Other pages may not reach the class. Behind a reverse proxy, `class up` needs --url.")
   }
 
-  private func join(_ request: EngineRequest, _ client: HTTPConnection) throws(ClassRequestError) {
+  private func handleJoinRequest(_ request: EngineRequest, _ client: HTTPConnection) throws(ClassRequestError) {
     if request.method == "GET" { return client.answer(html: DashboardPage.join) }
     if request.method != "POST" { throw .notFound }
     joinLimits = joinLimits.filter { !$0.value.isFull }
@@ -93,31 +93,31 @@ final class Gateway: HTTPService {
     if !joinLimits[client.peerAddress, default: RateLimit(burst: 20, perSecond: 2)].tryConsume() {
       throw ClassRequestError(429, "Many are joining at once. Try again in a moment.")
     }
-    let student = try classroom.join(as: try request.object["name"].string ?? "")
+    let student = try classroom.enrollStudent(as: try request.object["name"].string ?? "")
     client.answer(json: ["name": .string(student.name), "lab": .string("../lab/\(student.key)/")])
   }
 
   // MARK: Streams
 
-  private func relay(of client: HTTPConnection) -> (call: LabCall, lab: StudentLab)? {
+  private func activeRelay(of client: HTTPConnection) -> (call: StudentLabRequest, lab: StudentLab)? {
     relays[ObjectIdentifier(client)]
   }
 
   func received(_ bytes: [UInt8], from client: HTTPConnection) {
-    guard let (call, lab) = relay(of: client) else { return }
+    guard let (call, lab) = activeRelay(of: client) else { return }
     if !lab.byteLimit.tryConsume(bytes.count + 64) || !call.write(bytes) { call.cancel() }
   }
 
   func clientClosedWriting(_ client: HTTPConnection) { clientDisconnected(client) }
-  func clientDisconnected(_ client: HTTPConnection) { relay(of: client)?.call.cancel() }
-  func backpressureChanged(_ client: HTTPConnection, _ isBehind: Bool) { relay(of: client)?.call.setReading(!isBehind) }
+  func clientDisconnected(_ client: HTTPConnection) { activeRelay(of: client)?.call.cancel() }
+  func backpressureChanged(_ client: HTTPConnection, _ isBehind: Bool) { activeRelay(of: client)?.call.setReading(!isBehind) }
   var unreadLimit: Int { 4 << 20 }
   var log: (String) -> Void { CurrentProcess.log }
   var date: Timestamp { WallClock.system.date() }
 }
 
 extension StringProtocol {
-  fileprivate func isKey(_ key: String) -> Bool { SHA256.digest(utf8) == SHA256.digest(key.utf8) }
+  fileprivate func matchesSecretKey(_ key: String) -> Bool { SHA256.digest(utf8) == SHA256.digest(key.utf8) }
 }
 
 extension String {

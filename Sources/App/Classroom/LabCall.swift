@@ -3,7 +3,7 @@ import HTTP
 import NIOCore
 
 /// One HTTP request from the class server to a Unix socket of a student's lab.
-final class LabCall: ChannelInboundHandler {
+final class StudentLabRequest: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
   private let channel: any Channel

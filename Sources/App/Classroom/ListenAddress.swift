@@ -14,17 +14,17 @@ package struct ListenAddress: Sendable, CustomStringConvertible {
   /// Reads `IP`, `IP:PORT`, `[IPv6]:PORT`, `localhost:PORT` or `:PORT`, which means all addresses.
   package init?(_ text: String) {
     var host = text[...]
-    if let colon = text.lastIndex(of: ":"), !Self.isIP(text), !text.hasSuffix("]") {
+    if let colon = text.lastIndex(of: ":"), !Self.isIPAddress(text), !text.hasSuffix("]") {
       guard let port = UInt16(text[text.index(after: colon)...]) else { return nil }
       host = text[..<colon]
       self.port = Int(port)
     }
     if host.hasPrefix("["), host.hasSuffix("]") { host = host.dropFirst().dropLast() }
     self.host = ["": "0.0.0.0", "localhost": "127.0.0.1"][String(host)] ?? String(host)
-    if text.isEmpty || !Self.isIP(self.host) { return nil }
+    if text.isEmpty || !Self.isIPAddress(self.host) { return nil }
   }
 
-  private static func isIP(_ text: String) -> Bool { (try? SocketAddress(ipAddress: text, port: 0)) != nil }
+  private static func isIPAddress(_ text: String) -> Bool { (try? SocketAddress(ipAddress: text, port: 0)) != nil }
 
   package var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
   package var isLoopback: Bool { host.hasPrefix("127.") || host == "::1" }

@@ -13,17 +13,17 @@ struct RateLimit {
     tokens = burst
   }
 
-  private func tokens(at now: NIODeadline) -> Double {
+  private func availableTokens(at now: NIODeadline) -> Double {
     min(burst, tokens + Double((now - updatedAt).nanoseconds) / 1e9 * perSecond)
   }
 
   /// Whether the bucket has refilled completely.
-  var isFull: Bool { tokens(at: .now()) >= burst }
+  var isFull: Bool { availableTokens(at: .now()) >= burst }
 
   /// Consumes `count` tokens and returns true, or returns false if too few are available.
   mutating func tryConsume(_ count: Int = 1) -> Bool {
     let now = NIODeadline.now()
-    tokens = tokens(at: now)
+    tokens = availableTokens(at: now)
     updatedAt = now
     if tokens < Double(count) { return false }
     tokens -= Double(count)

@@ -41,7 +41,7 @@ final class StudentLab {
     _ student: ClassRecord.Student, in folder: ClassFolder, loop: any EventLoop,
     presentLesson: @escaping (StudentLab) -> ClassLesson
   ) {
-    (self.student, self.folder, self.loop) = (student, folder.lab(of: student.number), loop)
+    (self.student, self.folder, self.loop) = (student, folder.labFolder(of: student.number), loop)
     (self.presentLesson, lastJob) = (presentLesson, loop.makeSucceededVoidFuture())
   }
 
@@ -51,7 +51,7 @@ final class StudentLab {
   // MARK: Requests
 
   /// Connects to one of the lab's sockets, starting the lab first if it is not running.
-  func openCall(_ socket: KeyPath<LabSockets, String>) -> EventLoopFuture<LabCall>.Isolated {
+  func openConnection(_ socket: KeyPath<LabSockets, String>) -> EventLoopFuture<StudentLabRequest>.Isolated {
     func connect() -> EventLoopFuture<any Channel> {
       let sockets = folder.sockets
       // The lab's recorded socket folder may now belong to another class's lab, or the record may be corrupt.
@@ -67,7 +67,7 @@ final class StudentLab {
       .flatMapErrorThrowing {
         throw $0 as? ClassRequestError ?? ClassRequestError(503, "the lab is starting; try again")
       }
-      .flatMapThrowing { try LabCall(on: $0) }
+      .flatMapThrowing { try StudentLabRequest(on: $0) }
   }
 
   // MARK: Jobs
@@ -82,32 +82,32 @@ final class StudentLab {
       return loop.makeFailedFuture(ClassRequestError(503, failure))
     }
     let lesson = presentLesson(self)
-    return run { folder in
-      if StudentLabRepair.hasLab(in: folder) { return try Self.resume(folder, for: lesson) }
+    return enqueueJob { folder in
+      if StudentLabRepair.hasLab(in: folder) { return try Self.resumeLab(folder, for: lesson) }
       let isLost = StudentLabRepair.isLost(folder, StudentResults(of: folder))
-      try Self.make(folder, for: lesson, notice: isLost ? StudentLabRepair.missingLabNotice : nil)
+      try Self.createLab(folder, for: lesson, notice: isLost ? StudentLabRepair.missingLabNotice : nil)
     }
   }
 
   /// Replaces the student's lab with a new lab for the given lesson.
-  func renew(for lesson: ClassLesson) -> EventLoopFuture<Void> {
+  func recreate(for lesson: ClassLesson) -> EventLoopFuture<Void> {
     // Kill the server even if it is still starting, since that would delay this job.
-    folder.send(SIGKILL)
-    return run { try Self.make($0, for: lesson) }
+    folder.signalServer(SIGKILL)
+    return enqueueJob { try Self.createLab($0, for: lesson) }
   }
 
   /// Removes the lab and the student's results.
   func remove() -> EventLoopFuture<Void> {
-    folder.send(SIGKILL)
+    folder.signalServer(SIGKILL)
     defer { isRemoved = true }
-    return run { folder in
+    return enqueueJob { folder in
       _ = try folder.stopAndRemove()
       try StudentResults.remove(of: folder)
     }
   }
 
   /// Kills a lab whose folder exceeds its size limit. This call blocks.
-  static func enforceDiskLimit(on folder: LabFolder) { if isOverDiskLimit(folder) { folder.send(SIGKILL) } }
+  static func enforceDiskLimit(on folder: LabFolder) { if isOverDiskLimit(folder) { folder.signalServer(SIGKILL) } }
 
   private static func isOverDiskLimit(_ folder: LabFolder) -> Bool {
     Files.totalSize(of: folder.absolutePath) > StudentLimits.diskBytes
@@ -117,7 +117,7 @@ final class StudentLab {
   private static let diskRefusal: ClassRequestError = ClassRequestError(
     507, "it holds more than its limit of \(StudentLimits.diskBytes >> 20) MiB")
 
-  private static func resume(_ folder: LabFolder, for lesson: ClassLesson) throws {
+  private static func resumeLab(_ folder: LabFolder, for lesson: ClassLesson) throws {
     if isOverDiskLimit(folder) { throw diskRefusal }
     folder.waitUntilStopped()
     // Restarting the lab records its socket folder again.
@@ -125,10 +125,10 @@ final class StudentLab {
     guard let hold = try folder.acquireLock(under: folder.folders.lock()) else { return }
     let repair = StudentLabRepair(folder: folder, lesson: lesson)
     try repair.run()
-    try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: repair.notify)
+    try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: repair.recordNotice)
   }
 
-  private static func make(_ folder: LabFolder, for lesson: ClassLesson, notice: String? = nil) throws {
+  private static func createLab(_ folder: LabFolder, for lesson: ClassLesson, notice: String? = nil) throws {
     var plan = lesson.plan
     plan.name = folder.name
     try lesson.lesson.startAfresh(in: folder, plan: plan) {
@@ -139,7 +139,7 @@ final class StudentLab {
     }
   }
 
-  private func run(_ job: @escaping @Sendable (LabFolder) throws -> Void) -> EventLoopFuture<Void> {
+  private func enqueueJob(_ job: @escaping @Sendable (LabFolder) throws -> Void) -> EventLoopFuture<Void> {
     if isRemoved { return loop.makeFailedFuture(ClassRequestError(403, "this student was removed from the class")) }
     jobCount += 1
     lastJob = idle.flatMap { [loop, folder] in loop.offload { try job(folder) } }.assumeIsolated()

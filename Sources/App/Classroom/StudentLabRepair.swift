@@ -35,19 +35,19 @@ struct StudentLabRepair {
     try repairPlan()
     if Lesson(of: folder) == nil {
       try lesson.lesson.save(in: folder)
-      notify("The lab's copy of its lesson was damaged or missing, and has been replaced by \(lesson.lesson.id).")
+      recordNotice("The lab's copy of its lesson was damaged or missing, and has been replaced by \(lesson.lesson.id).")
     }
     let wasUsed = Files.exists(folder.progressPath) || !StudentResults(of: folder).lastCommand.isEmpty
     if wasUsed, !ProgressChecksum.isIntact(in: folder) {
-      notify("The lab's file `desk` was damaged or missing: the laptop's files and the lesson's progress may be lost.")
+      recordNotice("The lab's file `desk` was damaged or missing: the laptop's files and the lesson's progress may be lost.")
     }
     if !folder.crashes.isEmpty {
-      notify("The lab crashed, perhaps beyond its memory limit, and was started again. Its last changes may be undone.")
+      recordNotice("The lab crashed, perhaps beyond its memory limit, and was started again. Its last changes may be undone.")
     }
   }
 
   /// Logs a notice and stores it for the student and the teacher, with this machine's paths removed.
-  func notify(_ message: String) {
+  func recordNotice(_ message: String) {
     CurrentProcess.log("\(folder.name): \(message)")
     var text = message
     if let resolved = realpath(folder.absolutePath, nil) {
@@ -68,11 +68,11 @@ struct StudentLabRepair {
     // If neither file is readable, the lab's server reports the error.
     if readable.isEmpty { return }
     let usable = readable.filter { $0.plan.isConfined && $0.plan.name == folder.name }
-    guard let chosen = usable.first(where: { fitsLesson($0.plan) }) ?? usable.first else {
+    guard let chosen = usable.first(where: { matchesLessonPlan($0.plan) }) ?? usable.first else {
       throw ClassRequestError(500, "its folder holds a lab that was not made for this student")
     }
-    if !fitsLesson(chosen.plan), usable.contains(where: { $0.plan != chosen.plan }) {
-      notify("The lab's file `lab.json` and its copy differed, so its nodes may not be as they were.")
+    if !matchesLessonPlan(chosen.plan), usable.contains(where: { $0.plan != chosen.plan }) {
+      recordNotice("The lab's file `lab.json` and its copy differed, so its nodes may not be as they were.")
     }
     let bytes = try Files.read(chosen.path)
     for path in paths where (try? Files.read(path)) != bytes {
@@ -81,7 +81,7 @@ struct StudentLabRepair {
     }
   }
 
-  private func fitsLesson(_ plan: LabPlan) -> Bool {
+  private func matchesLessonPlan(_ plan: LabPlan) -> Bool {
     let wanted = lesson.plan
     return plan.seed == wanted.seed && plan.nodes == wanted.nodes && plan.managers == wanted.managers
       && plan.speed == wanted.speed && plan.catalog == wanted.catalog

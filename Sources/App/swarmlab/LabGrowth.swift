@@ -37,10 +37,10 @@ struct LabGrowth {
   ///
   /// A machine that an interrupted run left outside the swarm joins too. A new one that cannot join is removed again.
   func grow(managers: Int, workers: Int) throws -> [String] {
-    let planned = Set(try folder.plan().nodes.map(\.name))
+    let planned = Set(try folder.readPlan().nodes.map(\.name))
     let existing = Set(nodes.compactMap { $0["name"].string })
     let responsive = Set(responsive)
-    let missing = try LabPlan.names(managers: managers, workers: workers).filter { name in
+    let missing = try LabPlan.defaultNodeNames(managers: managers, workers: workers).filter { name in
       if !existing.contains(name) { return true }
       if planned.contains(name) { return false }
       if responsive.contains(name) { return try swarmInfo(of: name)["LocalNodeState"].string == "inactive" }
@@ -95,7 +95,7 @@ struct LabGrowth {
   }
 
   private func client(of name: String) throws -> BlockingClient {
-    try BlockingClient(host: folder.sockets.host(name), observer: PausedClockNotice.observer(of: folder))
+    try BlockingClient(host: folder.sockets.dockerHost(name), observer: PausedClockNotice.observer(of: folder))
   }
 
   private func swarmInfo(of name: String) throws -> JSON {

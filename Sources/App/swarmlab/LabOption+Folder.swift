@@ -14,7 +14,7 @@ extension LabOption {
   /// Returns the lab's folder, and throws if the lab does not exist.
   func existing() throws -> LabFolder {
     try LabName.validate(name, "lab")
-    return try LabFolders.current().existing(name)
+    return try LabFolders.current().existingLab(name)
   }
 
   /// Returns the folder of a running lab. Creates an empty lab if none has this name.

@@ -53,18 +53,18 @@ struct RealOptions: ParsableArguments {
   }
 
   /// Returns the settings for the lab in this folder; nil without real containers. An existing lab keeps its engine.
-  func settings(for folder: LabFolder) throws -> RealSettings? {
+  func settings(for folder: LabFolder) throws -> RealContainerSettings? {
     guard areWanted else { return nil }
-    let kept = (try? folder.plan())?.real
+    let kept = (try? folder.readPlan())?.real
     let host = try host(engine ?? kept?.host ?? defaultEngine)
     if folder.folders.isLabHost(host) {
       throw LabError.refused(
         "\(host) is a node of a lab, not a real engine: unset DOCKER_HOST, or name one with --engine.")
     }
-    let settings = RealSettings(
+    let settings = RealContainerSettings(
       host: host, choice: containers == .real ? .all : RealContainerSelector(patterns: realImage), shared: share,
-      owner: kept?.owner ?? RealSettings.owner(of: folder.absolutePath))
-    let binds = BindPolicy(settings, labSockets: folder.folders.socketFolders)
+      owner: kept?.owner ?? RealContainerSettings.ownerID(of: folder.absolutePath))
+    let binds = BindMountPolicy(settings, labSockets: folder.folders.socketFolders)
     for path in share where binds.exposesEngine(path) {
       Terminal.writeError(
         "--share \(path) would expose the real engine: containers can bind only those parts of it that do not.")

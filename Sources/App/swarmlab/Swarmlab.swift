@@ -49,7 +49,7 @@ struct Swarmlab: ParsableCommand {
         throw try program.run(words, calledAs: CommandLine.arguments[0])
       }
       if CommandLine.arguments.first == SidecarProgram.path { SidecarProgram.run() }
-      if CommandLine.arguments.first == DaemonWorld.programName { try DaemonWorld.run() }
+      if CommandLine.arguments.first == DaemonSimulationServer.programName { try DaemonSimulationServer.run() }
       // dockerd parses its own arguments, including `--help` and `--version`.
       if words.first == Dockerd._commandName { throw ExitCode(DaemonProcess.run(Array(words.dropFirst()))) }
       if let docker = Docker.splitCommandLine(CommandLine.arguments) {

@@ -49,7 +49,7 @@ extension ControlClient {
     var code = Int64?.none
     var isSaved = true
     let node: JSON = place == .laptop ? .null : .string(place.name)
-    try follow("/run", ["words": .strings(words), "node": node, "follow": true]) { piece in
+    try postStreaming("/run", ["words": .strings(words), "node": node, "follow": true]) { piece in
       if let text = piece["output"].string, !text.isEmpty { host.write(Array(text.utf8), to: .output) }
       if let text = piece["errors"].string, !text.isEmpty { host.write(Array(text.utf8), to: .error) }
       if let path = piece["save"].string {

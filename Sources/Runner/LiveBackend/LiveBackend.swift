@@ -32,9 +32,9 @@ package final class LiveBackend: ClusterBackend {
   private var clockChanges: Int = 0
 
   package init(_ folder: LabFolder) throws(LabError) {
-    self.folder = try folder.folders.existing(folder.name)
+    self.folder = try folder.folders.existingLab(folder.name)
     control = try ControlClient(folder)
-    plan = try folder.plan()
+    plan = try folder.readPlan()
     firstNodeNames = plan.nodes.map(\.name)
     CurrentProcess.raiseDescriptorLimit()
   }
@@ -60,7 +60,7 @@ package final class LiveBackend: ClusterBackend {
       throw EngineUnreachableError(reason: lack)
     }
     let name = place == .laptop ? LabSockets.laptopName(besides: plan.nodes.map(\.name)) : place.name
-    return try open(request.markedAsFromPrompt(), socket: folder.sockets.node(name))
+    return try open(request.markedAsUntrusted(), socket: folder.sockets.nodeSocketPath(name))
   }
 
   private func open(_ request: EngineRequest, socket: String) throws(EngineUnreachableError) -> any EngineHTTPExchange {

@@ -25,7 +25,7 @@ final class BuildJob {
   /// The built image's ID, or nil until the engine reports it.
   private var image: String?
   private var response: PBSolveResponse = PBSolveResponse()
-  private var fetcher: ContextFetcher?
+  private var fetcher: BuildContextFetcher?
   private var hangUp: () -> Void = {}
 
   init(_ name: String, _ server: BuildKitServer) {
@@ -34,34 +34,34 @@ final class BuildJob {
   }
 
   /// Attaches the `BuildKitControlService.Solve` call to the build, and starts building if the Dockerfile is known.
-  func begin(_ request: PBSolveRequest, _ call: GRPCCall) {
+  func handleControlSolve(_ request: PBSolveRequest, _ call: GRPCCall) {
     control = (request, call)
-    if outcome != nil { return answer() }
+    if outcome != nil { return finishControlCall() }
     call.ended = { [self] in end($0) }
-    if request.hasDefinition || !request.frontend.isEmpty { return start(request.frontend, request.options) }
-    if let gateway { solve(gateway.request, gateway.call) }
+    if request.hasDefinition || !request.frontend.isEmpty { return startBuild(request.frontend, request.options) }
+    if let gateway { handleGatewaySolve(gateway.request, gateway.call) }
   }
 
   /// Starts building the Dockerfile that an `LLBBridge.Solve` call names.
-  func solve(_ request: PBGatewayRequest, _ call: GRPCCall) {
+  func handleGatewaySolve(_ request: PBGatewayRequest, _ call: GRPCCall) {
     if outcome != nil { return call.finish(.canceled) }
     if fetcher != nil { return call.finish(GRPCError("a lab solves one Dockerfile at a time for a build")) }
     gateway = (request, call)
-    start(request.frontend, request.options)
+    startBuild(request.frontend, request.options)
   }
 
   /// Ends the build, because it has finished or its client has disconnected.
   func end(_ failure: GRPCError?) {
     if outcome != nil { return }
     outcome = failure.map { .failure($0) } ?? .success(())
-    stop()
+    cancelPendingWork()
     progress.report(.failed(BuildKitError(GRPCError.canceled.message)))
     progress.end()
     gateway?.call.finish(.canceled)
-    answer()
+    finishControlCall()
   }
 
-  private func answer() {
+  private func finishControlCall() {
     if case .failure(let failure)? = outcome {
       control?.call.finish(failure)
     } else {
@@ -69,7 +69,7 @@ final class BuildJob {
     }
   }
 
-  private func stop() {
+  private func cancelPendingWork() {
     fetcher?.session.cancel()
     hangUp()
     fetcher = nil
@@ -78,41 +78,41 @@ final class BuildJob {
 
   // MARK: Building
 
-  private func start(_ frontend: String, _ options: [String: String]) {
+  private func startBuild(_ frontend: String, _ options: [String: String]) {
     guard let control else { return }
     do throws(GRPCError) {
       fetchContext(try BuildRequest(control.request, frontend: frontend, options), all: false)
     } catch {
-      conclude(.failure(error))
+      reportResult(.failure(error))
     }
   }
 
   private func fetchContext(_ request: BuildRequest, all: Bool) {
-    server.session(request.session) { [self] link in
+    server.waitForSession(request.session) { [self] link in
       if outcome != nil { return }
-      guard let link else { return conclude(.failure(GRPCError("no active session for \(request.session)"))) }
-      let fail = { [self] in handle(.failed($0), request) }
-      let fetcher = ContextFetcher(
-        request, Session(link, limitBytes: server.limitBytes, fail: fail), progress, wantsAll: all)
+      guard let link else { return reportResult(.failure(GRPCError("no active session for \(request.session)"))) }
+      let fail = { [self] in handleBuildEvent(.failed($0), request) }
+      let fetcher = BuildContextFetcher(
+        request, BuildKitSession(link, limitBytes: server.limitBytes, fail: fail), progress, wantsAll: all)
       self.fetcher = fetcher
-      fetcher.begin { [self] in send($0, request) }
+      fetcher.fetchBuildInputs { [self] in sendBuildToEngine($0, request) }
     }
   }
 
-  private func send(_ order: BuildKitRequest, _ request: BuildRequest) {
+  private func sendBuildToEngine(_ order: BuildKitRequest, _ request: BuildRequest) {
     hangUp = server.engine.sendRequest(EngineRequest("POST", BuildKitRequest.route, body: order.bytes)) {
       [self] lines in
-      for news in JSON.parseStream(lines).compactMap(BuildEvent.init) { handle(news, request) }
+      for news in JSON.parseStream(lines).compactMap(BuildEvent.init) { handleBuildEvent(news, request) }
     } end: { [self] refusal in
       // The engine ends its response once the image is on disk. Only then may the client learn of the image.
       guard refusal == nil, let image else {
-        return handle(.failed(BuildKitError(refusal ?? "the build was cut short")), request)
+        return handleBuildEvent(.failed(BuildKitError(refusal ?? "the build was cut short")), request)
       }
-      conclude(.success(image))
+      reportResult(.success(image))
     }
   }
 
-  private func handle(_ event: BuildEvent, _ request: BuildRequest) {
+  private func handleBuildEvent(_ event: BuildEvent, _ request: BuildRequest) {
     progress.report(event)
     switch event {
     case .built(let id):
@@ -121,21 +121,21 @@ final class BuildJob {
       for key in ["containerimage.digest", "containerimage.config.digest"] { response.exported[key] = id }
       if !names.isEmpty { response.exported["image.name"] = names.joined(separator: ",") }
     case .failed(let failure):
-      conclude(.failure(GRPCError(failure, in: request.filename, fetcher?.order.dockerfile ?? "")))
+      reportResult(.failure(GRPCError(failure, in: request.filename, fetcher?.order.dockerfile ?? "")))
     case .needsWholeContext:
-      stop()
+      cancelPendingWork()
       fetchContext(request, all: true)
     case .step, .output, .progress, .done: break
     }
   }
 
   /// Reports the result to the call that asked to solve the Dockerfile.
-  private func conclude(_ result: Result<String, GRPCError>) {
-    stop()
+  private func reportResult(_ result: Result<String, GRPCError>) {
+    cancelPendingWork()
     let call = gateway?.call
     gateway = nil
     switch result {
-    case .success(let id): if let call { call.finish(with: BuildRequest.result(id)) } else { end(nil) }
+    case .success(let id): if let call { call.finish(with: BuildRequest.gatewayResponse(id)) } else { end(nil) }
     case .failure(let failure): if let call { call.finish(failure) } else { end(failure) }
     }
   }

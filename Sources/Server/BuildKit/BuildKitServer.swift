@@ -23,7 +23,7 @@ public protocol BuildEngine {
 /// Source: moby/moby `api/server/router/grpc`, `api/server/router/session`; moby/buildkit `session/manager.go`.
 public final class BuildKitServer {
   /// How a BuildKit-related request is handled.
-  public enum Verdict: Equatable {
+  public enum RequestRouting: Equatable {
     /// Upgrade the connection and pass it to ``openGRPCConnection(_:write:hangUp:)``.
     case upgrade
     /// Reject the request with this message, because the client would otherwise wait forever.
@@ -42,10 +42,10 @@ public final class BuildKitServer {
   }
 
   /// Decides how to handle a request. Returns nil if it does not concern BuildKit.
-  public static func verdict(on request: EngineRequest) -> Verdict? {
+  public static func decideRouting(on request: EngineRequest) -> RequestRouting? {
     guard request.method == "POST" else { return nil }
     let query = request.target.drop { $0 != "?" }.dropFirst().split(separator: "&")
-    let path = path(of: request)
+    let path = unversionedPath(of: request)
     let builders = "buildx_buildkit_"
     if path == "grpc" || path == "session" { return request.header("Upgrade") == "h2c" ? .upgrade : nil }
     if path == "containers/create" && query.contains(where: { $0.hasPrefix("name=" + builders) })
@@ -61,18 +61,18 @@ public final class BuildKitServer {
     return nil
   }
 
-  private static func path(of request: EngineRequest) -> String {
+  private static func unversionedPath(of request: EngineRequest) -> String {
     request.target.prefix { $0 != "?" }.split(separator: "/").drop { $0.hasPrefix("v1.") }.joined(separator: "/")
   }
 
   /// Starts speaking gRPC on an HTTP connection that has been upgraded at `/grpc` or `/session`.
-  public func open(_ request: EngineRequest, write: @escaping ([UInt8]) -> Void, hangUp: @escaping () -> Void)
+  public func openGRPCConnection(_ request: EngineRequest, write: @escaping ([UInt8]) -> Void, hangUp: @escaping () -> Void)
     -> GRPCConnection
   {
-    if BuildKitServer.path(of: request) == "session" {
+    if BuildKitServer.unversionedPath(of: request) == "session" {
       return openSession(request.headers, write: write, hangUp: hangUp)
     }
-    return GRPCConnection(write: write, hangUp: hangUp, serve: ControlService(self).serve)
+    return GRPCConnection(write: write, hangUp: hangUp, serve: BuildKitControlService(self).dispatchCall)
   }
 
   func openSession(_ headers: [HTTPHeader], write: @escaping ([UInt8]) -> Void, hangUp: @escaping () -> Void)
@@ -85,18 +85,18 @@ public final class BuildKitServer {
     }
     let link = GRPCConnection(write: write, hangUp: leave)
     sessions[id] = link
-    stopWaiting(for: id)
+    resumeSessionWaiters(for: id)
     return link
   }
 
   /// Looks up a session, waiting up to 30 s for it, since a client opens it concurrently with its build request.
-  func session(_ id: String, then resume: @escaping (GRPCConnection?) -> Void) {
+  func waitForSession(_ id: String, then resume: @escaping (GRPCConnection?) -> Void) {
     if let link = sessions[id] { return resume(link) }
     waiting[id, default: []].append(resume)
-    engine.schedule(.seconds(30)) { [weak self] in self?.stopWaiting(for: id) }
+    engine.schedule(.seconds(30)) { [weak self] in self?.resumeSessionWaiters(for: id) }
   }
 
-  private func stopWaiting(for id: String) {
+  private func resumeSessionWaiters(for id: String) {
     for resume in waiting.removeValue(forKey: id) ?? [] { resume(sessions[id]) }
   }
 }

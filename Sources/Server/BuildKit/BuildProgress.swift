@@ -25,7 +25,7 @@ final class BuildProgress {
 
   init(of build: String, _ engine: any BuildEngine) { (self.build, self.engine) = (build, engine) }
 
-  func watch(_ call: GRPCCall) {
+  func attachStatusCall(_ call: GRPCCall) {
     watcher = call
     for message in pendingMessages { call.send(message) }
     pendingMessages = []
@@ -47,7 +47,7 @@ final class BuildProgress {
       partsStarted = [:]
       sendStep()
     case .output(let text):
-      send {
+      sendStatus {
         $0.log.vertex = step?.digest ?? ""
         $0.log.date = now
         $0.log.stream = 1
@@ -56,7 +56,7 @@ final class BuildProgress {
     case .progress(let name, let current, let total, let isDone):
       let started = partsStarted[name] ?? now
       partsStarted[name] = started
-      send {
+      sendStatus {
         ($0.part.id, $0.part.vertex, $0.part.date, $0.part.started) = (name, step?.digest ?? "", now, started)
         $0.part.current = Int64(current)
         $0.part.total = Int64(total)
@@ -70,7 +70,7 @@ final class BuildProgress {
 
   private func sendStep(completed: PBDate? = nil, isCached: Bool = false, error: String = "") {
     guard let (name, digest, started) = step else { return }
-    send {
+    sendStatus {
       $0.vertex.digest = digest
       $0.vertex.name = name
       $0.vertex.started = started
@@ -81,7 +81,7 @@ final class BuildProgress {
     if completed != nil { step = nil }
   }
 
-  private func send(_ fill: (inout PBStatusResponse) -> Void) {
+  private func sendStatus(_ fill: (inout PBStatusResponse) -> Void) {
     let message = PBStatusResponse.with(fill)
     if let watcher { watcher.send(message) } else { pendingMessages.append(message) }
   }

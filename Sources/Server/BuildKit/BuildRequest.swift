@@ -57,12 +57,12 @@ struct BuildRequest {
       else { continue }
       kept[key] = String(decoding: id, as: UTF8.self)
     }
-    order = BuildKitRequest(options: kept, names: try BuildRequest.names(in: request))
+    order = BuildKitRequest(options: kept, names: try BuildRequest.imageNames(in: request))
     session = request.session
     filename = options["filename"] ?? "Dockerfile"
   }
 
-  static func names(in request: PBSolveRequest) throws(GRPCError) -> [String]? {
+  static func imageNames(in request: PBSolveRequest) throws(GRPCError) -> [String]? {
     var exporters = request.exporters.map { (type: $0.type, options: $0.options) }
     // Older clients send at most one exporter, in separate fields.
     if exporters.isEmpty, !request.exporter.isEmpty { exporters = [(request.exporter, request.exporterOptions)] }
@@ -79,7 +79,7 @@ struct BuildRequest {
   }
 
   /// Returns the gateway's response for a built image. `bake` may pass it to another build as a context.
-  static func result(_ id: String) -> PBGatewayResponse {
+  static func gatewayResponse(_ id: String) -> PBGatewayResponse {
     // The smallest operation graph that clients accept: a source with empty metadata, and a final node pointing to it.
     let source = PBOperation.with { $0.source.name = "docker-image://" + id }.bytes
     let digest = "sha256:" + hexText(SHA256.digest(source))

@@ -5,12 +5,12 @@ import SwiftProtobuf
 /// Implements `docker buildx du` and `prune` with the engine's build-cache routes.
 ///
 /// Source: moby/buildkit `api/services/control/control.proto` (`PruneRequest`, `UsageRecord`).
-struct CacheCall {
+struct BuildCacheHandler {
   let engine: any BuildEngine
   let call: GRPCCall
 
-  func list() {
-    withRecords { records in call.finish(with: PBUsageResponse.with { $0.records = records.map(usage) }) }
+  func sendDiskUsage() {
+    fetchCacheRecords { records in call.finish(with: PBUsageResponse.with { $0.records = records.map(makeUsageRecord) }) }
   }
 
   func prune(_ request: PBPruneRequest) {
@@ -23,16 +23,16 @@ struct CacheCall {
     if [request.reservedSpace, request.maxUsedSpace, request.minFreeSpace] != [0, 0, 0] {
       return call.finish(GRPCError("a lab does not prune its build cache by size: prune all, or by --filter until=1h"))
     }
-    withRecords { records in
+    fetchCacheRecords { records in
       requestJSON("POST", "/build/prune?filters=" + RequestDateRewriter.percentEncoded(JSON.object(filters).text)) { answer in
         let gone = answer["CachesDeleted"].array ?? []
-        for record in records where gone.contains(record["ID"]) { call.send(usage(record)) }
+        for record in records where gone.contains(record["ID"]) { call.send(makeUsageRecord(record)) }
         call.finish()
       }
     }
   }
 
-  private func usage(_ record: JSON) -> PBUsageRecord {
+  private func makeUsageRecord(_ record: JSON) -> PBUsageRecord {
     .with {
       $0.id = record["ID"].string ?? ""
       $0.summary = record["Description"].string ?? ""
@@ -44,7 +44,7 @@ struct CacheCall {
     }
   }
 
-  private func withRecords(_ resume: @escaping ([JSON]) -> Void) {
+  private func fetchCacheRecords(_ resume: @escaping ([JSON]) -> Void) {
     requestJSON("GET", "/system/df?type=build-cache") { resume($0["BuildCache"].array ?? []) }
   }
 

@@ -1,7 +1,7 @@
 /// Inspects a client's traffic to a real BuildKit, and blocks the call that would prune that engine's cache.
-public final class CallFilter {
+public final class BuildKitCallFilter {
   /// The filter's decision to forward or reject the bytes that a client has sent.
-  public enum Verdict: Equatable, Sendable {
+  public enum FilterDecision: Equatable, Sendable {
     /// Forward the bytes to BuildKit. `building` lists the names of the images whose builds they request.
     case pass(building: [String])
     /// Answer with these bytes, and close the connection.
@@ -15,21 +15,21 @@ public final class CallFilter {
   // Traffic that cannot be parsed is not forwarded.
   private lazy var link: GRPCConnection = GRPCConnection(
     write: { [unowned self] in lastFrame = $0 }, hangUp: { [unowned self] in refusal = refusal ?? [] },
-    serve: { [unowned self] in inspect($0) })
+    serve: { [unowned self] in inspectCall($0) })
 
   /// Creates a filter for a new connection. It is not thread-safe.
   public init() {}
 
   /// Inspects the client's next bytes and decides whether to forward them.
-  public func filter(_ bytes: [UInt8]) -> Verdict {
+  public func filter(_ bytes: [UInt8]) -> FilterDecision {
     names = []
     link.receive(bytes)
-    return refusal.map(Verdict.refuse) ?? .pass(building: names)
+    return refusal.map(FilterDecision.refuse) ?? .pass(building: names)
   }
 
-  private func inspect(_ call: GRPCCall) {
+  private func inspectCall(_ call: GRPCCall) {
     if call.method.hasSuffix("Control/Solve") {
-      call.on(PBSolveRequest.self) { [unowned self] in names += (try? BuildRequest.names(in: $0)) ?? [] }
+      call.onMessage(PBSolveRequest.self) { [unowned self] in names += (try? BuildRequest.imageNames(in: $0)) ?? [] }
     } else if call.method.hasSuffix("Control/Prune") {
       let headers = lastFrame
       call.finish(

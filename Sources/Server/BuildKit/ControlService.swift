@@ -12,32 +12,32 @@ import SwiftProtobuf
 ///
 /// Source: moby/buildkit `api/services/control/control.proto`, `api/types/worker.proto`,
 /// `frontend/gateway/pb/gateway.proto`.
-final class ControlService {
+final class BuildKitControlService {
   private let server: BuildKitServer
   /// The builds by their client-assigned references. The calls for one build may arrive in any order.
   private var jobs: [String: BuildJob] = [:]
 
   init(_ server: BuildKitServer) { self.server = server }
 
-  func serve(_ call: GRPCCall) {
+  func dispatchCall(_ call: GRPCCall) {
     let method = call.method.split(separator: ".").last ?? ""
     let build = call.headers.value(of: "buildkit-controlapi-buildid") ?? ""
-    let cache = CacheCall(engine: server.engine, call: call)
-    func answer(_ response: some Message) { call.on(PBEmpty.self) { _ in call.finish(with: response) } }
+    let cache = BuildCacheHandler(engine: server.engine, call: call)
+    func answer(_ response: some Message) { call.onMessage(PBEmpty.self) { _ in call.finish(with: response) } }
     switch method {
-    case "Control/Session": tunnel(call)
+    case "Control/Session": openTunnelledSession(call)
     case "Control/Info": answer(PBInfoResponse.with { $0.version = Self.worker.version })
     case "Control/ListWorkers": answer(PBWorkersResponse.with { $0.worker = Self.worker })
-    case "Control/Solve": call.on(PBSolveRequest.self) { [self] in job($0.ref).begin($0, call) }
-    case "Control/Status": call.on(PBStatusRequest.self) { [self] in job($0.ref).progress.watch(call) }
-    case "Control/DiskUsage": call.on(PBEmpty.self) { _ in cache.list() }
-    case "Control/Prune": call.on(PBPruneRequest.self, cache.prune)
+    case "Control/Solve": call.onMessage(PBSolveRequest.self) { [self] in findOrCreateJob($0.ref).handleControlSolve($0, call) }
+    case "Control/Status": call.onMessage(PBStatusRequest.self) { [self] in findOrCreateJob($0.ref).progress.attachStatusCall(call) }
+    case "Control/DiskUsage": call.onMessage(PBEmpty.self) { _ in cache.sendDiskUsage() }
+    case "Control/Prune": call.onMessage(PBPruneRequest.self, cache.prune)
     case "LLBBridge/Ping": answer(Self.capabilities)
-    case "LLBBridge/Solve": call.on(PBGatewayRequest.self) { [self] in job(build).solve($0, call) }
+    case "LLBBridge/Solve": call.onMessage(PBGatewayRequest.self) { [self] in findOrCreateJob(build).handleGatewaySolve($0, call) }
     case "LLBBridge/Return":
-      call.on(PBReturnRequest.self) { [self] request in
+      call.onMessage(PBReturnRequest.self) { [self] request in
         call.finish(with: PBEmpty())
-        job(build).end(request.hasError ? GRPCError(status: request.error) : nil)
+        findOrCreateJob(build).end(request.hasError ? GRPCError(status: request.error) : nil)
       }
     // Results are already evaluated when a client learns of them, and traces are discarded.
     case "LLBBridge/Evaluate", "TraceService/Export": answer(PBEmpty())
@@ -50,17 +50,17 @@ final class ControlService {
     }
   }
 
-  private func job(_ name: String) -> BuildJob {
+  private func findOrCreateJob(_ name: String) -> BuildJob {
     let job = jobs[name] ?? BuildJob(name, server)
     jobs[name] = job
     return job
   }
 
   /// Opens a session whose connection is tunnelled through the messages of a gRPC call.
-  private func tunnel(_ call: GRPCCall) {
+  private func openTunnelledSession(_ call: GRPCCall) {
     let link = server.openSession(
       call.headers, write: { bytes in call.send(PBChunk.with { $0.data = Data(bytes) }) }, hangUp: { call.finish() })
-    call.on(PBChunk.self) { link.receive(Array($0.data)) }
+    call.onMessage(PBChunk.self) { link.receive(Array($0.data)) }
     call.onEndOfInput = link.close
     call.ended = { _ in link.close() }
   }
@@ -76,16 +76,16 @@ final class ControlService {
   }
 
   private static let capabilities: PBPong = .with { pong in
-    func enabled(_ name: String) -> PBPong.Capability {
+    func enabledCapability(_ name: String) -> PBPong.Capability {
       .with {
         $0.id = name
         $0.enabled = true
       }
     }
-    (pong.llb, pong.worker) = ([enabled("exporter.multiple")], worker)
+    (pong.llb, pong.worker) = ([enabledCapability("exporter.multiple")], worker)
     pong.frontend = [
       "solve.base", "return", "returnmap", "importcaches", "proto.refarray", "reference.output", "frontend.inputs",
       "frontend.caps", "gateway.solve.evaluate", "gateway.evaluate",
-    ].map(enabled)
+    ].map(enabledCapability)
   }
 }

@@ -14,7 +14,7 @@ import SwiftProtobuf
 /// Source: tonistiigi/fsutil `send.go`, `types/wire.proto`, `types/stat.proto`.
 final class FolderTransfer {
   /// Bits of Go's `os.FileMode`.
-  private enum Mode {
+  private enum GoFileMode {
     static let directory = 1 << 31
     static let link = 1 << 27
     /// Devices, pipes, sockets and the like.
@@ -40,10 +40,10 @@ final class FolderTransfer {
   }
 
   /// Records the directory entry or file data in a packet, and returns the packets to send in reply.
-  func handle(_ packet: PBPacket) -> [PBPacket] {
+  func receivePacket(_ packet: PBPacket) -> [PBPacket] {
     switch packet.kind {
     case .entry where packet.hasStat:
-      list(packet.stat)
+      recordEntry(packet.stat)
       return []
     case .entry:
       return incompleteFiles.keys.sorted().map { id in .with { ($0.kind, $0.id) = (.request, UInt32(id)) } }
@@ -62,16 +62,16 @@ final class FolderTransfer {
 
   private var endPacketIfDone: [PBPacket] { incompleteFiles.isEmpty ? [.with { $0.kind = .end }] : [] }
 
-  private func list(_ entry: PBPacket.Stat) {
+  private func recordEntry(_ entry: PBPacket.Stat) {
     let path = String(decoding: entry.path, as: UTF8.self)
     let mode = Int(entry.mode)
-    if mode & Mode.special != 0 { return items.append(nil) }
+    if mode & GoFileMode.special != 0 { return items.append(nil) }
     var item = TarArchive.Item(
       path: path, kind: .directory, mode: UInt16(mode & 0o777), seconds: entry.modified / 1_000_000_000)
-    for (go, unix) in Mode.others where mode & go != 0 { item.mode |= unix }
-    if mode & Mode.link != 0 {
+    for (go, unix) in GoFileMode.others where mode & go != 0 { item.mode |= unix }
+    if mode & GoFileMode.link != 0 {
       item.kind = .link(String(decoding: entry.link, as: UTF8.self))
-    } else if mode & Mode.directory == 0 {
+    } else if mode & GoFileMode.directory == 0 {
       incompleteFiles[items.count] = []
       listedBytes += Int(UInt32(clamping: entry.size))
     }

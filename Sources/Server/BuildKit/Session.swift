@@ -13,7 +13,7 @@ import SwiftProtobuf
 /// Fetches one build's folders, context archive and secrets from its client, one at a time.
 ///
 /// Source: moby/buildkit `session/filesync`, `session/upload`, `session/secrets`.
-final class Session {
+final class BuildKitSession {
   /// Fails the build. The pending completion handler is then never called.
   let fail: (BuildKitError) -> Void
   private(set) var receivedBytes = 0
@@ -46,9 +46,9 @@ final class Session {
     }
     let transfer = FolderTransfer()
     let before = receivedBytes
-    let call = open("/moby.filesync.v1.FileSync/DiffCopy", metadata, for: name) { resume(transfer.archive) }
-    call.on(PBPacket.self) { [self] packet in
-      for answer in transfer.handle(packet) { call.send(answer) }
+    let call = startTransferCall("/moby.filesync.v1.FileSync/DiffCopy", metadata, for: name) { resume(transfer.archive) }
+    call.onMessage(PBPacket.self) { [self] packet in
+      for answer in transfer.receivePacket(packet) { call.send(answer) }
       receivedBytes = before + transfer.contentBytes
       checkSize(before + transfer.expectedBytes)
     }
@@ -58,7 +58,7 @@ final class Session {
   func fetchUpload(_ path: String, then resume: @escaping (TarArchive) -> Void) {
     var bytes: [UInt8] = []
     let metadata = [HTTPHeader("urlpath", path), HTTPHeader("urlhost", "buildkit-session")]
-    let call = open("/moby.upload.v1.Upload/Pull", metadata, for: BuildKitRequest.context) { [self] in
+    let call = startTransferCall("/moby.upload.v1.Upload/Pull", metadata, for: BuildKitRequest.context) { [self] in
       let (archive, plain): (TarArchive, [UInt8])
       do throws(TarArchive.ReadError) {
         (archive, plain) = try TarArchive.unpack(bytes, limit: InputLimits.buildContextBytes)
@@ -68,7 +68,7 @@ final class Session {
       receivedBytes += plain.count
       if checkSize(receivedBytes) { resume(archive) }
     }
-    call.on(PBChunk.self) { [self] piece in
+    call.onMessage(PBChunk.self) { [self] piece in
       bytes += piece.data
       checkSize(bytes.count)
     }
@@ -77,19 +77,19 @@ final class Session {
   /// Fetches a build secret from the client. `resume` receives nil if the client has no secret with this ID.
   func fetchSecret(_ id: String, then resume: @escaping ([UInt8]?) -> Void) {
     var secret: [UInt8]?
-    let call = link.call("/moby.buildkit.secrets.v1.Secrets/GetSecret")
+    let call = link.startCall("/moby.buildkit.secrets.v1.Secrets/GetSecret")
     self.call = call
-    call.on(PBChunk.self) { secret = Array($0.data) }
+    call.onMessage(PBChunk.self) { secret = Array($0.data) }
     call.ended = { [self] fault in
       if let fault, fault.code == .canceled { fail(BuildKitError(fault.message)) } else { resume(secret) }
     }
     call.finish(with: PBSecretRequest.with { $0.id = id })
   }
 
-  private func open(_ method: String, _ metadata: [HTTPHeader], for name: String, then resume: @escaping () -> Void)
+  private func startTransferCall(_ method: String, _ metadata: [HTTPHeader], for name: String, then resume: @escaping () -> Void)
     -> GRPCCall
   {
-    let call = link.call(method, metadata)
+    let call = link.startCall(method, metadata)
     self.call = call
     call.ended = { [self] fault in
       if let fault { fail(BuildKitError("failed to read \(name): error from sender: \(fault.message)")) } else { resume() }

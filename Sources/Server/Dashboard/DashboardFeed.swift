@@ -25,24 +25,24 @@ final class DashboardFeed {
 
   /// Adds a viewer, sends it a snapshot of the lab's current state, and streams changes from then on.
   func addViewer(_ viewer: HTTPConnection) {
-    server.pump()
+    server.processPendingWork()
     sendUpdates()
     let lab: JSON = ["name": .string(server.plan.name), "seed": .string(String(server.plan.seed))]
     viewers.append(viewer)
-    var head = EngineResponse.page("text/event-stream")
+    var head = EngineResponse.secureResponseHead("text/event-stream")
     head.headers.append(HTTPHeader("X-Accel-Buffering", "no"))  // nginx would hold events back.
     viewer.beginStreaming(head)
     viewer.send(
-      Array("retry: 1000\n\n".utf8) + event("lab", lab) + event("scene", server.world.scene().json)
-        + event("clock", clock)
+      Array("retry: 1000\n\n".utf8) + encodeServerSentEvent("lab", lab) + encodeServerSentEvent("scene", server.world.fullTimelineFrame().json)
+        + encodeServerSentEvent("clock", clock)
     )
     if timer == nil { sendAndReschedule() }
   }
 
   /// Sends all viewers a snapshot of the lab's current state, replacing the history that they have received.
-  func restart() {
+  func resendSnapshot() {
     if viewers.isEmpty { return }
-    let news = event("scene", server.world.scene().json) + event("clock", clock)
+    let news = encodeServerSentEvent("scene", server.world.fullTimelineFrame().json) + encodeServerSentEvent("clock", clock)
     for viewer in viewers { viewer.send(news) }
   }
 
@@ -65,11 +65,11 @@ final class DashboardFeed {
 
   private func sendUpdates() {
     let frames = server.world.takeAllFrames().joined(atMost: DashboardFeed.framesPerUpdate)
-    var news = frames.flatMap { event("frame", $0.json) }
+    var news = frames.flatMap { encodeServerSentEvent("frame", $0.json) }
     if clock != lastSentClock || .now() - lastClockSendTime > Self.keepAliveInterval {
       lastSentClock = clock
       lastClockSendTime = .now()
-      news += event("clock", lastSentClock)
+      news += encodeServerSentEvent("clock", lastSentClock)
     }
     for viewer in viewers { viewer.send(news) }
   }
@@ -78,5 +78,5 @@ final class DashboardFeed {
     ["at": .of(server.world.now()), "speed": .double(server.speed), "paused": .bool(server.isPaused)]
   }
 
-  private func event(_ name: String, _ data: JSON) -> [UInt8] { Array("event: \(name)\ndata: \(data.text)\n\n".utf8) }
+  private func encodeServerSentEvent(_ name: String, _ data: JSON) -> [UInt8] { Array("event: \(name)\ndata: \(data.text)\n\n".utf8) }
 }

@@ -7,14 +7,14 @@ import NIOCore
 package protocol DashboardHost: HTTPService {
   var loop: any EventLoop { get }
   var plan: LabPlan { get }
-  var world: ServedWorld { get }
+  var world: ServedSimulation { get }
   var limiter: ConnectionLimiter { get }
   /// Virtual seconds per second.
   var speed: Double { get }
   var isPaused: Bool { get }
 
   /// Processes the simulation's due events and pending inputs, and sends the resulting responses.
-  func pump()
+  func processPendingWork()
   /// Answers a request of the control API.
   func handleControlRequest(_ request: EngineRequest, _ connection: HTTPConnection)
 }

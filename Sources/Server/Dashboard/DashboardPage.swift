@@ -9,7 +9,7 @@ import SimBase
 /// markup cannot run.
 public enum DashboardPage {
   /// The HTML of the live dashboard.
-  public static let dashboard = document(
+  public static let dashboard = buildHTMLDocument(
     styles: styles + ["desk.css"],
     scripts: ["address.js", "request.js", "lesson-names.js"] + views + desk + [
       "controls.js", "partition.js", "lesson-picker.js", "live.js",
@@ -17,14 +17,14 @@ public enum DashboardPage {
     connecting: "'self'", data: [])
 
   /// The page on which a student joins a class.
-  package static let join: [UInt8] = classPage(scripts: ["join.js"])
+  package static let join: [UInt8] = classPageHTML(scripts: ["join.js"])
   /// The teacher's view of a class.
-  package static let teacher: [UInt8] = classPage(scripts: ["address.js", "lesson-names.js", "teacher.js"])
+  package static let teacher: [UInt8] = classPageHTML(scripts: ["address.js", "lesson-names.js", "teacher.js"])
 
   /// Returns a report page with this history embedded. `history` is JSON in which `<` is escaped.
-  public static func report(_ history: [UInt8]) -> [UInt8] {
+  public static func reportHTML(_ history: [UInt8]) -> [UInt8] {
     precondition(!history.contains(UInt8(ascii: "<")), "the history could end its element")
-    return document(styles: styles, scripts: views + ["report.js"], connecting: "'none'", data: history)
+    return buildHTMLDocument(styles: styles, scripts: views + ["report.js"], connecting: "'none'", data: history)
   }
 
   private static let styles = ["page.css", "stage.css"]
@@ -37,36 +37,36 @@ public enum DashboardPage {
     "timeline.js", "board.js",
   ]
 
-  private static func classPage(scripts: [String]) -> [UInt8] {
-    document(
+  private static func classPageHTML(scripts: [String]) -> [UInt8] {
+    buildHTMLDocument(
       "class.html", styles: ["page.css", "class.css"], scripts: ["dom.js", "request.js"] + scripts,
       connecting: "'self'", data: [])
   }
 
-  private static func document(
+  private static func buildHTMLDocument(
     _ template: String = "page.html", styles: [String], scripts: [String], connecting: String, data: [UInt8]
   ) -> [UInt8] {
-    let style = join(styles)
-    let script = join(scripts)
+    let style = concatenateFiles(styles)
+    let script = concatenateFiles(scripts)
     let policy =
-      "default-src 'none'; style-src \(hash(style)); script-src \(hash(script)); connect-src \(connecting); "
+      "default-src 'none'; style-src \(cspHashSource(style)); script-src \(cspHashSource(script)); connect-src \(connecting); "
       + "img-src data:; base-uri 'none'; form-action 'none'"
     let parts = ["policy": Array(policy.utf8), "style": style, "script": script, "history": data]
-    return file(template).split(separator: UInt8(ascii: "@")).flatMap {
+    return embeddedFile(template).split(separator: UInt8(ascii: "@")).flatMap {
       parts[String(decoding: $0, as: UTF8.self)] ?? Array($0)
     }
   }
 
   /// Concatenates files without their imports. Line ends become LF, because browsers hash the text in that form.
-  private static func join(_ files: [String]) -> [UInt8] {
-    let lines = files.flatMap { file($0).split { $0 == 0x0A || $0 == 0x0D } }
+  private static func concatenateFiles(_ files: [String]) -> [UInt8] {
+    let lines = files.flatMap { embeddedFile($0).split { $0 == 0x0A || $0 == 0x0D } }
     return Array(lines.filter { !$0.starts(with: "import ".utf8) }.joined(separator: [0x0A]))
   }
 
-  private static func file(_ name: String) -> [UInt8] {
+  private static func embeddedFile(_ name: String) -> [UInt8] {
     guard let text = EmbeddedFiles.dashboard[name] else { preconditionFailure("dashboard.c does not list \(name)") }
     return Array(text.utf8)
   }
 
-  private static func hash(_ text: [UInt8]) -> String { "'sha256-\(Base64.encode(SHA256.digest(text)))'" }
+  private static func cspHashSource(_ text: [UInt8]) -> String { "'sha256-\(Base64.encode(SHA256.digest(text)))'" }
 }

@@ -22,7 +22,7 @@ package final class DashboardServer: HTTPService {
   private let past: HistoryEndpoint
   private let lessonPath: String
   private var relays: [TerminalRelay] = []
-  private let renewal: LessonRenewal
+  private let renewal: LessonRestartHandler
 
   /// The control API routes to which the page may POST.
   private static let commands: Set<String> = [
@@ -34,7 +34,7 @@ package final class DashboardServer: HTTPService {
   package init(_ server: any DashboardHost, _ folder: LabFolder) throws(LabError) {
     self.server = server
     address = server.plan.isConfined ? nil : try DashboardAddress(of: folder)
-    renewal = LessonRenewal(loop: server.loop)
+    renewal = LessonRestartHandler(loop: server.loop)
     feed = DashboardFeed(server)
     past = HistoryEndpoint(folder: folder.path, loop: server.loop)
     lessonPath = folder.lessonPath
@@ -59,7 +59,7 @@ package final class DashboardServer: HTTPService {
 
   package func received(_ request: EngineRequest, from connection: HTTPConnection) {
     let target = request.target.prefix { $0 != "?" }
-    guard let address else { return serve(request, String(target), connection) }
+    guard let address else { return routeRequest(request, String(target), connection) }
     // The page moves to this URL once it has stored the key. The document itself reveals nothing about the lab.
     if request.method == "GET", request.target == "/dashboard", request.isFromOwnPage {
       return connection.answer(html: DashboardPage.dashboard)
@@ -81,11 +81,11 @@ package final class DashboardServer: HTTPService {
     case ("POST", "/lesson") where canRenew: renewal.start(request, connection)
     case ("POST", "/lesson"):
       connection.sendErrorAndClose(409, "this lab runs in the foreground: end it there, and start a new one with `up --lab`")
-    default: serve(request, path, connection)
+    default: routeRequest(request, path, connection)
     }
   }
 
-  private func serve(_ request: EngineRequest, _ path: String, _ connection: HTTPConnection) {
+  private func routeRequest(_ request: EngineRequest, _ path: String, _ connection: HTTPConnection) {
     switch (request.method, path) {
     case ("GET", "/"), ("HEAD", "/"): connection.answer(html: DashboardPage.dashboard)
     case ("GET", "/events"): feed.addViewer(connection)
@@ -105,11 +105,11 @@ package final class DashboardServer: HTTPService {
   }
 
   /// Sends dashboard viewers a fresh snapshot after a rewind has replaced the simulation's state.
-  package func restartFeed() { feed.restart() }
+  package func restartFeed() { feed.resendSnapshot() }
 
   /// Ends all child processes. Call it when the lab stops.
   package func stop() {
-    renewal.confirm()
+    renewal.answerPendingRequest()
     past.stop()
     for desk in relays { desk.close() }
   }
@@ -141,7 +141,7 @@ extension EngineRequest {
 
 extension EngineResponse {
   /// Returns a response head that forbids caching, content sniffing and embedding in other pages.
-  package static func page(_ type: String) -> EngineResponse {
+  package static func secureResponseHead(_ type: String) -> EngineResponse {
     EngineResponse(
       status: 200,
       headers: [
@@ -157,6 +157,6 @@ extension HTTPConnection {
     sendResponse(EngineResponse(status: 307, headers: [HTTPHeader("Location", location)]), [])
   }
 
-  package func answer(html: [UInt8]) { sendResponse(.page("text/html; charset=utf-8"), html) }
-  package func answer(json: JSON) { sendResponse(.page("application/json"), Array((json.text + "\n").utf8)) }
+  package func answer(html: [UInt8]) { sendResponse(.secureResponseHead("text/html; charset=utf-8"), html) }
+  package func answer(json: JSON) { sendResponse(.secureResponseHead("application/json"), Array((json.text + "\n").utf8)) }
 }

@@ -26,7 +26,7 @@ final class HistoryEndpoint {
   /// Queues a request for the history up to an instant.
   func sendHistory(_ asker: HTTPConnection, until: Instant) {
     queue.append((asker, until))
-    startNext()
+    startNextRequest()
   }
 
   /// Cancels a client's queued or running request.
@@ -41,14 +41,14 @@ final class HistoryEndpoint {
     if let running { cancel(running.asker) }
   }
 
-  private func startNext() {
+  private func startNextRequest() {
     while running == nil, !queue.isEmpty {
       let (asker, until) = queue.removeFirst()
-      do throws(LabError) { try start(for: asker, until: until) } catch { asker.sendErrorAndClose(500, error.description) }
+      do throws(LabError) { try startReportProcess(for: asker, until: until) } catch { asker.sendErrorAndClose(500, error.description) }
     }
   }
 
-  private func start(for asker: HTTPConnection, until: Instant) throws(LabError) {
+  private func startReportProcess(for asker: HTTPConnection, until: Instant) throws(LabError) {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(writing) }
     let words = ["swarmlab", "report", "--json", "--from", folder, "--reach", String(until.nanoseconds)]
@@ -58,16 +58,16 @@ final class HistoryEndpoint {
       close(reading)
       throw error
     }
-    let relay = NIOLoopBound(Relay(to: asker), eventLoop: loop)
+    let relay = NIOLoopBound(ChildOutputRelay(to: asker), eventLoop: loop)
     NIOPipeBootstrap(group: loop)
       .channelInitializer { channel in
         channel.eventLoop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(relay.value) }
       }
       .takingOwnershipOfDescriptor(input: reading).flatMap(\.closeFuture).assumeIsolated()
-      .whenComplete { [self] _ in finish() }
+      .whenComplete { [self] _ in finishRunningRequest() }
   }
 
-  private func finish() {
+  private func finishRunningRequest() {
     guard let (asker, child) = running.take() else { return }
     ChildProcess.killAndReap(child)
     if asker.isWaiting {
@@ -75,19 +75,19 @@ final class HistoryEndpoint {
     } else {
       asker.endStream()
     }
-    startNext()
+    startNextRequest()
   }
 }
 
 /// Forwards the child process's output to the HTTP client.
-private final class Relay: ChannelInboundHandler {
+private final class ChildOutputRelay: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
   private let asker: HTTPConnection
 
   init(to asker: HTTPConnection) { self.asker = asker }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    if asker.isWaiting { asker.beginStreaming(.page("application/json")) }
+    if asker.isWaiting { asker.beginStreaming(.secureResponseHead("application/json")) }
     asker.send(Array(unwrapInboundIn(data).readableBytesView))
   }
 }

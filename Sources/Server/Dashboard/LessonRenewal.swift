@@ -12,7 +12,7 @@ import SimBase
 #endif
 
 /// Replaces the lab with a new one for a lesson, by running `swarmlab renew` in a process that outlives this server.
-final class LessonRenewal {
+final class LessonRestartHandler {
   private let loop: any EventLoop
   private var asker: HTTPConnection?
 
@@ -36,7 +36,7 @@ final class LessonRenewal {
   }
 
   /// Answers the pending request with success. Call it when the server stops at the child's request.
-  func confirm() { asker.take()?.answer(json: [:]) }
+  func answerPendingRequest() { asker.take()?.answer(json: [:]) }
 
   private static func runAndCaptureStderr(of words: [String]) throws -> String {
     let (reading, writing) = try ChildProcess.makePipe()

@@ -28,17 +28,17 @@ final class TerminalRelay: ChannelInboundHandler {
   func handlerAdded(context: ChannelHandlerContext) {
     page = context.channel
     startWhenLessonExists(at: lessonPath)
-    keepAlive()
+    scheduleKeepAlivePing()
   }
 
-  private func keepAlive() {
+  private func scheduleKeepAlivePing() {
     loop.assumeIsolated().scheduleTask(in: DashboardFeed.keepAliveInterval) { [weak self] in
       guard let self, !isClosed else { return }
       // A page that has lost its network never closes the connection, and its process would leak.
       if unansweredPings == 2 { return close() }
       unansweredPings += 1
-      send(.ping, ByteBuffer())
-      keepAlive()
+      sendFrame(.ping, ByteBuffer())
+      scheduleKeepAlivePing()
     }
   }
 
@@ -48,9 +48,9 @@ final class TerminalRelay: ChannelInboundHandler {
     let frame = unwrapInboundIn(data)
     switch frame.opcode {
     case .text, .binary, .continuation:
-      start()
+      startTerminalProcess()
       child?.pipes.whenSuccess { $0.writeAndFlush(frame.unmaskedData, promise: nil) }
-    case .ping: send(.pong, frame.unmaskedData)
+    case .ping: sendFrame(.pong, frame.unmaskedData)
     case .pong: unansweredPings = 0
     default: close()
     }
@@ -63,22 +63,22 @@ final class TerminalRelay: ChannelInboundHandler {
     if let child = child.take() { ChildProcess.killAndReap(child.id) }
     var reason = ByteBuffer()
     reason.write(webSocketErrorCode: .normalClosure)
-    send(.connectionClose, reason)
+    sendFrame(.connectionClose, reason)
     page.take()?.close(promise: nil)
   }
 
-  fileprivate func send(_ opcode: WebSocketOpcode, _ data: ByteBuffer) {
+  fileprivate func sendFrame(_ opcode: WebSocketOpcode, _ data: ByteBuffer) {
     page?.writeAndFlush(WebSocketFrame(fin: true, opcode: opcode, data: data), promise: nil)
   }
 
   private func startWhenLessonExists(at path: String) {
-    if Files.exists(path) { start() }
+    if Files.exists(path) { startTerminalProcess() }
     if child == nil, !isClosed {
       loop.assumeIsolated().scheduleTask(in: .seconds(1)) { self.startWhenLessonExists(at: path) }
     }
   }
 
-  private func start() {
+  private func startTerminalProcess() {
     if child != nil || isClosed { return }
     var unclaimed: [Int32] = []
     defer { unclaimed.forEach(closeFile) }
@@ -94,7 +94,7 @@ final class TerminalRelay: ChannelInboundHandler {
       let pipes = NIOPipeBootstrap(group: loop)
         .channelInitializer { channel in
           channel.eventLoop.makeCompletedFuture {
-            try channel.pipeline.syncOperations.addHandler(ChildOutput(to: relay.value))
+            try channel.pipeline.syncOperations.addHandler(TerminalOutputHandler(to: relay.value))
           }
         }
         .takingOwnershipOfDescriptors(input: output.reading, output: input.writing)
@@ -108,14 +108,14 @@ final class TerminalRelay: ChannelInboundHandler {
 }
 
 /// Forwards the terminal process's output to the browser's WebSocket.
-private final class ChildOutput: ChannelInboundHandler {
+private final class TerminalOutputHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
   private let relay: TerminalRelay
 
   init(to relay: TerminalRelay) { self.relay = relay }
 
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) { relay.send(.binary, unwrapInboundIn(data)) }
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) { relay.sendFrame(.binary, unwrapInboundIn(data)) }
 }
 
 private func closeFile(_ file: Int32) { close(file) }

@@ -14,14 +14,14 @@ public struct TimelineReplay {
 
   /// Replays the lab in a folder up to an instant, by default the instant in its stored state.
   public init(_ path: String, reaching instant: Instant?, report: @escaping (String) -> Void) throws(LabError) {
-    let folder = try PastEpoch.folder(of: path)
+    let folder = try RecordedHistory.findLabFolder(of: path)
     let plan = try LabPlan.read(folder + "/lab.json")
     StudentLimits.limitProcess(for: plan)
     // Read the instant before the journal, so that a running lab's journal has all inputs up to that instant.
-    let reached = instant ?? TimelineReplay.reached(in: folder, plan)
-    let past = try PastEpoch(folder, plan)
-    var film = TimelineRecording(opening: past.world.scene())
-    let replay = Replay(world: past.world, build: past.journal.header.build, report: report) {
+    let reached = instant ?? TimelineReplay.storedInstant(in: folder, plan)
+    let past = try RecordedHistory(folder, plan)
+    var film = TimelineRecording(opening: past.world.fullTimelineFrame())
+    let replay = JournalReplayer(world: past.world, build: past.journal.header.build, report: report) {
       for frame in past.world.takeCompletedFrames() { film.append(frame) }
     }
     let outcome = try replay.run(
@@ -32,7 +32,7 @@ public struct TimelineReplay {
       (past.number > 0, "The history begins with the lab's last start."),
       (film.hasLostBeginning, "The history is too long to keep whole, so its beginning is left out."),
       (past.journal.isDamaged, "The journal is damaged, and the history ends there."),
-      (past.journal.isFull, PastEpoch.journalFullNotice),
+      (past.journal.isFull, RecordedHistory.journalFullNotice),
       (outcome.divergedAt != nil, "The journal does not replay to the byte, so details may have been otherwise."),
     ]
     let remarks = shortfalls.filter(\.holds).map(\.words)
@@ -49,8 +49,8 @@ public struct TimelineReplay {
   }
 
   /// Returns the instant in the stored state, or zero if that is unreadable. The replay then ends at the last input.
-  private static func reached(in folder: String, _ plan: LabPlan) -> Instant {
+  private static func storedInstant(in folder: String, _ plan: LabPlan) -> Instant {
     let path = folder + "/disks"
-    return (try? StateFile.read(path, bodies: BlobStore(folder + "/blobs")).world(plan, path).now) ?? .zero
+    return (try? StateFile.read(path, bodies: BlobStore(folder + "/blobs")).decodeWorld(plan, path).now) ?? .zero
   }
 }

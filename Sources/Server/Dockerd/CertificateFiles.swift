@@ -11,7 +11,7 @@ import World
 /// Writes a node's credentials as the files that Docker stores, for users and tests. The node never reads them.
 ///
 /// Source: moby/swarmkit `ca/certificates.go` (`PrepareCSR`), `ca/keyreadwriter.go`.
-struct CertificateFiles {
+struct CertificateFileWriter {
   let folder: String
 
   private static let organization = DER.oid(0x55, 4, 10)
@@ -25,10 +25,10 @@ struct CertificateFiles {
     let open = DockerCertificateAuthority.encodePrivateKey(key)
     try Files.makeFolder(folder)
     try write(credentials.trustRoot, as: "swarm-root-ca.crt")
-    try write(credentials.unlockKey.map { LockedKey.pem(open, password: $0) } ?? open, as: "swarm-node.key")
-    guard let (authority, chain) = issuer(of: credentials.certificate, in: world) else { return }
+    try write(credentials.unlockKey.map { PrivateKeyEncryption.encryptPEM(open, password: $0) } ?? open, as: "swarm-node.key")
+    guard let (authority, chain) = findIssuingCA(of: credentials.certificate, in: world) else { return }
     guard let signer = authority.signer else { return try Files.removeFile(folder + "/swarm-node.crt") }
-    try write(draft(credentials.certificate, of: key, by: authority).signed(by: signer) + chain, as: "swarm-node.crt")
+    try write(makeCertificateDraft(credentials.certificate, of: key, by: authority).signed(by: signer) + chain, as: "swarm-node.crt")
   }
 
   private func write(_ text: String, as name: String) throws(LabError) {
@@ -36,7 +36,7 @@ struct CertificateFiles {
   }
 
   /// Returns a certificate's issuing CA and, during a rotation, the cross-signed chain to the root that nodes trust.
-  private func issuer(of certificate: Certificate, in world: World) -> (RootCA, chain: String)? {
+  private func findIssuingCA(of certificate: Certificate, in world: World) -> (RootCA, chain: String)? {
     for cluster in world.hosts.compactMap({ world.node($0).store?.cluster?.value }) {
       if cluster.rootCA.digest == certificate.issuer { return (cluster.rootCA, "") }
       if let next = cluster.nextRootCA, next.digest == certificate.issuer { return (next, cluster.crossSigned) }
@@ -44,7 +44,7 @@ struct CertificateFiles {
     return nil
   }
 
-  private func draft(_ certificate: Certificate, of key: P256.PrivateKey, by authority: RootCA) -> CertificateDraft {
+  private func makeCertificateDraft(_ certificate: Certificate, of key: P256.PrivateKey, by authority: RootCA) -> CertificateDraft {
     let isManager = certificate.role == .manager
     let role = isManager ? "swarm-manager" : "swarm-worker"
     let node = certificate.node.description

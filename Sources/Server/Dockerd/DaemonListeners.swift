@@ -45,28 +45,28 @@ final class DaemonListeners: ChannelInboundHandler {
 
   private let addresses: [DaemonAddress]
   private let node: Int
-  private let listeners: Listeners
-  private var policies = ListenerPolicies(pages: OriginGuard(nodes: [ThisMachine.hostname]), folder: ".")
+  private let listeners: ListenerFactory
+  private var policies = ListenerPolicies(pages: OriginGuard(nodes: [LocalMachineInfo.hostname]), folder: ".")
   private var secure: TLSListener?
   private var channels: [ObjectIdentifier: any Channel] = [:]
   private var isClosed = false
 
   /// Validates the listener settings for one node of this server. Nothing is bound until `open`.
   init(_ settings: DaemonSettings, node: Int, of server: LabServer) throws(LabError) {
-    addresses = try settings.addresses()
+    addresses = try settings.listenAddresses()
     self.node = node
-    listeners = Listeners(loop: server.loop, server: NIOLoopBound(server, eventLoop: server.loop))
+    listeners = ListenerFactory(loop: server.loop, server: NIOLoopBound(server, eventLoop: server.loop))
     policies.allowsOtherUsers = settings.isEnabled("allow-other-users")
     for case .unix(let path) in addresses
     where Files.exists(path) && (!Files.isSocket(path) || SocketProbe.isListening(path)) {
       throw .refused("failed to load listeners: can't create unix socket \(path): address already in use")
     }
     if !settings.isEnabled("tlsverify") { return }
-    func text(_ name: String) throws(LabError) -> String {
+    func readSettingFile(_ name: String) throws(LabError) -> String {
       String(decoding: try Files.read(settings[name] ?? ""), as: UTF8.self)
     }
     let credentials = try DockerCredentials(
-      authority: text("tlscacert"), certificate: text("tlscert"), privateKey: text("tlskey"))
+      authority: readSettingFile("tlscacert"), certificate: readSettingFile("tlscert"), privateKey: readSettingFile("tlskey"))
     do { _ = try TLSContext(.server, credentials) } catch {
       throw .refused("invalid TLS configuration: \(error.reason)")
     }
@@ -85,17 +85,17 @@ final class DaemonListeners: ChannelInboundHandler {
     switch address {
     case .unix(let path):
       doing = "can't create unix socket \(path)"
-      binding = listeners.bootstrap(endpoint).bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true)
+      binding = listeners.makeServerBootstrap(endpoint).bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true)
     case .tcp(let ip, let port):
       doing = "listen tcp \(ip):\(port): bind"
-      let plain = listeners.bootstrap(policies.portPolicy(of: node))
+      let plain = listeners.makeServerBootstrap(policies.portPolicy(of: node))
       binding = (secure?.bootstrap(plain, endpoint: endpoint, service: listeners.server) ?? plain).bind(
         host: ip, port: port)
     }
-    return binding.flatMapErrorThrowing { throw LabError.refused("\(doing): \(Listeners.errorMessage($0))") }
+    return binding.flatMapErrorThrowing { throw LabError.refused("\(doing): \(ListenerFactory.errorMessage($0))") }
       .assumeIsolated().flatMapThrowing { [self] channel in
         try channel.pipeline.syncOperations.addHandler(self, position: .first)
-        track(channel)
+        trackChannel(channel)
         switch address {
         case .unix(let path):
           chmod(path, 0o660)
@@ -106,11 +106,11 @@ final class DaemonListeners: ChannelInboundHandler {
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    track(unwrapInboundIn(data))
+    trackChannel(unwrapInboundIn(data))
     context.fireChannelRead(data)
   }
 
-  private func track(_ channel: any Channel) {
+  private func trackChannel(_ channel: any Channel) {
     if isClosed { return channel.close(promise: nil) }
     let key = ObjectIdentifier(channel)
     channels[key] = channel

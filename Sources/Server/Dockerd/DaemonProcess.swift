@@ -27,8 +27,8 @@ public enum DaemonProcess {
         printLine("Docker version \(EngineBuildInfo.version), build \(EngineBuildInfo.commit)", to: 1)
       } else {
         let folder = Files.absolutePath(".")
-        try serve { () throws(LabError) in
-          try given.completed(in: folder, isRoot: getuid() == 0, environment: ThisMachine.environment)
+        try runDaemon { () throws(LabError) in
+          try given.resolvingDefaults(in: folder, isRoot: getuid() == 0, environment: LocalMachineInfo.environmentVariable)
         }
       }
       return 0
@@ -39,20 +39,20 @@ public enum DaemonProcess {
     }
   }
 
-  private static func serve(_ readSettings: () throws(LabError) -> DaemonSettings) throws(LabError) {
+  private static func runDaemon(_ readSettings: () throws(LabError) -> DaemonSettings) throws(LabError) {
     let settings = try readSettings()
     if settings.isEnabled("validate") { return printLine("configuration OK") }
     watchSignals()
-    printLine(DaemonLog.info.line("Starting up"))
+    printLine(DaemonLogLevel.info.formatLine("Starting up"))
     if !settings.ignoredOptions.isEmpty {
       printLine(
-        DaemonLog.warning.line(
+        DaemonLogLevel.warning.formatLine(
           "without effect in a simulated engine: --" + settings.ignoredOptions.joined(separator: ", --")))
     }
     if let path = settings["pidfile"] { try writePID(to: path) }
     defer { if let path = settings["pidfile"] { try? Files.removeFile(path) } }
-    let world = try DaemonWorldLink()
-    let log = try world.start(settings)
+    let world = try DaemonSimulationClient()
+    let log = try world.startNode(settings)
     var isStopping = false
     while let bytes = log.readNow() {
       if bytes.isEmpty { usleep(20_000) } else { _ = Files.writeAll(2, bytes) }
@@ -65,11 +65,11 @@ public enum DaemonProcess {
           var fresh = settings
           fresh.reload(from: try readSettings())
           world.post("/reload", fresh)
-        } catch { printLine(DaemonLog.error.line("Error reloading configuration: \(error)")) }
+        } catch { printLine(DaemonLogLevel.error.formatLine("Error reloading configuration: \(error)")) }
       }
     }
     if !isStopping { throw world.worldExitedError }
-    printLine(DaemonLog.info.line("Daemon shutdown complete"))
+    printLine(DaemonLogLevel.info.formatLine("Daemon shutdown complete"))
   }
 
   private static func watchSignals() {
@@ -104,13 +104,13 @@ public enum DaemonProcess {
   }
 }
 
-enum DaemonLog {
+enum DaemonLogLevel {
   case info
   case warning
   case error
 
   /// Formats a log line as dockerd does.
-  func line(_ message: String) -> String {
+  func formatLine(_ message: String) -> String {
     "time=\"\(WallClock.system.date().rfc3339)\" level=\(self) msg=\(message.goQuoted)"
   }
 }

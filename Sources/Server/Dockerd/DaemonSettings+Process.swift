@@ -14,11 +14,11 @@ extension DaemonSettings {
 
   /// Returns the settings merged with the configuration file, the environment and the defaults, with paths resolved
   /// against `folder`. A non-root user gets the defaults of rootless Docker.
-  func completed(in folder: String, isRoot: Bool, environment: (String) -> String?) throws(LabError) -> DaemonSettings {
-    func located(_ path: String) -> String { Files.absolutePath(path.hasPrefix("/") ? path : folder + "/" + path) }
+  func resolvingDefaults(in folder: String, isRoot: Bool, environment: (String) -> String?) throws(LabError) -> DaemonSettings {
+    func absolutePath(_ path: String) -> String { Files.absolutePath(path.hasPrefix("/") ? path : folder + "/" + path) }
     var all = self
     if let file = self["config-file"] {
-      do { try all.add(configuration: Files.read(located(file))) } catch {
+      do { try all.add(configuration: Files.read(absolutePath(file))) } catch {
         throw .refused(Self.errorMessage(of: file, "\(error)"))
       }
     }
@@ -29,35 +29,35 @@ extension DaemonSettings {
       "data-root": data + "/docker", "pidfile": nil, "tlscacert": certificates + "/ca.pem",
       "tlscert": certificates + "/cert.pem", "tlskey": certificates + "/key.pem",
     ]
-    for (name, usual) in paths { all[name] = (all[name] ?? usual).map(located) }
+    for (name, usual) in paths { all[name] = (all[name] ?? usual).map(absolutePath) }
     let sockets = isRoot ? "/var/run" : environment("XDG_RUNTIME_DIR") ?? all.dataRoot
     all.values["host"] = (all.values["host"] ?? ["unix://"]).map { host in
       if !host.hasPrefix("unix://") { return host }
-      return "unix://" + located(host == "unix://" ? sockets + "/docker.sock" : String(host.dropFirst(7)))
+      return "unix://" + absolutePath(host == "unix://" ? sockets + "/docker.sock" : String(host.dropFirst(7)))
     }
     all["hostname"] = environment("SWARMLAB_HOSTNAME")
-    all["plugin-folder"] = environment("SWARMLAB_PLUGINS").map(located)
+    all["plugin-folder"] = environment("SWARMLAB_PLUGINS").map(absolutePath)
     all["offline-images"] = "\(environment("DOCKER_SERVICE_PREFER_OFFLINE_IMAGE") == "1")"
     // As in Docker, `--tls` alone implies `--tlsverify`.
     if all.isEnabled("tls") && all["tlsverify"] == nil { all["tlsverify"] = "true" }
     if all.isEnabled("tls") && !all.isEnabled("tlsverify") {
       throw .refused("this daemon has no TLS without client certificates: leave out --tlsverify=false, or --tls.")
     }
-    _ = (try all.flags(engineID: ""), try all.addresses())
+    _ = (try all.makeDaemonFlags(engineID: ""), try all.listenAddresses())
     return all
   }
 
   /// Returns the addresses on which to serve the Engine API.
-  func addresses() throws(LabError) -> [DaemonAddress] {
+  func listenAddresses() throws(LabError) -> [DaemonAddress] {
     try allValues("host").map { host throws(LabError) in try DaemonAddress(host, isSecure: isEnabled("tlsverify")) }
   }
 
   /// Converts the settings to the simulated engine's flags.
-  func flags(engineID: String) throws(LabError) -> DaemonFlags {
+  func makeDaemonFlags(engineID: String) throws(LabError) -> DaemonFlags {
     var hosted = HostedDaemonSettings()
     hosted.id = engineID
     hosted.dataRoot = dataRoot
-    hosted.interfaces = ThisMachine.interfaces
+    hosted.interfaces = LocalMachineInfo.interfaces
     hosted.prefersOfflineImages = isEnabled("offline-images")
     if let address = self["swarm-default-advertise-addr"] { hosted.defaultAdvertiseAddress = address }
     var flags: DaemonFlags

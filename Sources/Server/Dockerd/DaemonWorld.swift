@@ -31,7 +31,7 @@ import World
 /// | `POST /start` | starts the node and streams its log; hanging up kills it |
 /// | `POST /stop` | shuts the node down gracefully, and then ends the log |
 /// | `POST /reload` | applies new settings to the node |
-public final class DaemonWorld {
+public final class DaemonSimulationServer {
   /// The program name (`argv[0]`) with which this process is started.
   public static let programName = "swarmlab-world"
   /// The socket to which daemons connect, relative to the world's folder.
@@ -43,14 +43,14 @@ public final class DaemonWorld {
   private static let timeout = TimeAmount.seconds(60)
 
   private let loop: any EventLoop
-  private let served: ServedWorld
-  private let standIns: StandInProcesses
+  private let served: ServedSimulation
+  private let standIns: PlaceholderProcessPool
   private lazy var server = makeServer()
   private var nodes: [HostID: HostedNode] = [:]
   /// The host ID of each data root seen so far, so that a restarted daemon is the same machine to the other nodes.
   private var hostsByDataRoot: [String: HostID] = [:]
   /// The deadline until which the process keeps running without any node.
-  private var staysUntil = NIODeadline.now() + DaemonWorld.timeout
+  private var staysUntil = NIODeadline.now() + DaemonSimulationServer.timeout
 
   /// Runs the simulation server in the working directory, and exits when no daemon is left.
   public static func run() throws -> Never {
@@ -59,8 +59,8 @@ public final class DaemonWorld {
     for number in [SIGINT, SIGTERM, SIGHUP] { signal(number, SIG_IGN) }
     CurrentProcess.raiseDescriptorLimit()
     let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
-    let world = try loop.submit { NIOLoopBound(try DaemonWorld(on: loop), eventLoop: loop) }.wait()
-    loop.scheduleRepeatedTask(initialDelay: .zero, delay: pollInterval) { _ in world.value.poll() }
+    let world = try loop.submit { NIOLoopBound(try DaemonSimulationServer(on: loop), eventLoop: loop) }.wait()
+    loop.scheduleRepeatedTask(initialDelay: .zero, delay: pollInterval) { _ in world.value.pollNodes() }
     try ServerBootstrap(group: loop)
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
@@ -79,12 +79,12 @@ public final class DaemonWorld {
     let now = max(.zero, Epoch.fixed.instant(WallClock.system.date()))
     let world = World(forDaemonsLike: engine, seed: .random(in: 0 ... .max), at: now)
     self.loop = loop
-    served = ServedWorld(Simulation(world, checker: nil))
-    standIns = try StandInProcesses()
+    served = ServedSimulation(Simulation(world, checker: nil))
+    standIns = try PlaceholderProcessPool()
     served.delegate = self
     server.ports = PublishedPorts(server, beside: [""], folder: ".")
     server.log = { [unowned self] line in for node in nodes.values { node.log(.warning, line) } }
-    server.begin()
+    server.startClock()
   }
 
   private func makeServer() -> LabServer {
@@ -92,65 +92,65 @@ public final class DaemonWorld {
     return LabServer(plan: plan, world: served, loop: loop)
   }
 
-  private func poll() {
-    server.pump()
-    for (pid, signal) in standIns.takeSignals() { for node in nodes.values { node.signal(signal, process: pid) } }
+  private func pollNodes() {
+    server.processPendingWork()
+    for (pid, signal) in standIns.takeSignals() { for node in nodes.values { node.forwardSignal(signal, process: pid) } }
     for node in nodes.values {
-      if node.isOver { end(node) } else { node.syncWithHost() }
+      if node.isOver { removeNode(node) } else { node.syncWithHost() }
     }
-    server.pump()
+    server.processPendingWork()
     if nodes.isEmpty && staysUntil < .now() {
-      unlink(DaemonWorld.socket)
+      unlink(DaemonSimulationServer.socket)
       exit(0)
     }
   }
 
   // MARK: Starting and stopping nodes
 
-  private func node(of settings: DaemonSettings) -> HostedNode? {
+  private func hostedNode(of settings: DaemonSettings) -> HostedNode? {
     hostsByDataRoot[settings.dataRoot].flatMap { nodes[$0] }
   }
 
-  private func start(_ settings: DaemonSettings, for daemon: HTTPConnection) throws(LabError) {
-    staysUntil = .now() + DaemonWorld.pollInterval
-    if let left = node(of: settings), left.daemon == nil {
+  private func startNode(_ settings: DaemonSettings, for daemon: HTTPConnection) throws(LabError) {
+    staysUntil = .now() + DaemonSimulationServer.pollInterval
+    if let left = hostedNode(of: settings), left.daemon == nil {
       if settings.isEnabled("live-restore") && !left.isOver {
         try left.reload(settings)
-        return try left.open(for: daemon, on: server)
+        return try left.openListeners(for: daemon, on: server)
       }
-      end(left)
+      removeNode(left)
     }
-    if node(of: settings) != nil { throw DataRoot.inUse(settings.dataRoot) }
+    if hostedNode(of: settings) != nil { throw DataRoot.inUseError(settings.dataRoot) }
     let host = hostsByDataRoot[settings.dataRoot] ?? HostID(served.world.plan.nodes.count)
     let node = try HostedNode(settings, as: host, in: served, standIns: standIns, on: loop)
     nodes[host] = node
     hostsByDataRoot[settings.dataRoot] = host
-    try node.open(for: daemon, on: server)
+    try node.openListeners(for: daemon, on: server)
   }
 
-  private func end(_ node: HostedNode) {
+  private func removeNode(_ node: HostedNode) {
     nodes[node.host] = nil
-    node.end()
-    server.pump()
+    node.tearDown()
+    server.processPendingWork()
     server.ports?.refresh()
     node.releaseDaemon()
   }
 }
 
-extension DaemonWorld: HTTPService {
+extension DaemonSimulationServer: HTTPService {
   package var unreadLimit: Int { server.unreadLimit }
   package var log: (String) -> Void { server.log }
   package var date: Timestamp { server.date }
 
   package func received(_ request: EngineRequest, from connection: HTTPConnection) {
     let settings = DaemonSettings(json: request.body)
-    server.pump()
-    defer { server.pump() }
+    server.processPendingWork()
+    defer { server.processPendingWork() }
     do throws(LabError) {
       switch request.target {
-      case "/start": return try start(settings, for: connection)
-      case "/stop": node(of: settings)?.stop()
-      case "/reload": try node(of: settings)?.reload(settings)
+      case "/start": return try startNode(settings, for: connection)
+      case "/stop": hostedNode(of: settings)?.beginShutdown()
+      case "/reload": try hostedNode(of: settings)?.reload(settings)
       default: return connection.sendErrorAndClose(404, "page not found")
       }
       connection.sendResponse(EngineResponse(status: 204), [])
@@ -161,9 +161,9 @@ extension DaemonWorld: HTTPService {
 
   package func clientDisconnected(_ connection: HTTPConnection) {
     guard let node = nodes.values.first(where: { $0.daemon === connection }) else { return }
-    server.pump()
+    server.processPendingWork()
     node.releaseDaemon()
-    if node.isOver { end(node) }
+    if node.isOver { removeNode(node) }
   }
 
   // No connection here is hijacked, and a log is short.
@@ -173,16 +173,16 @@ extension DaemonWorld: HTTPService {
 }
 
 /// Gives nodes what they need from the real machine after each event, and persists them before each response.
-extension DaemonWorld: ServedWorldDelegate {
+extension DaemonSimulationServer: ServedWorldDelegate {
   package func intercept(_ input: JournalInput, accept: @escaping () -> Void) {
     guard case .request(let id, let number, let request) = input, let node = nodes[HostID(number)] else {
       return accept()
     }
-    node.plugins.consult(before: request) { [self] refusal in
-      if let refusal { return server.refuse(id, 500, refusal) }
+    node.plugins.consultPlugin(before: request) { [self] refusal in
+      if let refusal { return server.rejectRequest(id, 500, refusal) }
       accept()
       nodes[node.host]?.acquireResources()
-      server.pump()
+      server.processPendingWork()
     }
   }
 

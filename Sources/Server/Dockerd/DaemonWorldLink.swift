@@ -16,19 +16,19 @@ import SimBase
 ///
 /// Daemons share a folder in `TMPDIR` that is named after their user, build and namespaces. The world binds ports,
 /// opens paths and starts processes for them, so these must mean the same in both processes.
-struct DaemonWorldLink {
+struct DaemonSimulationClient {
   private let folder: String
   private let client: BlockingClient
 
   /// Changes the working directory to the shared folder, so that the socket's path is short however long `TMPDIR` is.
   init() throws(LabError) {
-    let name = "swarmlab-world-" + SHA256.hexDigest("\(getuid()) \(BuildInfo.identity) \(ThisMachine.namespaces)").prefix(12)
-    folder = Files.absolutePath(ThisMachine.environment("TMPDIR") ?? "/tmp") + "/" + name
+    let name = "swarmlab-world-" + SHA256.hexDigest("\(getuid()) \(BuildInfo.identity) \(LocalMachineInfo.namespaces)").prefix(12)
+    folder = Files.absolutePath(LocalMachineInfo.environmentVariable("TMPDIR") ?? "/tmp") + "/" + name
     try Files.makeFolder(folder)
     guard Files.isOwnFolder(folder), chmod(folder, 0o700) == 0, chdir(folder) == 0 else {
       throw .refused("failed to start daemon: \(folder) is not a folder of yours. Set TMPDIR to another place.")
     }
-    do { client = try BlockingClient(host: "unix://" + DaemonWorld.socket) } catch { throw .refused(error.reason) }
+    do { client = try BlockingClient(host: "unix://" + DaemonSimulationServer.socket) } catch { throw .refused(error.reason) }
   }
 
   /// The error to throw when the shared simulation process has exited unexpectedly.
@@ -37,12 +37,12 @@ struct DaemonWorldLink {
   }
 
   /// Starts a node, which lives as long as the stream of its log stays open.
-  func start(_ settings: DaemonSettings) throws(LabError) -> any EngineStream {
+  func startNode(_ settings: DaemonSettings) throws(LabError) -> any EngineStream {
     let turn = try FileLock(waitingFor: folder)
     defer { withExtendedLifetime(turn) {} }
     // A world whose last daemon is just leaving exits without responding, so retry.
     for _ in 0..<3 {
-      if !SocketProbe.isListening(DaemonWorld.socket) { try startWorld() }
+      if !SocketProbe.isListening(DaemonSimulationServer.socket) { try launchSimulationServer() }
       guard let log = try? client.open(EngineRequest("POST", "/start", body: settings.json)) else { continue }
       if log.head.status == 200 { return log }
       var body: [UInt8] = []
@@ -57,12 +57,12 @@ struct DaemonWorldLink {
     _ = try? client.send(EngineRequest("POST", path, body: settings.json))
   }
 
-  private func startWorld() throws(LabError) {
+  private func launchSimulationServer() throws(LabError) {
     let log = open("log", O_WRONLY | O_CREAT | O_APPEND, 0o600)
     if log < 0 { throw .system(doing: "write", folder + "/log", errno) }
     defer { close(log) }
-    let world = try ChildProcess.start(CurrentProcess.executable, [DaemonWorld.programName], files: [nil, log, log])
-    while !SocketProbe.isListening(DaemonWorld.socket) {
+    let world = try ChildProcess.start(CurrentProcess.executable, [DaemonSimulationServer.programName], files: [nil, log, log])
+    while !SocketProbe.isListening(DaemonSimulationServer.socket) {
       if waitpid(world, nil, WNOHANG) != 0 { throw worldExitedError }
       usleep(2_000)
     }

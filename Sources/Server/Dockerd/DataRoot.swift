@@ -25,7 +25,7 @@ final class DataRoot {
   private var credentials: NodeCredentials?
 
   /// Returns the error for a second daemon that uses the same data root.
-  static func inUse(_ path: String) -> LabError {
+  static func inUseError(_ path: String) -> LabError {
     .refused("failed to start daemon: another daemon has the data root \(path). Give each its own with --data-root.")
   }
 
@@ -37,10 +37,10 @@ final class DataRoot {
         "failed to start daemon: \(path) is the data root of a real Docker. Name another with --data-root.")
     }
     try Files.makeFolder(path + "/swarmlab")
-    if FileLock.isHeld(path + "/swarmlab/lock") { throw DataRoot.inUse(path) }
+    if FileLock.isHeld(path + "/swarmlab/lock") { throw DataRoot.inUseError(path) }
     lock = try FileLock(waitingFor: path + "/swarmlab/lock")
-    engineID = try DataRoot.identity(at: path + "/engine-id")
-    for half in PersistedNode.Part.allCases { try read(half) }
+    engineID = try DataRoot.readOrCreateEngineID(at: path + "/engine-id")
+    for half in PersistedNode.Part.allCases { try readStateFile(half) }
   }
 
   /// Whether the data root has been deleted.
@@ -51,14 +51,14 @@ final class DataRoot {
     if isRemoved { return }
     let fresh = node.kept
     do {
-      for half in PersistedNode.Part.allCases where !fresh.isUnchanged(half, since: disk) { try write(half, of: fresh) }
+      for half in PersistedNode.Part.allCases where !fresh.isUnchanged(half, since: disk) { try writeStateFile(half, of: fresh) }
     } catch {
       files = [:]
       throw error
     }
     let hasLeft = disk.isInSwarm && !fresh.isInSwarm
     disk = fresh
-    let certificates = CertificateFiles(folder: path + "/swarm/certificates")
+    let certificates = CertificateFileWriter(folder: path + "/swarm/certificates")
     if hasLeft { try Files.remove(certificates.folder) }
     if let shown = node.credentials, shown != credentials {
       try certificates.write(shown, in: world)
@@ -75,7 +75,7 @@ final class DataRoot {
     lock = nil
   }
 
-  private static func identity(at path: String) throws(LabError) -> String {
+  private static func readOrCreateEngineID(at path: String) throws(LabError) -> String {
     if !Files.exists(path) {
       let groups = [4, 2, 2, 2, 6].map { hexText((0..<$0).map { _ in UInt8.random(in: 0 ... .max) }) }
       try Files.write(Array(groups.joined(separator: "-").utf8), to: path, synced: false)
@@ -85,7 +85,7 @@ final class DataRoot {
 
   private func folder(of half: PersistedNode.Part) -> String { path + (half == .engine ? "/swarmlab" : "/swarm/raft") }
 
-  private func read(_ half: PersistedNode.Part) throws(LabError) {
+  private func readStateFile(_ half: PersistedNode.Part) throws(LabError) {
     let file = folder(of: half) + "/disk"
     let bodies = BlobStore(folder(of: half) + "/blobs")
     if !Files.exists(file) { return }
@@ -102,14 +102,14 @@ final class DataRoot {
     if content.repaired.isEmpty { bodies.removeUnused() }
   }
 
-  private func write(_ half: PersistedNode.Part, of fresh: PersistedNode) throws(LabError) {
+  private func writeStateFile(_ half: PersistedNode.Part, of fresh: PersistedNode) throws(LabError) {
     if let file = files[half], !file.needsCompaction {
-      return try file.add(ServerState(), fresh.encodeChanges(in: half, since: disk))
+      return try file.appendChanges(ServerState(), fresh.encodeChanges(in: half, since: disk))
     }
     let folder = folder(of: half)
     try Files.makeFolder(folder)
     let file = files[half] ?? StateFile(folder + "/disk", bodies: BlobStore(folder + "/blobs", comeAgain: true))
-    try file.writeWhole(ServerState(), fresh.encodeChanges(in: half, since: PersistedNode()))
+    try file.writeFullState(ServerState(), fresh.encodeChanges(in: half, since: PersistedNode()))
     files[half] = file
   }
 }

@@ -24,11 +24,11 @@ final class HostedNode {
   /// The connection to the node's `dockerd`, or nil after that exits. With `--live-restore`, containers outlive it.
   private(set) var daemon: HTTPConnection?
   /// The client for the legacy Docker plugins that are installed on the real machine.
-  let plugins: LegacyPlugins
+  let plugins: LegacyPluginClient
 
-  private let served: ServedWorld
+  private let served: ServedSimulation
   private let root: DataRoot
-  private let standIns: StandInProcesses
+  private let standIns: PlaceholderProcessPool
   private var settings: DaemonSettings
   private var endpoints: DaemonListeners?
   private var managerPort: ListeningSocket?
@@ -45,7 +45,7 @@ final class HostedNode {
 
   /// Boots the node from its data root, or creates a new node if the data root is empty.
   init(
-    _ settings: DaemonSettings, as host: HostID, in served: ServedWorld, standIns: StandInProcesses,
+    _ settings: DaemonSettings, as host: HostID, in served: ServedSimulation, standIns: PlaceholderProcessPool,
     on loop: any EventLoop
   ) throws(LabError) {
     self.settings = settings
@@ -53,27 +53,27 @@ final class HostedNode {
     self.served = served
     self.standIns = standIns
     root = try DataRoot(settings.dataRoot)
-    plugins = LegacyPlugins(in: settings["plugin-folder"], on: loop)
+    plugins = LegacyPluginClient(in: settings["plugin-folder"], on: loop)
     if settings.isEnabled("live-restore") && root.disk.isInSwarm {
       throw .refused("failed to start cluster component: \(APIError.restoresLive.message)")
     }
-    let hostname = settings["hostname"] ?? ThisMachine.hostname
-    apply(.started(hostname: hostname, try settings.flags(engineID: root.engineID), root.disk))
-    plugins.found = { [weak self] in self?.apply(.told(.found($0))) }
+    let hostname = settings["hostname"] ?? LocalMachineInfo.hostname
+    applyDaemonEvent(.started(hostname: hostname, try settings.makeDaemonFlags(engineID: root.engineID), root.disk))
+    plugins.found = { [weak self] in self?.applyDaemonEvent(.told(.found($0))) }
     plugins.writeError = { [weak self] in self?.log(.error, $0) }
-    plugins.resume(node.engine.volumes)
+    plugins.activateVolumePlugins(node.engine.volumes)
     acquireResources()
   }
 
-  private func apply(_ event: DaemonEvent) { served.simulation.accept(.daemon(host, event)) }
+  private func applyDaemonEvent(_ event: DaemonEvent) { served.simulation.accept(.daemon(host, event)) }
 
   /// Writes a line to the daemon's log.
-  func log(_ level: DaemonLog, _ message: String) { daemon?.send(Array((level.line(message) + "\n").utf8)) }
+  func log(_ level: DaemonLogLevel, _ message: String) { daemon?.send(Array((level.formatLine(message) + "\n").utf8)) }
 
   // MARK: The daemon
 
   /// Opens the node's sockets and reports the result to the daemon.
-  func open(for daemon: HTTPConnection, on server: LabServer) throws(LabError) {
+  func openListeners(for daemon: HTTPConnection, on server: LabServer) throws(LabError) {
     let endpoints = try DaemonListeners(settings, node: host.index, of: server)
     self.daemon = daemon
     self.endpoints = endpoints
@@ -93,18 +93,18 @@ final class HostedNode {
 
   /// Applies reloaded settings.
   func reload(_ settings: DaemonSettings) throws(LabError) {
-    apply(.told(.reloaded(try settings.flags(engineID: root.engineID))))
+    applyDaemonEvent(.told(.reloaded(try settings.makeDaemonFlags(engineID: root.engineID))))
     self.settings = settings
     log(.info, "Reloaded configuration")
   }
 
   /// Starts a graceful shutdown.
-  func stop() {
+  func beginShutdown() {
     if outlivesDaemon { return releaseDaemon() }
     endpoints?.close()
     let seconds = settings["shutdown-timeout"].flatMap { Int64($0) } ?? 15
     stopDeadline = seconds < 0 ? .distantFuture : served.world.now + .seconds(seconds)
-    apply(.stopping)
+    applyDaemonEvent(.stopping)
   }
 
   /// Closes the node's sockets and ends the log stream, which lets the daemon exit.
@@ -124,13 +124,13 @@ final class HostedNode {
   }
 
   /// Removes the node from the world and releases its real resources.
-  func end() {
+  func tearDown() {
     persist()
     root.close { log(.error, "the data root is not up to date: \($0)") }
     plugins.syncVolumes(node.engine)
-    apply(.ended)
+    applyDaemonEvent(.ended)
     holdManagerPort()
-    for pid in processes { standIns.end(pid) }
+    for pid in processes { standIns.killProcess(pid) }
   }
 
   // MARK: Real resources
@@ -152,20 +152,20 @@ final class HostedNode {
       let ip = address.ip.hasPrefix("127.") ? address.ip : NetAddress.loopbackIP
       managerPort = try ListeningSocket(on: ip, address.port, isUDP: false)
     } catch {
-      apply(.told(.cannotListen(errnoMessage(error.errnoCode))))
+      applyDaemonEvent(.told(.cannotListen(errnoMessage(error.errnoCode))))
     }
   }
 
   private func addSpareProcess() {
-    guard let pid = standIns.start() else { return }
+    guard let pid = standIns.spawnProcess() else { return }
     processes.insert(pid)
-    apply(.told(.spareProcess(pid)))
+    applyDaemonEvent(.told(.spareProcess(pid)))
   }
 
   /// Forwards a signal that a stand-in process received, if that process belongs to this node.
-  func signal(_ name: String, process pid: Int) {
+  func forwardSignal(_ name: String, process pid: Int) {
     if !processes.contains(pid) { return }
-    if node.engine.sparePID == pid { addSpareProcess() } else { apply(.told(.signal(name, process: pid))) }
+    if node.engine.sparePID == pid { addSpareProcess() } else { applyDaemonEvent(.told(.signal(name, process: pid))) }
   }
 
   /// Writes the node's changed state to its data root, and logs any new write error.
@@ -186,7 +186,7 @@ final class HostedNode {
     if engine.eventEnd == syncedEventCount { return }
     syncedEventCount = engine.eventEnd
     let needless = processes.subtracting(engine.containers.map(\.state.pid) + [engine.sparePID ?? 0])
-    for pid in needless { standIns.end(pid) }
+    for pid in needless { standIns.killProcess(pid) }
     processes.subtract(needless)
     plugins.syncVolumes(engine)
   }

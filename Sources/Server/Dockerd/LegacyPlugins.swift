@@ -15,9 +15,9 @@ import SwarmNode
 /// **Differs from Docker:** a volume's files stay in the simulation, and only `volume create` waits for the plugin.
 ///
 /// Source: moby/moby `pkg/plugins`, `volume/drivers/proxy.go`.
-final class LegacyPlugins {
+final class LegacyPluginClient {
   /// A volume that a plugin has created or, if `container` is set, a mount of that volume.
-  private struct Claim: Hashable {
+  private struct PluginVolumeUse: Hashable {
     var driver: String
     var volume: String
     var container: String?
@@ -31,7 +31,7 @@ final class LegacyPlugins {
   private let folders: [String]
   private let loop: any EventLoop
   private let thread = NIOThreadPool(numberOfThreads: 1)
-  private var claims: Set<Claim> = []
+  private var claims: Set<PluginVolumeUse> = []
 
   /// Looks for plugins in this folder, or in Docker's standard folders if it is nil.
   init(in folder: String?, on loop: any EventLoop) {
@@ -43,22 +43,22 @@ final class LegacyPlugins {
   deinit { thread.shutdownGracefully { _ in } }
 
   /// Activates the plugins of the volumes that a daemon finds on its disk.
-  func resume(_ volumes: [Volume]) {
-    claims = Set(volumes.filter { $0.driver != "local" }.map { Claim(driver: $0.driver, volume: $0.name) })
-    for driver in Set(claims.map(\.driver)) { activate(driver) { _ in } }
+  func activateVolumePlugins(_ volumes: [Volume]) {
+    claims = Set(volumes.filter { $0.driver != "local" }.map { PluginVolumeUse(driver: $0.driver, volume: $0.name) })
+    for driver in Set(claims.map(\.driver)) { activatePlugin(driver) { _ in } }
   }
 
   /// Calls the plugin that a create request names, if any. The completion handler gets the plugin's error or nil.
-  func consult(before request: EngineRequest, then resume: @escaping (String?) -> Void) {
+  func consultPlugin(before request: EngineRequest, then resume: @escaping (String?) -> Void) {
     let isVolume = request.target.hasSuffix("/volumes/create")
     guard isVolume || request.target.hasSuffix("/networks/create"), let body = try? JSON.parse(request.body),
       let driver = body["Driver"].string, !(EngineVersion.networkDrivers + ["", "local"]).contains(driver),
-      address(of: driver) != nil
+      findPluginAddress(of: driver) != nil
     else { return resume(nil) }
-    activate(driver) { [self] hasVolumes in
-      let claim = Claim(driver: driver, volume: body["Name"].string ?? "")
+    activatePlugin(driver) { [self] hasVolumes in
+      let claim = PluginVolumeUse(driver: driver, volume: body["Name"].string ?? "")
       guard isVolume, hasVolumes, !claim.volume.isEmpty, !claims.contains(claim) else { return resume(nil) }
-      call(driver, "VolumeDriver.Create", ["Name": body["Name"], "Opts": body["DriverOpts"]]) { [self] _, refusal in
+      callPlugin(driver, "VolumeDriver.Create", ["Name": body["Name"], "Opts": body["DriverOpts"]]) { [self] _, refusal in
         if refusal == nil { claims.insert(claim) }
         resume(refusal.map { "create \(claim.volume): \($0)" })
       }
@@ -67,11 +67,11 @@ final class LegacyPlugins {
 
   /// Notifies plugins of the volumes that were created, mounted, unmounted or removed since the last call.
   func syncVolumes(_ engine: Engine) {
-    var fresh: Set<Claim> = []
+    var fresh: Set<PluginVolumeUse> = []
     for volume in engine.volumes where volume.driver != "local" {
       let users = engine.containerIDs(ofVolume: volume.name).filter { engine.container($0)?.state.isRunning == true }
       for user in [nil] + users.map({ Optional($0.description) }) {
-        let claim = Claim(driver: volume.driver, volume: volume.name, container: user)
+        let claim = PluginVolumeUse(driver: volume.driver, volume: volume.name, container: user)
         fresh.insert(claim)
         if claims.contains(claim) { continue }
         let options = JSON.object((volume.options ?? [:]).map { JSON.Field($0.key, .string($0.value)) })
@@ -84,32 +84,32 @@ final class LegacyPlugins {
     claims = fresh
   }
 
-  private func notifyPlugin(_ verb: String, _ claim: Claim, options: JSON = .null) {
+  private func notifyPlugin(_ verb: String, _ claim: PluginVolumeUse, options: JSON = .null) {
     let name = JSON.string(claim.volume)
     let body: JSON = claim.container.map { ["Name": name, "ID": .string($0)] } ?? ["Name": name, "Opts": options]
-    call(claim.driver, "VolumeDriver." + verb, body) { [self] _, refusal in
+    callPlugin(claim.driver, "VolumeDriver." + verb, body) { [self] _, refusal in
       if let refusal { writeError("volume \(claim.volume) of plugin \(claim.driver): \(refusal)") }
     }
   }
 
-  private func activate(_ name: String, then resume: @escaping (_ hasVolumes: Bool) -> Void) {
-    call(name, "Plugin.Activate") { [self] answer, refusal in
+  private func activatePlugin(_ name: String, then resume: @escaping (_ hasVolumes: Bool) -> Void) {
+    callPlugin(name, "Plugin.Activate") { [self] answer, refusal in
       if let refusal { writeError("plugin \(name): \(refusal)") }
       let kinds = answer["Implements"].array ?? []
       let hasVolumes = kinds.contains("VolumeDriver")
       if hasVolumes { found(.volumes(name)) }
       if !kinds.contains("NetworkDriver") { return resume(hasVolumes) }
-      call(name, "NetworkDriver.GetCapabilities") { [self] answer, _ in
+      callPlugin(name, "NetworkDriver.GetCapabilities") { [self] answer, _ in
         if answer["Scope"] == "global" { found(.globalNetworks(name)) }
         resume(hasVolumes)
       }
     }
   }
 
-  private func call(
+  private func callPlugin(
     _ name: String, _ method: String, _ body: JSON = [:], then resume: @escaping (JSON, _ refusal: String?) -> Void
   ) {
-    guard let host = address(of: name) else { return resume(.null, "plugin \(name.goQuoted) not found") }
+    guard let host = findPluginAddress(of: name) else { return resume(.null, "plugin \(name.goQuoted) not found") }
     let accept = HTTPHeader("Accept", "application/vnd.docker.plugins.v1.2+json")
     let request = EngineRequest("POST", "/" + method, headers: [accept], body: Array(body.text.utf8))
     thread.runIfActive(eventLoop: loop) { try BlockingClient(host: host).send(request) }.assumeIsolated().whenComplete {
@@ -124,7 +124,7 @@ final class LegacyPlugins {
   }
 
   /// Returns a plugin's address in `DOCKER_HOST` form, or nil if the plugin is not found.
-  private func address(of name: String) -> String? {
+  private func findPluginAddress(of name: String) -> String? {
     if name.contains("/") { return nil }
     for stem in folders.flatMap({ ["\($0)/\(name)", "\($0)/\(name)/\(name)"] }) {
       if Files.isSocket(stem + ".sock") { return "unix://\(stem).sock" }

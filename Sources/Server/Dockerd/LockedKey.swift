@@ -7,13 +7,13 @@ import SimBase
 /// stretching.
 ///
 /// Source: RFC 5958, 3; RFC 8018, 5.2 and 6.2; RFC 2104; moby/swarmkit `ca/pkcs8/pkcs8.go`.
-enum LockedKey {
+enum PrivateKeyEncryption {
   private static let pbes2 = DER.oid(0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 5, 13)
   private static let pbkdf2 = DER.oid(0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 5, 12)
   private static let aes256CBC = DER.oid(0x60, 0x86, 0x48, 1, 0x65, 3, 4, 1, 42)
 
   /// Encrypts a PEM key with a password of at most 64 bytes.
-  static func pem(_ open: String, password: [UInt8]) -> String {
+  static func encryptPEM(_ open: String, password: [UInt8]) -> String {
     let plain = PEM.parseBlocks(in: open).flatMap(\.bytes)
     let noise = SHA256.digest(password + plain)
     let salt = Array(noise.prefix(8))
@@ -39,7 +39,7 @@ struct AES256 {
 
   /// The S-box: each byte's inverse in the field, found among the powers of 3, under an affine map.
   private static let box: [UInt8] = {
-    let powers = Array(sequence(first: UInt8(1)) { $0 ^ doubled($0) }.prefix(256))
+    let powers = Array(sequence(first: UInt8(1)) { $0 ^ galoisFieldDouble($0) }.prefix(256))
     var box = [UInt8](repeating: 0x63, count: 256)
     for (byte, inverse) in zip(powers.dropLast(), powers.reversed()) {
       for shift in 0...4 { box[Int(byte)] ^= inverse << shift | inverse >> (8 - shift) }
@@ -64,26 +64,26 @@ struct AES256 {
     let padded = bytes + [UInt8](repeating: UInt8(missing), count: missing)
     var chain = vector
     for offset in stride(from: 0, to: padded.count, by: 16) {
-      chain += encrypted(zip(chain.suffix(16), padded[offset...]).map(^))
+      chain += encryptBlock(zip(chain.suffix(16), padded[offset...]).map(^))
     }
     return Array(chain.dropFirst(16))
   }
 
-  private func encrypted(_ block: [UInt8]) -> [UInt8] {
+  private func encryptBlock(_ block: [UInt8]) -> [UInt8] {
     var state = zip(block, roundKeys).map(^)
     for round in 1...14 {
       // Row r moves r columns to the left.
       state = (0..<16).map { (index: Int) in AES256.box[Int(state[index * 5 % 16])] }
-      if round < 14 { state = stride(from: 0, to: 16, by: 4).flatMap { AES256.mixed(Array(state[$0...].prefix(4))) } }
+      if round < 14 { state = stride(from: 0, to: 16, by: 4).flatMap { AES256.mixColumn(Array(state[$0...].prefix(4))) } }
       state = zip(state, roundKeys[(16 * round)...]).map(^)
     }
     return state
   }
 
-  private static func mixed(_ column: [UInt8]) -> [UInt8] {
+  private static func mixColumn(_ column: [UInt8]) -> [UInt8] {
     let sum = column.reduce(0, ^)
-    return zip(column, column.dropFirst() + column).map { byte, next in byte ^ sum ^ doubled(byte ^ next) }
+    return zip(column, column.dropFirst() + column).map { byte, next in byte ^ sum ^ galoisFieldDouble(byte ^ next) }
   }
 
-  private static func doubled(_ byte: UInt8) -> UInt8 { byte << 1 ^ (byte >= 0x80 ? 0x1B : 0) }
+  private static func galoisFieldDouble(_ byte: UInt8) -> UInt8 { byte << 1 ^ (byte >= 0x80 ? 0x1B : 0) }
 }

@@ -11,7 +11,7 @@ import OSSupport
 ///
 /// Each is a shell that reports the signals that it receives. It exits when a pipe from this process closes, so it
 /// never outlives this process.
-final class StandInProcesses {
+final class PlaceholderProcessPool {
   /// The maximum number of placeholder processes. Further containers get process IDs that no real process has.
   private static let limit = 500
   private static let script = """
@@ -31,9 +31,9 @@ final class StandInProcesses {
   }
 
   /// Starts a placeholder process and returns its ID, or nil if the limit is reached or spawning fails.
-  func start() -> Int? {
-    let words = ["swarmlab-container", "-c", StandInProcesses.script]
-    guard children.count < StandInProcesses.limit,
+  func spawnProcess() -> Int? {
+    let words = ["swarmlab-container", "-c", PlaceholderProcessPool.script]
+    guard children.count < PlaceholderProcessPool.limit,
       let pid = try? ChildProcess.start(
         "/bin/sh", words, files: [lifetimePipe.reading, reports.writing, reports.writing])
     else { return nil }
@@ -42,7 +42,7 @@ final class StandInProcesses {
   }
 
   /// Sends SIGKILL to a placeholder process, if it belongs to this pool.
-  func end(_ pid: Int) { if children.contains(pid_t(pid)) { kill(pid_t(pid), SIGKILL) } }
+  func killProcess(_ pid: Int) { if children.contains(pid_t(pid)) { kill(pid_t(pid), SIGKILL) } }
 
   /// Returns the signals that the placeholder processes have received since the last call. An exit counts as `KILL`.
   func takeSignals() -> [(pid: Int, name: String)] {

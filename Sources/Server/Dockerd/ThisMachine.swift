@@ -9,7 +9,7 @@ import SimKernel
 #endif
 
 /// Facts about the real machine on which the daemons run.
-enum ThisMachine {
+enum LocalMachineInfo {
   static var hostname: String {
     var name = [CChar](repeating: 0, count: 256)
     gethostname(&name, name.count - 1)
@@ -37,7 +37,7 @@ enum ThisMachine {
   }
 
   /// Returns an environment variable, or nil if it is unset or empty.
-  static func environment(_ name: String) -> String? {
+  static func environmentVariable(_ name: String) -> String? {
     getenv(name).flatMap { $0.pointee == 0 ? nil : String(cString: $0) }
   }
 }

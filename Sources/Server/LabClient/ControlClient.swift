@@ -31,16 +31,16 @@ public struct ControlClient {
   public func post(_ path: String, _ body: JSON = [:]) throws(LabError) -> JSON { try send("POST", path, body) }
 
   /// Returns the lab as a saved-lab file, as of `instant` or now, and the instant that was saved.
-  package func save(at instant: Instant?) throws(LabError) -> (file: [UInt8], instant: String) {
+  package func exportSavedLab(at instant: Instant?) throws(LabError) -> (file: [UInt8], instant: String) {
     let answer = try send(
-      Self.request("POST", "/save", ["at": instant.map { .string("\($0.nanoseconds)ns") } ?? .null]))
+      Self.makeRequest("POST", "/save", ["at": instant.map { .string("\($0.nanoseconds)ns") } ?? .null]))
     return (answer.body, answer.header("Swarmlab-At") ?? "?")
   }
 
   /// Sends a POST request and calls `each` for every line of the streamed JSON response.
-  package func follow(_ path: String, _ body: JSON, each: (JSON) -> Void) throws(LabError) {
-    let request = Self.request("POST", path, body)
-    let stream = try mappingUnreachable { () throws(EngineUnreachableError) in try client.open(request) }
+  package func postStreaming(_ path: String, _ body: JSON, each: (JSON) -> Void) throws(LabError) {
+    let request = Self.makeRequest("POST", path, body)
+    let stream = try mappingConnectionErrors { () throws(EngineUnreachableError) in try client.open(request) }
     var rest: [UInt8] = []
     while let more = stream.read() {
       rest += more
@@ -48,25 +48,25 @@ public struct ControlClient {
       JSON.parseStream(Array(rest[...end])).forEach(each)
       rest.removeSubrange(...end)
     }
-    try Self.check(EngineResponse(status: stream.head.status, body: rest))
+    try Self.throwIfErrorStatus(EngineResponse(status: stream.head.status, body: rest))
   }
 
   package func send(_ request: EngineRequest) throws(LabError) -> EngineResponse {
-    let answer = try mappingUnreachable { () throws(EngineUnreachableError) in try client.send(request) }
-    try Self.check(answer)
+    let answer = try mappingConnectionErrors { () throws(EngineUnreachableError) in try client.send(request) }
+    try Self.throwIfErrorStatus(answer)
     return answer
   }
 
   private func send(_ method: String, _ path: String, _ body: JSON) throws(LabError) -> JSON {
-    let answer = try send(Self.request(method, path, body))
+    let answer = try send(Self.makeRequest(method, path, body))
     return (try? JSON.parse(answer.body)) ?? .null
   }
 
-  private static func request(_ method: String, _ path: String, _ body: JSON) -> EngineRequest {
+  private static func makeRequest(_ method: String, _ path: String, _ body: JSON) -> EngineRequest {
     EngineRequest(method, path, body: method == "POST" ? Array(body.text.utf8) : [])
   }
 
-  private func mappingUnreachable<Result>(_ call: () throws(EngineUnreachableError) -> Result) throws(LabError)
+  private func mappingConnectionErrors<Result>(_ call: () throws(EngineUnreachableError) -> Result) throws(LabError)
     -> Result
   {
     do { return try call() } catch {
@@ -76,7 +76,7 @@ public struct ControlClient {
     }
   }
 
-  private static func check(_ answer: EngineResponse) throws(LabError) {
+  private static func throwIfErrorStatus(_ answer: EngineResponse) throws(LabError) {
     if answer.status < 400 { return }
     let words = (try? JSON.parse(answer.body))?["message"].string ?? "status \(answer.status)"
     throw answer.status == 400 ? .malformed(words) : .refused(words)
@@ -99,7 +99,7 @@ extension LabFolders {
         return nodes.contains { [$0["tcp"].string, $0["tls"].string].contains(String(host.dropFirst(6))) }
       }
       return host.hasPrefix("unix://" + lab.sockets.folder + "/")
-        || (try? lab.plan().block).map { host.hasPrefix("tcp://127.\($0).") } ?? false
+        || (try? lab.readPlan().block).map { host.hasPrefix("tcp://127.\($0).") } ?? false
     }
   }
 }

@@ -32,46 +32,46 @@ package struct LabInventory {
 
   /// Builds the inventory from a dashboard snapshot (docs/reference/feed.md) and the swarm objects' specs.
   package init(scene: JSON, objects: [JSON]) {
-    func rows(_ kind: String) -> [(id: String, row: JSON)] {
+    func sortedRows(_ kind: String) -> [(id: String, row: JSON)] {
       let all = (scene["rows"][kind].fields ?? []).map { (id: $0.key, row: $0.value) }
       return all.sorted { ($0.row["created"].double ?? 0, $0.id) < ($1.row["created"].double ?? 0, $1.id) }
     }
     // If several members have the same name, the newest wins.
-    let members = Dictionary(rows("members").map { ($0.row["node"].string ?? "", $0.row) }) { $1 }
-    for (name, row) in rows("nodes") {
+    let members = Dictionary(sortedRows("members").map { ($0.row["node"].string ?? "", $0.row) }) { $1 }
+    for (name, row) in sortedRows("nodes") {
       let member = members[name] ?? .null
       let runningState = row["frozen"].bool == true ? "frozen" : "up"
       let power = row["up"].bool == true ? runningState : "down"
       summaries["node", default: [:]][name] =
-        [("machine", power), ("raft", row["raft"]["role"].string)] + Self.fields(["address"], of: row)
+        [("machine", power), ("raft", row["raft"]["role"].string)] + Self.summaryFields(["address"], of: row)
         + [("swarm", power == "down" ? nil : row["swarm"].string)]
-        + Self.fields(["role", "status", "availability", "labels"], of: member)
+        + Self.summaryFields(["role", "status", "availability", "labels"], of: member)
     }
-    let tasks = rows("tasks")
-    let running = Dictionary(grouping: tasks.filter { $0.row["state"].string == "running" && Self.isWanted($0.row) }) {
+    let tasks = sortedRows("tasks")
+    let running = Dictionary(grouping: tasks.filter { $0.row["state"].string == "running" && Self.isDesiredRunning($0.row) }) {
       $0.row["service"].string ?? ""
     }
-    for (id, row) in rows("services") {
+    for (id, row) in sortedRows("services") {
       let ports = (row["ports"].array ?? []).map { "\($0["published"].text):\($0["target"].text)" }
       summaries["service", default: [:]][row["name"].string ?? id] =
-        Self.fields(["image", "mode", "replicas", "template", "labels"], of: row) + [
+        Self.summaryFields(["image", "mode", "replicas", "template", "labels"], of: row) + [
           ("running", String(running[id]?.count ?? 0)), ("update", row["update"]["state"].string),
           ("ports", ports.isEmpty ? nil : ports.joined(separator: ", ")), ("id", String(id.prefix(12))),
         ]
     }
-    for (id, row) in tasks.filter({ !Self.isWanted($0.row) }) + tasks.filter({ Self.isWanted($0.row) }) {
+    for (id, row) in tasks.filter({ !Self.isDesiredRunning($0.row) }) + tasks.filter({ Self.isDesiredRunning($0.row) }) {
       summaries["task", default: [:]][row["name"].string ?? id] =
-        Self.fields(["state", "node", "image", "error"], of: row) + [("id", String(id.prefix(12)))]
+        Self.summaryFields(["state", "node", "image", "error"], of: row) + [("id", String(id.prefix(12)))]
     }
-    for (_, row) in rows("faults") {
+    for (_, row) in sortedRows("faults") {
       summaries["fault", default: [:]][row["words"].string ?? ""] = [("state", "lasts")]
     }
-    let newestMembers = Dictionary(rows("members").map { ($0.row["node"].string ?? "", $0.id) }) { $1 }
-    add(objects, machines: Dictionary(newestMembers.map { ($0.value, $0.key) }) { $1 })
+    let newestMembers = Dictionary(sortedRows("members").map { ($0.row["node"].string ?? "", $0.id) }) { $1 }
+    addSpecs(objects, machines: Dictionary(newestMembers.map { ($0.value, $0.key) }) { $1 })
   }
 
   /// Adds the specs. `machines` has the machine's name for each node ID.
-  private mutating func add(_ objects: [JSON], machines: [String: String]) {
+  private mutating func addSpecs(_ objects: [JSON], machines: [String: String]) {
     let names = Dictionary(objects.map { ($0["id"].string ?? "", $0["name"].string ?? "") }) { $1 }
     for object in objects {
       guard let kind = object["kind"].string, let id = object["id"].string,
@@ -99,9 +99,9 @@ package struct LabInventory {
     }
   }
 
-  private static func isWanted(_ task: JSON) -> Bool { ["ready", "running"].contains(task["desired"].string) }
+  private static func isDesiredRunning(_ task: JSON) -> Bool { ["ready", "running"].contains(task["desired"].string) }
 
-  private static func fields(_ names: [String], of row: JSON) -> Fields {
+  private static func summaryFields(_ names: [String], of row: JSON) -> Fields {
     names.map { name in
       let value = row[name]
       let text = value.array?.compactMap(\.string).joined(separator: ", ") ?? value.string ?? value.text
@@ -126,7 +126,7 @@ package struct LabInventory {
         found += rows
         guard let a = specs[kind]?[name], let b = other.specs[kind]?[name] else { continue }
         let listed = rows.compactMap { Self.summarisedPaths[$0.field] }
-        for difference in Self.differences(a, b, isSecret: kind == "secret")
+        for difference in Self.specDifferences(a, b, isSecret: kind == "secret")
         where !listed.contains(where: difference.path.hasPrefix) {
           found.append(Difference(kind: kind, name: name, field: difference.path, values: difference.values))
         }
@@ -135,7 +135,7 @@ package struct LabInventory {
     return found
   }
 
-  private static func differences(_ a: Spec, _ b: Spec, isSecret: Bool) -> [SpecDifference] {
+  private static func specDifferences(_ a: Spec, _ b: Spec, isSecret: Bool) -> [SpecDifference] {
     let found = SpecDifference.between(a.fields, b.fields)
     if a.digest == b.digest { return found }
     // The digest of a short secret would give it away.

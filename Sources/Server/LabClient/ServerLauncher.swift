@@ -35,27 +35,27 @@ public struct ServerLauncher {
   ///
   /// `progress` receives progress messages, and `remark` receives notices about how the lab was restored.
   public func launch(_ hold: LabLock, progress: (String) -> Void, remark: (String) -> Void) throws(LabError) {
-    func start() throws(LabError) {
+    func launchAndProbe() throws(LabError) {
       try launchOnce(hold, progress: progress, remark: remark)
       _ = try ControlClient(folder).get("/clock")
     }
     // Each crash makes the next start roll back further (`LabOpener.recoverFromCrashes`).
     for _ in 0...LabOpener.rollbackSteps.count {
       let crashesBefore = folder.crashes
-      do { return try start() } catch {
+      do { return try launchAndProbe() } catch {
         if folder.crashes == crashesBefore || !Files.exists(folder.formedPath) { throw error }
       }
     }
-    try start()
+    try launchAndProbe()
   }
 
   /// Starts the server once, and waits until it says that it is ready.
   package func launchOnce(_ hold: LabLock, progress: (String) -> Void, remark: (String) -> Void) throws(LabError) {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(reading) }
-    let child = try spawn(report: writing, hold)
+    let child = try spawnServer(report: writing, hold)
     var pending: [UInt8] = []
-    while let more = try readMore(reading) {
+    while let more = try readReportPipe(reading) {
       pending += more
       while let end = pending.firstIndex(of: 0x0A) {
         let line = String(decoding: pending[..<end], as: UTF8.self)
@@ -71,7 +71,7 @@ public struct ServerLauncher {
   }
 
   /// Reads the next bytes from the server's report pipe. Returns nil at end of file.
-  private func readMore(_ file: Int32) throws(LabError) -> [UInt8]? {
+  private func readReportPipe(_ file: Int32) throws(LabError) -> [UInt8]? {
     while true {
       if Interrupt.isRaised { throw .interrupted(stillStartingMessage) }
       // Poll with a short timeout: a ^C between the check above and this call would not interrupt it.
@@ -95,7 +95,7 @@ public struct ServerLauncher {
   }
 
   /// Leaves the terminal's session and closes inherited file descriptors. The child process calls this first.
-  public static func detach() {
+  public static func detachFromTerminal() {
     setsid()
     signal(SIGPIPE, SIG_IGN)  // The parent may exit before the report is complete.
     signal(SIGXFSZ, SIG_IGN)  // Treat a file size limit like a full disk, not as fatal.
@@ -109,7 +109,7 @@ public struct ServerLauncher {
   }
 
   /// Spawns the server and closes this process's copy of the pipe's write end.
-  private func spawn(report: Int32, _ hold: LabLock) throws(LabError) -> pid_t {
+  private func spawnServer(report: Int32, _ hold: LabLock) throws(LabError) -> pid_t {
     defer { close(report) }
     let log = open(folder.logPath, O_WRONLY | O_CREAT | O_APPEND, 0o600)
     if log < 0 { throw .system(doing: "write", folder.logPath, errno) }

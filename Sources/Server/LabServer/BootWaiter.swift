@@ -22,7 +22,7 @@ struct BootWaiter {
   func run() {
     // Added machines are containers on the laptop's Docker, and need time to start.
     if server.world.machines().count > plan.nodes.count {
-      advance(BootWaiter.pollInterval)
+      advanceVirtualTime(BootWaiter.pollInterval)
     }
     let up = plan.nodes.indices.filter(server.world.isUp)
     let answers = server.sendRequests(up.map { ($0, EngineRequest("GET", "/v1.51/info")) }, timeout: BootWaiter.timeout)
@@ -35,16 +35,16 @@ struct BootWaiter {
     }
     guard let manager else { return }
     let names = Set(active.map { plan.nodes[$0].name })
-    wait(on: manager, "/v1.51/nodes") { nodes in
+    pollEndpoint(on: manager, "/v1.51/nodes") { nodes in
       let ready = nodes.filter { $0["Status"]["State"].string == "ready" }
       return names.isSubset(of: ready.compactMap { $0["Description"]["Hostname"].string })
     }
     // Until the agents report their tasks' status, the managers still consider the tasks running.
-    advance(.seconds(1))
+    advanceVirtualTime(.seconds(1))
     // Real containers start in real time, after the lab has opened.
     if plan.real != nil { return }
     var oversized: [String] = []
-    wait(on: manager, "/v1.51/services?status=true") { services in
+    pollEndpoint(on: manager, "/v1.51/services?status=true") { services in
       let waiting = services.filter {
         $0["ServiceStatus"]["RunningTasks"].int != $0["ServiceStatus"]["DesiredTasks"].int
       }
@@ -59,17 +59,17 @@ struct BootWaiter {
 
   private var isLate: Bool { WallClock.system.monotonic() > wallLimit }
 
-  private func advance(_ duration: Duration) {
-    server.runUnpaced(to: server.world.now() + duration) { isLate }
+  private func advanceVirtualTime(_ duration: Duration) {
+    server.runAtFullSpeed(to: server.world.now() + duration) { isLate }
   }
 
   /// Polls a list endpoint until `isDone` returns true or the timeout expires.
-  private func wait(on manager: Int, _ path: String, until isDone: ([JSON]) -> Bool) {
+  private func pollEndpoint(on manager: Int, _ path: String, until isDone: ([JSON]) -> Bool) {
     let limit = server.world.now() + BootWaiter.timeout
     while server.world.now() < limit, !isLate {
       guard let answer = server.sendRequest(manager, EngineRequest("GET", path)), answer.status == 200 else { return }
       if isDone((try? JSON.parse(answer.body))?.array ?? []) { return }
-      advance(BootWaiter.pollInterval)
+      advanceVirtualTime(BootWaiter.pollInterval)
     }
   }
 }

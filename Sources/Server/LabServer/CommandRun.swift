@@ -4,8 +4,8 @@ import LabStore
 import SimBase
 
 /// Collects the output of a network command, such as `curl`, that runs on a node or an outside machine.
-final class CommandRun {
-  private let done: (CommandRun) -> Void
+final class CommandOutputCollector {
+  private let done: (CommandOutputCollector) -> Void
   /// The bytes that the command has written to stdout.
   private(set) var output: [UInt8] = []
   private(set) var errors: [UInt8] = []
@@ -20,11 +20,11 @@ final class CommandRun {
   /// The maximum number of bytes to buffer. Further output is dropped.
   private static let limit = 16 << 20
 
-  init(then done: @escaping (CommandRun) -> Void) { self.done = done }
+  init(then done: @escaping (CommandOutputCollector) -> Void) { self.done = done }
 
   func write(_ bytes: [UInt8], isError: Bool) {
     if let onOutput { return onOutput(bytes, isError) }
-    if output.count + errors.count + bytes.count > CommandRun.limit { return }
+    if output.count + errors.count + bytes.count > CommandOutputCollector.limit { return }
     if isError { errors += bytes } else { output += bytes }
   }
 
@@ -37,22 +37,22 @@ final class CommandRun {
 extension LabServer {
   /// Runs a command and responds when it ends. With `"follow":true`, streams a JSON line for each chunk of `output` or
   /// `errors` and each file to `save`; the last line has the `code`. Disconnecting ends the command.
-  package func run(_ body: JSON, _ connection: HTTPConnection) {
+  package func handleRunRequest(_ body: JSON, _ connection: HTTPConnection) {
     let words = body["words"].array?.compactMap(\.string) ?? []
     if words.isEmpty {
-      return refuse(connection, 400, "which command? {\"words\":[\"curl\",\"web\"],\"node\":\"node1\"}")
+      return sendErrorResponse(connection, 400, "which command? {\"words\":[\"curl\",\"web\"],\"node\":\"node1\"}")
     }
     let name = body["node"].string
-    let node = name.flatMap(machine(named:))
-    if let name, node == nil { return refuse(connection, 404, "the lab has no node \(name)") }
-    let run = CommandRun { [self] run in
+    let node = name.flatMap(machineIndex(named:))
+    if let name, node == nil { return sendErrorResponse(connection, 404, "the lab has no node \(name)") }
+    let run = CommandOutputCollector { [self] run in
       connection.request = nil
-      let last = json {
+      let last = encodeJSONObject {
         $0.field("output", String(decoding: run.output, as: UTF8.self))
         $0.field("errors", String(decoding: run.errors, as: UTF8.self))
         $0.field("code", Int(run.code ?? 0))
       }
-      if run.onOutput == nil { return answer(connection, last) }
+      if run.onOutput == nil { return sendJSONResponse(connection, last) }
       connection.send(last)
       connection.endStream()
     }
@@ -60,11 +60,11 @@ extension LabServer {
       connection.beginStreaming(
         EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/x-ndjson")]))
       run.onOutput = { [self] bytes, isError in
-        connection.send(json { $0.field(isError ? "errors" : "output", String(decoding: bytes, as: UTF8.self)) })
+        connection.send(encodeJSONObject { $0.field(isError ? "errors" : "output", String(decoding: bytes, as: UTF8.self)) })
       }
       run.save = { [self] path, bytes in
         connection.send(
-          json {
+          encodeJSONObject {
             $0.field("save", path)
             $0.field("content", Base64.encode(bytes))
           })
@@ -72,6 +72,6 @@ extension LabServer {
     }
     let id = registerRequest(.command(run))
     connection.request = id
-    submit(.run(id, node: node, words))
+    submitInput(.run(id, node: node, words))
   }
 }

@@ -10,14 +10,14 @@ extension LabServer {
   ///
   /// Returns false if the request is not for BuildKit.
   func handleBuildKitRequest(_ request: EngineRequest, from connection: HTTPConnection, on node: Int) -> Bool {
-    switch BuildKitServer.verdict(on: request) {
+    switch BuildKitServer.decideRouting(on: request) {
     case nil: return false
     case .refuse(let message): connection.sendErrorAndClose(501, message)
     case .upgrade:
       let endpoint = buildKits[node] ?? BuildKitServer(NodeBuildEngine(server: self, node: node))
       buildKits[node] = endpoint
       connection.beginStreaming(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", "h2c")]))
-      let link = endpoint.open(
+      let link = endpoint.openGRPCConnection(
         request, write: { [weak connection] in connection?.send($0) },
         hangUp: { [weak connection] in connection?.endStream() })
       connection.receiver = (link.receive, link.close)
@@ -40,10 +40,10 @@ private struct NodeBuildEngine: BuildEngine {
   func sendRequest(
     _ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (String?) -> Void
   ) -> () -> Void {
-    let answer = LocalResponse()
+    let answer = LocalResponseCollector()
     var id: RequestID?
     var isOver = false
-    func forward(_ answer: LocalResponse) {
+    func forwardResponse(_ answer: LocalResponseCollector) {
       let isGood = answer.response.status < 400
       let body = answer.response.body
       if isGood, !isOver, !body.isEmpty {
@@ -56,8 +56,8 @@ private struct NodeBuildEngine: BuildEngine {
         isGood ? nil : (try? JSON.parse(body))?["message"].string ?? "the engine has gone down: start it and try again")
     }
     // Defer until the current turn has ended, because the callback may submit new inputs.
-    answer.changed = { answer in server.loop.assumeIsolated().execute { forward(answer) } }
-    server.storeBody(request.body) { failure in
+    answer.changed = { answer in server.loop.assumeIsolated().execute { forwardResponse(answer) } }
+    server.storeLargeBody(request.body) { failure in
       if isOver { return }
       if let failure {
         return LabServer.ReplyTarget.local(answer).refuse(500, "the build could not be kept: \(failure)")
@@ -65,7 +65,7 @@ private struct NodeBuildEngine: BuildEngine {
       let number = server.registerRequest(.local(answer), request)
       id = number
       server.pendingChanges[number] = server.rewinder?.record(request, isFromBuildKit: true)
-      server.submit(.request(number, node: node, request))
+      server.submitInput(.request(number, node: node, request))
     }
     return {
       if let id, !isOver, !answer.isWhole { server.hangUp(id) }

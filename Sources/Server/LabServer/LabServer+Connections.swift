@@ -16,13 +16,13 @@ extension LabServer: HTTPService {
       return
     }
     consultRealEngine(about: request, from: connection, on: node) { [self] in
-      dispatch(request, from: connection, to: node)
+      submitEngineRequest(request, from: connection, to: node)
     }
   }
 
-  private func dispatch(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
+  private func submitEngineRequest(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
     if handleBuildKitRequest(request, from: connection, on: node) { return }
-    storeBody(request.body) { [self] failure in
+    storeLargeBody(request.body) { [self] failure in
       guard connection.isWaiting else { return }  // The client has disconnected meanwhile.
       // A rewind may have taken the machine away under an open connection.
       if node >= machines.count { return connection.closeImmediately() }
@@ -34,7 +34,7 @@ extension LabServer: HTTPService {
       let id = registerRequest(.connection(connection), request)
       connection.request = id
       pendingChanges[id] = change
-      submit(.request(id, node: node, request))
+      submitInput(.request(id, node: node, request))
     }
   }
 
@@ -46,19 +46,19 @@ extension LabServer: HTTPService {
     let isForNode = node != laptop
     if isForNode, !(request.target.prefix { $0 != "?" }).hasSuffix("/create") { return }
     let looking = isForNode ? EngineRequest("POST", "/start", headers: request.headers) : request
-    for showing in laptopFiles.requests(before: looking, binds: world.mountedPaths) {
-      submit(.request(registerRequest(.local(LocalResponse()), showing), node: laptop, showing))
+    for showing in laptopFiles.uploadRequests(before: looking, binds: world.mountedPaths) {
+      submitInput(.request(registerRequest(.local(LocalResponseCollector()), showing), node: laptop, showing))
     }
   }
 
   /// Writes a large body to disk on another thread, then calls the completion handler. Other requests are not blocked,
   /// and may overtake this one.
-  func storeBody(_ body: [UInt8], then resume: @escaping (LabError?) -> Void) {
+  func storeLargeBody(_ body: [UInt8], then resume: @escaping (LabError?) -> Void) {
     guard let store, body.count >= StoredBody.minimumSize, store.hasRoom(for: body.count) else { return resume(nil) }
     StoredBody.store(body, in: store.bodies.folder, for: loop).assumeIsolated().whenComplete { result in
       switch result {
       case .success(let stored):
-        store.bodies.adopt(stored)
+        store.bodies.registerStoredBlob(stored)
         resume(nil)
       case .failure(let error): resume(error as? LabError ?? .refused("\(error)"))
       }
@@ -67,22 +67,22 @@ extension LabServer: HTTPService {
 
   package func received(_ bytes: [UInt8], from connection: HTTPConnection) {
     connection.receiver?.receive(bytes)
-    if let id = connection.request { submit(.bytes(id, bytes)) }
+    if let id = connection.request { submitInput(.bytes(id, bytes)) }
   }
 
   package func clientClosedWriting(_ connection: HTTPConnection) {
     connection.receiver?.close()
-    if let id = connection.request { submit(.closeWriting(id)) }
+    if let id = connection.request { submitInput(.closeWriting(id)) }
   }
 
   package func clientDisconnected(_ connection: HTTPConnection) {
     connection.receiver.take()?.close()
     waiting.removeAll { $0.connection === connection }
-    if jump?.connection === connection { endJump() }  // ^C ends an `advance` where it has got to.
+    if jump?.connection === connection { endClockAdvance() }  // ^C ends an `advance` where it has got to.
     guard let id = connection.request else { return }
     connection.request = nil
-    forget(id)
-    submit(.hangUp(id))
+    unregisterRequest(id)
+    submitInput(.hangUp(id))
   }
 
   package func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) { slowReaderCount += isBehind ? 1 : -1 }

@@ -32,96 +32,96 @@ extension LabServer: DashboardHost {
   package var isPaused: Bool { pace.isPaused }
 
   package func handleControlRequest(_ request: EngineRequest, _ connection: HTTPConnection) {
-    pump()  // Catch up, so that the response is current.
+    processPendingWork()  // Catch up, so that the response is current.
     rewinder?.recordProgressFile()
     let body = (try? JSON.parse(request.body)) ?? .null
     let path = request.target.split(separator: "?").first.map(String.init) ?? "/"
     switch (request.method, path) {
-    case ("GET", "/status"): answer(connection, statusJSON)
-    case ("GET", "/unmodelled"): answer(connection, json { $0.field("notModelled", world.unmodelled()) })
-    case ("GET", "/clock"): answer(connection, clockAndWaitsJSON)
-    case ("GET", "/ports"): answer(connection, portsJSON)
-    case ("GET", "/links"): answer(connection, linksJSON)
-    case ("GET", "/trace"): answer(connection, traceJSON)
-    case ("POST", "/clock/pause"): pause(connection)
-    case ("POST", "/clock/resume"): resume(connection)
-    case ("POST", "/clock/speed"): setSpeed(body["speed"].double, connection)
-    case ("POST", "/clock/advance"): advance(body["for"].string, connection)
-    case ("POST", "/clock/step"): step(body["events"].int ?? 1, connection)
-    case ("POST", "/clock/rewind"): rewind(body, connection)
-    case ("POST", "/save"): save(body, connection)
-    case ("GET", "/scene"): scene(connection)
-    case ("GET", "/specs"): specs(connection)
-    case ("POST", "/explain"): explain(body["name"].string ?? "", connection)
-    case ("POST", "/wait"): wait(body["for"].string, connection)
-    case ("GET", "/chaos"): answer(connection, faultsJSON)
-    case ("POST", "/chaos"): chaos(body["words"].array?.compactMap(\.string) ?? [], connection)
-    case ("POST", "/run"): run(body, connection)
+    case ("GET", "/status"): sendJSONResponse(connection, statusJSON)
+    case ("GET", "/unmodelled"): sendJSONResponse(connection, encodeJSONObject { $0.field("notModelled", world.unmodelledSettings()) })
+    case ("GET", "/clock"): sendJSONResponse(connection, clockAndWaitsJSON)
+    case ("GET", "/ports"): sendJSONResponse(connection, portsJSON)
+    case ("GET", "/links"): sendJSONResponse(connection, linksJSON)
+    case ("GET", "/trace"): sendJSONResponse(connection, traceJSON)
+    case ("POST", "/clock/pause"): pauseClock(connection)
+    case ("POST", "/clock/resume"): resumeClock(connection)
+    case ("POST", "/clock/speed"): setClockSpeed(body["speed"].double, connection)
+    case ("POST", "/clock/advance"): advanceClock(body["for"].string, connection)
+    case ("POST", "/clock/step"): stepClock(body["events"].int ?? 1, connection)
+    case ("POST", "/clock/rewind"): handleRewindRequest(body, connection)
+    case ("POST", "/save"): handleSaveRequest(body, connection)
+    case ("GET", "/scene"): handleSceneRequest(connection)
+    case ("GET", "/specs"): handleSpecsRequest(connection)
+    case ("POST", "/explain"): handleExplainRequest(body["name"].string ?? "", connection)
+    case ("POST", "/wait"): handleWaitRequest(body["for"].string, connection)
+    case ("GET", "/chaos"): sendJSONResponse(connection, faultsJSON)
+    case ("POST", "/chaos"): handleChaosRequest(body["words"].array?.compactMap(\.string) ?? [], connection)
+    case ("POST", "/run"): handleRunRequest(body, connection)
     case ("GET", "/files"), ("POST", "/files"): handleFilesRequest(request, connection)
     case ("POST", "/tls"): openTLSPort(body["node"].string ?? "", connection)
     case ("POST", "/stop"):
-      answer(connection, [0x7B, 0x7D, 0x0A])
+      sendJSONResponse(connection, [0x7B, 0x7D, 0x0A])
       end()
-    default: refuse(connection, 404, "page not found")
+    default: sendErrorResponse(connection, 404, "page not found")
     }
   }
 
   /// Sends a 200 response with a JSON body.
-  package func answer(_ connection: HTTPConnection, _ body: [UInt8]) {
+  package func sendJSONResponse(_ connection: HTTPConnection, _ body: [UInt8]) {
     connection.sendResponse(
       EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/json")]), body)
   }
 
-  package func refuse(_ connection: HTTPConnection, _ status: Int, _ message: String) {
+  package func sendErrorResponse(_ connection: HTTPConnection, _ status: Int, _ message: String) {
     connection.sendErrorAndClose(status, message)
   }
 
   // MARK: Status
 
   /// The virtual clock's time, speed and pause state, encoded as JSON.
-  var clockJSON: [UInt8] { json { clockFields(&$0) } }
+  var clockJSON: [UInt8] { encodeJSONObject { writeClockFields(&$0) } }
 
   private var clockAndWaitsJSON: [UInt8] {
-    json {
-      clockFields(&$0)
+    encodeJSONObject {
+      writeClockFields(&$0)
       $0.field("waitingRequests", waitingRequestCount)
     }
   }
 
   private var statusJSON: [UInt8] {
     logInvariantViolations()
-    return json {
+    return encodeJSONObject {
       $0.field("name", plan.name)
       $0.field("pid", Int(CurrentProcess.pid))
       $0.field("build", BuildInfo.identity)
       $0.field("seed", String(plan.seed))
       $0.field("upFor", Duration.milliseconds((clock.monotonic() - startedAt) / 1_000_000).description)
-      clockFields(&$0)
+      writeClockFields(&$0)
       if let address = dashboard?.address { $0.field("dashboard", address.url) }
       $0.field("heldUp", hasSlowReaders)
       $0.field("bugs") { $0.array(bugs) { $0.string($1) } }
-      $0.field("trace", TraceText.hex(world.traceHash()))
-      nodeFields(&$0)
+      $0.field("trace", TraceHashFormatter.hexString(world.traceHash()))
+      writeNodeFields(&$0)
     }
   }
 
   private var portsJSON: [UInt8] {
     ports?.refresh()
-    return json {
+    return encodeJSONObject {
       if let proxy = ports?.proxy { $0.field("proxy", proxy) }
-      nodeFields(&$0, withPorts: true)
+      writeNodeFields(&$0, withPorts: true)
     }
   }
 
   private var linksJSON: [UInt8] {
-    json {
+    encodeJSONObject {
       $0.field("links") {
         $0.array(ports?.firstHolders ?? []) { writer, entry in
           writer.object {
             $0.field("port", Int(entry.port.number))
             $0.field("node", machines[entry.port.node].name)
             if let place = entry.place { $0.field("answersOn", place) }
-            if let name = world.destination(entry.port) { $0.field("leadsTo", name) }
+            if let name = world.destinationName(entry.port) { $0.field("leadsTo", name) }
           }
         }
       }
@@ -130,22 +130,22 @@ extension LabServer: DashboardHost {
 
   /// The active faults as table rows, after a header row.
   private var faultsJSON: [UInt8] {
-    json {
+    encodeJSONObject {
       $0.field("rows") {
-        $0.array(world.faults()) { writer, row in writer.array(row) { $0.string($1) } }
+        $0.array(world.activeFaultRows()) { writer, row in writer.array(row) { $0.string($1) } }
       }
     }
   }
 
   private var traceJSON: [UInt8] {
-    json {
-      $0.field("hash", TraceText.hex(world.traceHash()))
+    encodeJSONObject {
+      $0.field("hash", TraceHashFormatter.hexString(world.traceHash()))
       $0.field("seed", String(plan.seed))
       $0.field("now", world.now().description)
     }
   }
 
-  func clockFields(_ writer: inout JSONWriter) {
+  func writeClockFields(_ writer: inout JSONWriter) {
     writer.field("now", world.now().description)
     writer.field("date", epoch.date(world.now()).rfc3339)
     writer.field("speed", pace.speed)
@@ -155,7 +155,7 @@ extension LabServer: DashboardHost {
     if let next = world.nextEventAt() { writer.field("nextEvent", next.description) }
   }
 
-  private func nodeFields(_ writer: inout JSONWriter, withPorts: Bool = false) {
+  private func writeNodeFields(_ writer: inout JSONWriter, withPorts: Bool = false) {
     writer.field("nodes") {
       $0.array(machines.indices.filter { machines[$0].exists && !machines[$0].isLaptop }) { writer, index in
         writer.object {
@@ -167,27 +167,27 @@ extension LabServer: DashboardHost {
             if !endpoint.tls.isEmpty { $0.field("tls", endpoint.tls) }
           }
           $0.field("up", world.isUp(index))
-          if !world.isUp(index), world.isOn(index) { $0.field("engineStopped", true) }
-          if withPorts { portFields(of: index, &$0) }
+          if !world.isUp(index), world.isPoweredOn(index) { $0.field("engineStopped", true) }
+          if withPorts { writePortFields(of: index, &$0) }
         }
       }
     }
   }
 
-  private func portFields(of node: Int, _ writer: inout JSONWriter) {
+  private func writePortFields(of node: Int, _ writer: inout JSONWriter) {
     writer.field("ports") {
       $0.array(ports?.listeningAddresses(of: node) ?? []) { writer, entry in
         writer.object {
           $0.field("port", Int(entry.port.number))
           $0.field("protocol", entry.port.isUDP ? "udp" : "tcp")
           $0.field("answersOn", entry.places)
-          if let name = world.destination(entry.port) { $0.field("leadsTo", name) }
+          if let name = world.destinationName(entry.port) { $0.field("leadsTo", name) }
         }
       }
     }
   }
 
-  package func json(_ fields: (inout JSONWriter) -> Void) -> [UInt8] {
+  package func encodeJSONObject(_ fields: (inout JSONWriter) -> Void) -> [UInt8] {
     var writer = JSONWriter()
     writer.object(fields)
     return writer.bytes + [0x0A]
@@ -195,11 +195,11 @@ extension LabServer: DashboardHost {
 
   /// Opens a node's TLS port and responds with its address.
   private func openTLSPort(_ name: String, _ connection: HTTPConnection) {
-    guard let node = machine(named: name), let endpoints, !machines[node].isLaptop else {
-      return refuse(connection, 404, "the lab has no node \(name)")
+    guard let node = machineIndex(named: name), let endpoints, !machines[node].isLaptop else {
+      return sendErrorResponse(connection, 404, "the lab has no node \(name)")
     }
-    let answer = { [self] in self.answer(connection, json { $0.field("tls", endpoints.nodeEndpoints[node].tls) }) }
-    guard let binding = endpoints.openTLSPort(node, machines[node], plan) else { return onceListening(answer) }
+    let answer = { [self] in self.sendJSONResponse(connection, encodeJSONObject { $0.field("tls", endpoints.nodeEndpoints[node].tls) }) }
+    guard let binding = endpoints.openTLSPort(node, machines[node], plan) else { return afterListenersOpen(answer) }
     binding.assumeIsolated().whenComplete { _ in answer() }
   }
 
@@ -207,49 +207,49 @@ extension LabServer: DashboardHost {
 
   /// Persists the lab, then responds with the clock's state, so that the response survives a crash.
   func persistAndAnswer(_ connection: HTTPConnection) {
-    if let failure = persist(synced: true) { return refuse(connection, 500, "the clock is set, but \(failure)") }
+    if let failure = persistState(synced: true) { return sendErrorResponse(connection, 500, "the clock is set, but \(failure)") }
     ports?.refresh()
-    answer(connection, clockJSON)
+    sendJSONResponse(connection, clockJSON)
   }
 
-  private func pause(_ connection: HTTPConnection) {
-    endJump()
+  private func pauseClock(_ connection: HTTPConnection) {
+    endClockAdvance()
     pace.pause(at: world.now(), clock)
     forwardRealActions()
     persistAndAnswer(connection)
   }
 
-  private func resume(_ connection: HTTPConnection) {
+  private func resumeClock(_ connection: HTTPConnection) {
     pace.resume(at: world.now(), clock)
-    pump()
+    processPendingWork()
     persistAndAnswer(connection)
   }
 
-  private func setSpeed(_ speed: Double?, _ connection: HTTPConnection) {
+  private func setClockSpeed(_ speed: Double?, _ connection: HTTPConnection) {
     guard let speed, ClockLimits.speeds.contains(speed) else {
-      return refuse(connection, 400, "a speed is a number from 0.001 to 1000000")
+      return sendErrorResponse(connection, 400, "a speed is a number from 0.001 to 1000000")
     }
     if speed != 1, refuseIfContainersAreReal("run at another speed", connection) { return }
     pace.setSpeed(speed, at: world.now(), clock)
-    pump()
+    processPendingWork()
     persistAndAnswer(connection)
   }
 
-  private func advance(_ duration: String?, _ connection: HTTPConnection) {
+  private func advanceClock(_ duration: String?, _ connection: HTTPConnection) {
     guard let duration = duration.flatMap(Duration.init(parsing:)), duration >= .zero else {
-      return refuse(connection, 400, "an advance takes a span of time: 30s, 5m, 2h45m, 3d")
+      return sendErrorResponse(connection, 400, "an advance takes a span of time: 30s, 5m, 2h45m, 3d")
     }
     if world.now() + duration > .zero + InputLimits.virtualTime {
-      return refuse(connection, 400, ClockLimits.tooFar)
+      return sendErrorResponse(connection, 400, ClockLimits.tooFar)
     }
     if refuseIfContainersAreReal("jump ahead", connection) { return }
-    if jump != nil { return refuse(connection, 409, "the clock is advancing already") }
+    if jump != nil { return sendErrorResponse(connection, 409, "the clock is advancing already") }
     jump = ClockAdvance(from: world.now(), target: world.now() + duration, connection: connection)
-    pump()
+    processPendingWork()
   }
 
-  private func step(_ events: Int64, _ connection: HTTPConnection) {
-    guard ClockLimits.steps.contains(events) else { return refuse(connection, 400, "a step takes 1 to 1000000 events") }
+  private func stepClock(_ events: Int64, _ connection: HTTPConnection) {
+    guard ClockLimits.steps.contains(events) else { return sendErrorResponse(connection, 400, "a step takes 1 to 1000000 events") }
     if refuseIfContainersAreReal("go event by event", connection) { return }
     if !pace.isPaused { pace.pause(at: world.now(), clock) }
     for _ in 0..<events {
@@ -260,39 +260,39 @@ extension LabServer: DashboardHost {
       }
     }
     pace.pause(at: world.now(), clock)
-    pump()
+    processPendingWork()
     persistAndAnswer(connection)
   }
 
-  private func wait(_ duration: String?, _ connection: HTTPConnection) {
+  private func handleWaitRequest(_ duration: String?, _ connection: HTTPConnection) {
     guard let duration = duration.flatMap(Duration.init(parsing:)), duration >= .zero else {
-      return refuse(connection, 400, "a wait takes a span of time: 500ms, 5s, 2m")
+      return sendErrorResponse(connection, 400, "a wait takes a span of time: 500ms, 5s, 2m")
     }
     if pace.isPaused {
-      return refuse(connection, 409, ClockLimits.waitWhilePaused)
+      return sendErrorResponse(connection, 409, ClockLimits.waitWhilePaused)
     }
     waiting.append((world.now() + duration, connection))
-    pump()
+    processPendingWork()
   }
 
   // MARK: Faults
 
-  private func chaos(_ words: [String], _ connection: HTTPConnection) {
+  private func handleChaosRequest(_ words: [String], _ connection: HTTPConnection) {
     let outcome: FaultOutcome
-    switch inject(words) {
-    case .misspoken(let reason): return refuse(connection, 400, reason)
-    case .impossible(let reason): return refuse(connection, 409, reason)
+    switch injectFault(words) {
+    case .misspoken(let reason): return sendErrorResponse(connection, 400, reason)
+    case .impossible(let reason): return sendErrorResponse(connection, 409, reason)
     case .possible(let judged): outcome = judged
     }
-    if let failure = persist(synced: true) {
-      return refuse(connection, 500, "it is done, but cannot be kept: \(failure)")
+    if let failure = persistState(synced: true) {
+      return sendErrorResponse(connection, 500, "it is done, but cannot be kept: \(failure)")
     }
     ports?.refresh()
-    onceListening { [self] in
-      answer(
+    afterListenersOpen { [self] in
+      sendJSONResponse(
         connection,
-        json {
-          clockFields(&$0)
+        encodeJSONObject {
+          writeClockFields(&$0)
           $0.field("moot", outcome.isMoot)
           if let reason = outcome.reason { $0.field("reason", reason) }
         })
@@ -301,9 +301,9 @@ extension LabServer: DashboardHost {
 }
 
 /// Formats a trace hash for display.
-public enum TraceText {
+public enum TraceHashFormatter {
   /// Returns the hash as 16 hexadecimal digits.
-  public static func hex(_ hash: UInt64) -> String {
+  public static func hexString(_ hash: UInt64) -> String {
     let digits = String(hash, radix: 16)
     return String(repeating: "0", count: 16 - digits.count) + digits
   }

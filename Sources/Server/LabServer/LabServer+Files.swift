@@ -10,11 +10,11 @@ extension LabServer {
   /// Responds to GET with a node's files, or with 304 if the client's copy is current. Applies a POST's file changes.
   func handleFilesRequest(_ request: EngineRequest, _ connection: HTTPConnection) {
     let name = request.header("Swarmlab-Node") ?? ""
-    guard let node = machine(named: name), !machines[node].isLaptop else {
-      return refuse(connection, 404, "the lab has no node \(name)")
+    guard let node = machineIndex(named: name), !machines[node].isLaptop else {
+      return sendErrorResponse(connection, 404, "the lab has no node \(name)")
     }
     if request.method == "POST" { return applyFileChanges(node, by: request.body, connection) }
-    let shown = world.files(node)
+    let shown = world.nodeFiles(node)
     let known = sentFiles[node].flatMap { $0.files.isCopy(of: shown) ? $0.mark : nil }
     if known != nil, known == request.header("If-None-Match") {
       return connection.sendResponse(EngineResponse(status: 304), [])
@@ -26,11 +26,11 @@ extension LabServer {
 
   private func applyFileChanges(_ node: Int, by body: [UInt8], _ connection: HTTPConnection) {
     guard let changes = FileChanges(archived: body) else {
-      return refuse(connection, 400, "these are no changes of files")
+      return sendErrorResponse(connection, 400, "these are no changes of files")
     }
     rewinder?.record(change: "a change of files on \(machines[node].name)")
-    acceptNow(.files(node: node, changes))
-    if let error = persist(synced: true) { return refuse(connection, 500, "the files are changed, but \(error)") }
-    answer(connection, json { _ in })
+    applyInputImmediately(.files(node: node, changes))
+    if let error = persistState(synced: true) { return sendErrorResponse(connection, 500, "the files are changed, but \(error)") }
+    sendJSONResponse(connection, encodeJSONObject { _ in })
   }
 }

@@ -16,87 +16,87 @@ extension LabServer {
   /// Starts taking snapshots for rewinds, unless the lab has real containers, which cannot be rewound.
   func enableRewind(in folder: LabFolder) {
     guard real == nil, let store else { return }
-    acceptAll()
+    applyPendingInputs()
     rewinder = Rewinder(store, world, folder) { [unowned self] in Array(replies.keys) }
   }
 
-  func rewind(_ body: JSON, _ connection: HTTPConnection) {
-    guard let rewinder = idleRewinder("go back", connection) else { return }
+  func handleRewindRequest(_ body: JSON, _ connection: HTTPConnection) {
+    guard let rewinder = prepareRewinder("go back", connection) else { return }
     let outcome: Rewinder.Outcome
     let before = world.now()
     do throws(LabError) {
       let target: Rewinder.Target =
         if body["undo"].bool == true {
           .undo
-        } else if let duration = try Self.duration(body["by"]) {
+        } else if let duration = try Self.parseDuration(body["by"]) {
           .instant(before - duration)
         } else {
-          try Self.duration(body["to"]).map { .instant(.zero + $0) } ?? .beforeLastCommand
+          try Self.parseDuration(body["to"]).map { .instant(.zero + $0) } ?? .beforeLastCommand
         }
       outcome = try rewinder.rewind(to: target)
-    } catch { return refuse(connection, error) }
-    pace.anchor(at: world.now(), clock)
+    } catch { return sendErrorResponse(connection, error) }
+    pace.resetAnchor(at: world.now(), clock)
     laptopFiles.forgetUploads()
     buildKits = [:]
     syncMachinesAfterRewind()
     ports?.refreshAll()
     abortOpenRequests()
     // The clients that were connected at that instant no longer exist.
-    for id in outcome.reached.openRequests { acceptNow(.hangUp(id)) }
+    for id in outcome.reached.openRequests { applyInputImmediately(.hangUp(id)) }
     dashboard?.restartFeed()
     let warning = outcome.historyError.map(Self.historyWarning)
     if let warning { log(warning) }
-    let fields = json {
-      clockFields(&$0)
+    let fields = encodeJSONObject {
+      writeClockFields(&$0)
       $0.field("from", before.description)
       if let undone = outcome.undone { $0.field("undone", undone) }
       if let warning { $0.field("warning", warning) }
     }
-    pump()
-    onceListening { [self] in answer(connection, fields) }
+    processPendingWork()
+    afterListenersOpen { [self] in sendJSONResponse(connection, fields) }
   }
 
-  func save(_ body: JSON, _ connection: HTTPConnection) {
-    guard let rewinder = idleRewinder("be copied", connection) else { return }
+  func handleSaveRequest(_ body: JSON, _ connection: HTTPConnection) {
+    guard let rewinder = prepareRewinder("be copied", connection) else { return }
     do throws(LabError) {
       // This brings the pace and the history's cost up to date. A failure is logged, and the copy is made from memory.
-      persist(synced: false)
-      let saved = try SavedLab.pack(rewinder, at: Self.duration(body["at"]).map { .zero + $0 }, plan: plan)
+      persistState(synced: false)
+      let saved = try SavedLab.pack(rewinder, at: Self.parseDuration(body["at"]).map { .zero + $0 }, plan: plan)
       let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(saved.instant)")]
       connection.sendResponse(EngineResponse(status: 200, headers: headers), saved.file)
-    } catch { refuse(connection, error) }
+    } catch { sendErrorResponse(connection, error) }
   }
 
-  func scene(_ connection: HTTPConnection) {
+  func handleSceneRequest(_ connection: HTTPConnection) {
     let world = world.simulation.world
-    answer(connection, Array(TimelineRecorder(world).fullFrame(at: world.now).json.text.utf8))
+    sendJSONResponse(connection, Array(TimelineRecorder(world).fullFrame(at: world.now).json.text.utf8))
   }
 
-  func specs(_ connection: HTTPConnection) {
+  func handleSpecsRequest(_ connection: HTTPConnection) {
     let world = world.simulation.world
-    answer(connection, Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjects)).text.utf8))
+    sendJSONResponse(connection, Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjects)).text.utf8))
   }
 
-  func explain(_ name: String, _ connection: HTTPConnection) {
+  func handleExplainRequest(_ name: String, _ connection: HTTPConnection) {
     do throws(UnknownSubjectError) {
-      answer(connection, Array(try Explanation(of: name, in: world.simulation).json.text.utf8))
-    } catch { refuse(connection, 404, error.message) }
+      sendJSONResponse(connection, Array(try Explanation(of: name, in: world.simulation).json.text.utf8))
+    } catch { sendErrorResponse(connection, 404, error.message) }
   }
 
   /// Drains pending inputs and returns the rewinder. Rejects the request and returns nil if there is no rewinder or the
   /// clock is advancing.
-  private func idleRewinder(_ request: String, _ connection: HTTPConnection) -> Rewinder? {
+  private func prepareRewinder(_ request: String, _ connection: HTTPConnection) -> Rewinder? {
     if refuseIfContainersAreReal(request, connection) { return nil }
     guard let rewinder else {
-      refuse(connection, 409, "this lab keeps no history, so it cannot \(request)")
+      sendErrorResponse(connection, 409, "this lab keeps no history, so it cannot \(request)")
       return nil
     }
     if jump != nil {
-      refuse(connection, 409, "the clock is advancing: wait for that, or end it with `swarmlab clock pause`")
+      sendErrorResponse(connection, 409, "the clock is advancing: wait for that, or end it with `swarmlab clock pause`")
       return nil
     }
-    acceptAll()
-    deliver()
+    applyPendingInputs()
+    deliverOutputs()
     return rewinder
   }
 
@@ -108,7 +108,7 @@ extension LabServer {
       + "and after a kill its nodes start from their disks."
   }
 
-  private static func duration(_ value: JSON) throws(LabError) -> Duration? {
+  private static func parseDuration(_ value: JSON) throws(LabError) -> Duration? {
     if value == .null { return nil }
     guard let duration = value.string.flatMap(Duration.init(parsing:)), duration >= .zero else {
       throw .malformed("\(value.text) is no span of time: write \"500ms\", \"30s\" or \"5m\"")
@@ -116,9 +116,9 @@ extension LabServer {
     return duration
   }
 
-  private func refuse(_ connection: HTTPConnection, _ error: LabError) {
-    if case .malformed = error { return refuse(connection, 400, error.description) }
-    refuse(connection, 409, error.description)
+  private func sendErrorResponse(_ connection: HTTPConnection, _ error: LabError) {
+    if case .malformed = error { return sendErrorResponse(connection, 400, error.description) }
+    sendErrorResponse(connection, 409, error.description)
   }
 
   /// Aborts all open requests and waits, which belong to the world that the rewind replaced.
@@ -128,8 +128,8 @@ extension LabServer {
     let reason = "the lab was rewound"
     waiting = []
     pausedClients = [:]
-    for id in open.keys { forget(id) }
-    for sleeper in sleepers { refuse(sleeper.connection, 409, reason) }
+    for id in open.keys { unregisterRequest(id) }
+    for sleeper in sleepers { sendErrorResponse(sleeper.connection, 409, reason) }
     for reply in open.values { reply.abort(reason) }
   }
 }

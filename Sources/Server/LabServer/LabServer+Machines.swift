@@ -3,21 +3,21 @@ import PortProxy
 
 extension LabServer {
   /// Returns the index of the machine with this name, or nil if there is none.
-  func machine(named name: String) -> Int? {
+  func machineIndex(named name: String) -> Int? {
     machines.firstIndex { $0.exists && !$0.isLaptop && $0.name == name }
       ?? machines.firstIndex { $0.isLaptop && $0.name == name }
   }
 
   /// Opens listeners for added machines and closes those of removed machines.
   func syncMachines() {
-    let mark = world.machinesMark()
+    let mark = world.machinesRevision()
     if mark == machinesMark { return }
     machinesMark = mark
     let known = world.machines()
     for (number, machine) in known.enumerated().dropFirst(machines.count) {
       // Removed machines get an entry too, so that array indices stay equal to node indices.
-      endpoints?.add(machine.name, number: number, plan)
-      ports?.add(plan.loopback(of: number), number: number)
+      endpoints?.addMachine(machine.name, number: number, plan)
+      ports?.addMachine(plan.loopbackAddress(of: number), number: number)
       if machine.exists { _ = endpoints?.openTLSPort(number, machine, plan) }
     }
     if known.count > plan.nodes.count { machines = known }
@@ -27,7 +27,7 @@ extension LabServer {
   /// Updates the listeners after a rewind, when the world may have fewer machines or others at the same indices.
   func syncMachinesAfterRewind() {
     let same = max(plan.machines.count, zip(machines, world.machines()).prefix { $0.name == $1.name }.count)
-    for number in machines.indices.dropFirst(same) { _ = endpoints?.set(number, isOpen: false) }
+    for number in machines.indices.dropFirst(same) { _ = endpoints?.setListeners(number, isOpen: false) }
     machines = plan.machines + machines.prefix(same).dropFirst(plan.machines.count)
     machinesMark = -1
     syncMachines()

@@ -2,21 +2,21 @@ import EngineTypes
 import LabStore
 import PortProxy
 
-extension LabServer: PortHost {
+extension LabServer: PortForwardingHost {
   package func connect(_ caller: any PortClient, to port: LabPort) -> RequestID {
     let id = registerRequest(.caller(caller))
-    enqueue(.connect(id, port))
+    enqueueInput(.connect(id, port))
     return id
   }
 
-  package func sendBytes(_ bytes: [UInt8], for id: RequestID) { enqueue(.bytes(id, bytes)) }
+  package func sendBytes(_ bytes: [UInt8], for id: RequestID) { enqueueInput(.bytes(id, bytes)) }
 
-  package func closeWriting(_ id: RequestID) { enqueue(.closeWriting(id)) }
+  package func closeWriting(_ id: RequestID) { enqueueInput(.closeWriting(id)) }
 
   package func hangUp(_ id: RequestID) {
-    forget(id)
+    unregisterRequest(id)
     pausedClients[id] = nil
-    enqueue(.hangUp(id))
+    enqueueInput(.hangUp(id))
   }
 
   package func waitForDelivery(_ caller: any PortClient, _ id: RequestID) { pausedClients[id] = caller }

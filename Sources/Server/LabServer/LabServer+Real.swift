@@ -10,13 +10,13 @@ import RealContainers
 /// inputs.
 extension LabServer {
   /// Starts the runtime that runs the lab's containers on a real Docker engine.
-  package func open(_ engine: RealEngine) {
+  package func startRealRuntime(_ engine: RealEngineClient) {
     let server = NIOLoopBound(self, eventLoop: loop)
     let labSockets = (try? LabFolders.current())?.socketFolders ?? []
-    real = RealRuntime(engine, build: BuildInfo.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) })
+    real = RealContainerRuntime(engine, build: BuildInfo.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) })
     {
       [loop] node, report in
-      loop.execute { server.value.enqueue(.real(node: node, report)) }
+      loop.execute { server.value.enqueueInput(.real(node: node, report)) }
     }
     real?.syncImages(dated: epoch) {}
   }
@@ -28,7 +28,7 @@ extension LabServer {
     let mark = world.realNodesVersion &* 2 &+ (pace.isPaused ? 1 : 0)
     if mark != realMark || actions.contains(where: { if case .start = $0.order { true } else { false } }) {
       realMark = mark
-      real.updateNodes(world.realNodes(isPaused: pace.isPaused))
+      real.updateNodes(world.realNodeSnapshots(isPaused: pace.isPaused))
     }
     for (node, order) in actions { real.submit(order, of: node) }
   }
@@ -37,18 +37,18 @@ extension LabServer {
   func consultRealEngine(
     about request: EngineRequest, from connection: HTTPConnection, on node: Int, or resume: @escaping () -> Void
   ) {
-    guard let real, world.realVerdict(on: request, to: node) != nil else { return resume() }
+    guard let real, world.realEngineRouting(on: request, to: node) != nil else { return resume() }
     let decide = NIOLoopBound(
       { [self] in
-        pump()  // Accepts the images that were just reported.
-        applyVerdict(
-          world.realVerdict(on: request, to: node) ?? .simulate, by: real, for: connection, on: node, or: resume)
+        processPendingWork()  // Accepts the images that were just reported.
+        applyRequestRouting(
+          world.realEngineRouting(on: request, to: node) ?? .simulate, by: real, for: connection, on: node, or: resume)
       }, eventLoop: loop)
     real.syncImages(dated: epoch) { [loop] in loop.execute { decide.value() } }
   }
 
-  private func applyVerdict(
-    _ verdict: RealRequest.Verdict, by real: RealRuntime, for connection: HTTPConnection, on node: Int,
+  private func applyRequestRouting(
+    _ verdict: RealEngineRequest.RequestRouting, by real: RealContainerRuntime, for connection: HTTPConnection, on node: Int,
     or resume: @escaping () -> Void
   ) {
     guard connection.isWaiting else { return }
@@ -57,19 +57,19 @@ extension LabServer {
     case .simulate: resume()
     case .hold(let image):
       let resume = NIOLoopBound(resume, eventLoop: loop)
-      real.hold(image) { [loop] in loop.execute { resume.value() } }
+      real.pinImage(image) { [loop] in loop.execute { resume.value() } }
     case .pass(let passed):
       let (input, passage) = AsyncStream<[UInt8]>.makeStream()
       connection.receiver = ({ passage.yield($0) }, { passage.finish() })
       let connection = NIOLoopBound(connection, eventLoop: loop)
-      real.forward(passed, of: node, input: input) { [loop] piece in loop.submit { connection.value.relay(piece) } }
+      real.forward(passed, of: node, input: input) { [loop] piece in loop.submit { connection.value.relayResponsePart(piece) } }
     }
   }
 
   /// Rejects a clock operation if the lab has real containers. Returns whether it rejected the request.
   func refuseIfContainersAreReal(_ request: String, _ connection: HTTPConnection) -> Bool {
     if real == nil { return false }
-    refuse(
+    sendErrorResponse(
       connection, 409,
       "real containers live in real time, so this lab cannot \(request): use `swarmlab wait` or `swarmlab clock pause`, or a "
         + "lab without --containers")
@@ -79,7 +79,7 @@ extension LabServer {
 
 extension HTTPConnection {
   /// Writes part of the real engine's response. Returns false if the client has disconnected.
-  fileprivate func relay(_ piece: RealRequest.ResponsePart) -> Bool {
+  fileprivate func relayResponsePart(_ piece: RealEngineRequest.ResponsePart) -> Bool {
     if receiver == nil { return false }
     switch piece {
     case .head(let head): beginStreaming(head)

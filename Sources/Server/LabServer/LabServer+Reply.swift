@@ -6,9 +6,9 @@ extension LabServer {
   /// The destination of a request's outputs: a client's connection or a receiver in this process.
   enum ReplyTarget {
     case connection(HTTPConnection)
-    case local(LocalResponse)
+    case local(LocalResponseCollector)
     case caller(any PortClient)
-    case command(CommandRun)
+    case command(CommandOutputCollector)
 
     func answer(_ head: EngineResponse, _ body: [UInt8]) {
       switch self {
@@ -32,7 +32,7 @@ extension LabServer {
       }
     }
 
-    func begin(_ head: EngineResponse) {
+    func beginStreaming(_ head: EngineResponse) {
       switch self {
       case .connection(let connection): connection.beginStreaming(head)
       case .local(let answer): answer.response = head
@@ -72,7 +72,7 @@ extension LabServer {
       switch self {
       case .connection(let connection) where connection.isWaiting: connection.sendErrorAndClose(503, reason)
       case .connection, .local: fail(reason)
-      case .caller: drop()
+      case .caller: dropConnection()
       case .command(let run):
         run.write(Array("swarmlab: \(reason)\n".utf8), isError: true)
         run.exit(1)
@@ -80,7 +80,7 @@ extension LabServer {
     }
 
     /// Drops the client's connection because its node is down.
-    func drop() {
+    func dropConnection() {
       switch self {
       case .connection(let connection): connection.closeImmediately()
       case .local(let answer):
@@ -92,26 +92,26 @@ extension LabServer {
     }
 
     /// Delivers a command's output.
-    func write(_ bytes: [UInt8], isError: Bool) {
+    func deliverCommandOutput(_ bytes: [UInt8], isError: Bool) {
       if case .command(let run) = self { run.write(bytes, isError: isError) }
     }
 
     /// Delivers a file that a command saves.
-    func save(_ path: String, _ bytes: [UInt8]) {
+    func deliverSavedFile(_ path: String, _ bytes: [UInt8]) {
       if case .command(let run) = self { run.save(path, bytes) }
     }
 
     /// Delivers a command's exit code.
-    func exit(_ code: Int32) {
+    func deliverExitCode(_ code: Int32) {
       if case .command(let run) = self { run.exit(code) }
     }
   }
 }
 
 /// Collects the response to a request that the server itself made.
-final class LocalResponse {
+final class LocalResponseCollector {
   var response = EngineResponse(status: 0) { didSet { changed(self) } }
   var isWhole = false { didSet { changed(self) } }
   /// Called whenever more of the response arrives.
-  var changed: (LocalResponse) -> Void = { _ in }
+  var changed: (LocalResponseCollector) -> Void = { _ in }
 }

@@ -29,7 +29,7 @@ package final class LabServer {
   /// The current machines, by node index.
   package var machines: [LabMachine]
   var machinesMark = -1
-  private(set) lazy var laptopFiles = LaptopFiles { [unowned self] in log($0) }
+  private(set) lazy var laptopFiles = BindMountUploader { [unowned self] in log($0) }
   /// The nodes' Engine API listeners, or nil until they are bound.
   package var endpoints: NodeListeners?
   /// The BuildKit server of each node, created on first use.
@@ -37,7 +37,7 @@ package final class LabServer {
   /// For each node, the file tree that `GET /files` last returned, with its ETag.
   var sentFiles: [Int: (files: FileTree, mark: String)] = [:]
   /// The runtime that runs containers on a real Docker engine, or nil if all containers are simulated.
-  var real: RealRuntime?
+  var real: RealContainerRuntime?
   var realMark: UInt64?
   /// The lab's published ports on the user's machine, or nil until the listeners are bound.
   package var ports: PublishedPorts?
@@ -58,9 +58,9 @@ package final class LabServer {
   /// Ends the process. It is called after the response to `POST /stop` is sent.
   package var end: () -> Void = {}
 
-  package let world: ServedWorld
+  package let world: ServedSimulation
   let clock: WallClock
-  var pace: Pace
+  var pace: ClockPacer
   /// The `clock advance` that is in progress.
   var jump: ClockAdvance?
   /// The `wait` requests and their target instants, in order of arrival.
@@ -109,7 +109,7 @@ package final class LabServer {
 
   /// Creates a server. `lastRequest` is the highest request number used since the lab's machines booted.
   package init(
-    plan: LabPlan, world: ServedWorld, loop: any EventLoop, clock: WallClock = .system, store: LabStore? = nil,
+    plan: LabPlan, world: ServedSimulation, loop: any EventLoop, clock: WallClock = .system, store: LabStore? = nil,
     lastRequest: UInt64 = 0
   ) {
     self.plan = plan
@@ -120,29 +120,29 @@ package final class LabServer {
     self.store = store
     self.lastRequest = lastRequest
     startedAt = clock.monotonic()
-    pace = Pace(speed: store?.serverState.speed ?? plan.speed, at: world.now(), clock)
+    pace = ClockPacer(speed: store?.serverState.speed ?? plan.speed, at: world.now(), clock)
   }
 
   /// Starts pacing virtual time by the wall clock. Call it after the lab has been formed or restored.
-  package func begin() {
-    pace.anchor(at: world.now(), clock)
+  package func startClock() {
+    pace.resetAnchor(at: world.now(), clock)
     if store?.serverState.isPaused ?? false { pace.pause(at: world.now(), clock) }
     hasBegun = true
-    persist(synced: true)
+    persistState(synced: true)
     syncMachines()
     ports?.refresh()
-    pump()
+    processPendingWork()
   }
 
   /// Closes the listeners of nodes that are down, and reopens those of nodes that are up again.
   func syncListeners() {
     for (node, machine) in machines.enumerated() {
-      opening += endpoints?.set(node, isOpen: machine.exists && world.isUp(node)) ?? []
+      opening += endpoints?.setListeners(node, isOpen: machine.exists && world.isUp(node)) ?? []
     }
   }
 
   /// Calls `body` once all pending listener binds have completed.
-  func onceListening(_ body: @escaping () -> Void) {
+  func afterListenersOpen(_ body: @escaping () -> Void) {
     let all = EventLoopFuture.andAllComplete(opening, on: loop)
     opening = []
     all.assumeIsolated().whenComplete { _ in body() }
@@ -163,24 +163,24 @@ package final class LabServer {
   }
 
   /// The current mapping from virtual instants to calendar dates.
-  var epoch: Epoch { pace.epoch(at: world.now(), clock) }
+  var epoch: Epoch { pace.currentEpoch(at: world.now(), clock) }
 
   // MARK: Inputs
 
   /// Submits an input, which the world accepts after the events that are due before it.
-  package func submit(_ input: JournalInput) {
+  package func submitInput(_ input: JournalInput) {
     inbox.append(input)
-    pump()
+    processPendingWork()
   }
 
   /// Queues an input for the next event loop iteration, so that many clients' inputs share one journal write.
-  func enqueue(_ input: JournalInput) {
+  func enqueueInput(_ input: JournalInput) {
     inbox.append(input)
     if isTurnDue { return }
     isTurnDue = true
     loop.assumeIsolated().execute { [unowned self] in
       isTurnDue = false
-      pump()
+      processPendingWork()
     }
   }
 
@@ -200,35 +200,35 @@ package final class LabServer {
   }
 
   /// Checks a fault and, if it is possible, applies it. No event runs between the two steps.
-  func inject(_ fault: [String]) -> FaultVerdict {
-    acceptAll()
+  func injectFault(_ fault: [String]) -> FaultCheckResult {
+    applyPendingInputs()
     while world.run(until: world.now(), atMost: LabServer.batch) == LabServer.batch {}
     let verdict = world.check(fault: fault)
     if case .possible(let outcome) = verdict {
       if outcome == .effective { rewinder?.record(fault: fault) }
-      acceptNow(.fault(fault))
+      applyInputImmediately(.fault(fault))
     }
-    pump()
+    processPendingWork()
     return verdict
   }
 
   /// Journals and applies an input synchronously, even during a `clock advance`.
-  func acceptNow(_ input: JournalInput) {
+  func applyInputImmediately(_ input: JournalInput) {
     inbox.append(input)
-    acceptAll()
+    applyPendingInputs()
   }
 
-  func acceptAll() {
+  func applyPendingInputs() {
     let inputs = inbox
     inbox = []
     for input in inputs {
       // Remaining events of this instant run before the input, as they do in a replay.
       while world.run(until: world.now(), atMost: LabServer.batch) == LabServer.batch {}
       do throws(LabError) {
-        try store?.record(input)
+        try store?.recordInput(input)
       } catch {
         logStoreError(error)
-        if refuse(input, because: error) { continue }
+        if rejectUnjournaledInput(input, because: error) { continue }
         store?.markJournalGap()
       }
       world.accept(input)
@@ -247,16 +247,16 @@ package final class LabServer {
 
   /// Processes due events and pending inputs for one time slice, and sends the responses. A reentrant call returns
   /// at once, and the call in progress picks up its input.
-  package func pump() {
+  package func processPendingWork() {
     if isPumping { return }
     isPumping = true
     // The time slice keeps the sockets responsive, so it uses the event loop's clock and not the lab's.
     let end = NIODeadline.now() + LabServer.slice
-    var isCaughtUp = runDue(until: end)
+    var isCaughtUp = runDueEvents(until: end)
     // At least once, or a long jump would keep every input waiting.
     while !inbox.isEmpty {
-      acceptAll()
-      isCaughtUp = runDue(until: end)
+      applyPendingInputs()
+      isCaughtUp = runDueEvents(until: end)
       if NIODeadline.now() >= end { break }
     }
     finishTurn()
@@ -265,20 +265,20 @@ package final class LabServer {
   }
 
   private var horizon: Instant {
-    max(world.now(), min(jump?.target ?? pace.due(clock), .zero + InputLimits.virtualTime))
+    max(world.now(), min(jump?.target ?? pace.dueInstant(clock), .zero + InputLimits.virtualTime))
   }
 
   /// Handles due events and delivers their outputs until the slice ends. Returns whether no due event is left.
-  private func runDue(until end: NIODeadline) -> Bool {
+  private func runDueEvents(until end: NIODeadline) -> Bool {
     while true {
       let handled = world.run(until: horizon, atMost: LabServer.batch)
-      deliver()
+      deliverOutputs()
       if handled < LabServer.batch { return true }
       if NIODeadline.now() >= end { return false }
     }
   }
 
-  func deliver() {
+  func deliverOutputs() {
     let outputs = world.drainOutputs()
     syncMachines()
     forwardRealActions()
@@ -322,40 +322,40 @@ package final class LabServer {
     switch output {
     case .answer(let id, let head, let body):
       if let change = pendingChanges[id], change.hadNoEffect(status: head.status, body: body, at: world.now()) {
-        rewinder?.withdraw(change)
+        rewinder?.withdrawChange(change)
       }
-      forget(id)
+      unregisterRequest(id)
       if let failure, head.status < 400 {
         reply.refuse(500, "it is done, but cannot be kept: \(failure)")
       } else {
         reply.answer(head, body.rendered(with: epoch))
       }
-    case .head(_, let head): reply.begin(head)
+    case .head(_, let head): reply.beginStreaming(head)
     case .bytes(_, let bytes): reply.send(bytes.rendered(with: epoch))
     case .end(let id):
-      forget(id)
+      unregisterRequest(id)
       if let failure { reply.fail("it is done, but cannot be kept: \(failure)") } else { reply.end() }
     case .closed(let id):
-      forget(id)
-      reply.drop()
-    case .wrote(_, let stream, let bytes): reply.write(bytes, isError: LabServer.number(of: stream) == 2)
-    case .saved(_, let path, let bytes): reply.save(path, bytes)
+      unregisterRequest(id)
+      reply.dropConnection()
+    case .wrote(_, let stream, let bytes): reply.deliverCommandOutput(bytes, isError: LabServer.fileDescriptor(of: stream) == 2)
+    case .saved(_, let path, let bytes): reply.deliverSavedFile(path, bytes)
     case .exited(let id, let code):
-      forget(id)
-      reply.exit(code)
+      unregisterRequest(id)
+      reply.deliverExitCode(code)
     }
   }
 
   /// Returns a stream's file descriptor number: 1 for stdout, 2 for stderr.
-  private static func number<Stream: RawRepresentable>(of stream: Stream) -> Stream.RawValue { stream.rawValue }
+  private static func fileDescriptor<Stream: RawRepresentable>(of stream: Stream) -> Stream.RawValue { stream.rawValue }
 
   /// Rejects a request that the world has not received.
-  package func refuse(_ id: RequestID, _ status: Int, _ message: String) {
+  package func rejectRequest(_ id: RequestID, _ status: Int, _ message: String) {
     replies[id]?.refuse(status, message)
-    forget(id)
+    unregisterRequest(id)
   }
 
-  func forget(_ id: RequestID) {
+  func unregisterRequest(_ id: RequestID) {
     replies[id] = nil
     changes.remove(id)
     pendingChanges[id] = nil
@@ -365,14 +365,14 @@ package final class LabServer {
   private func finishTurn() {
     let now = world.now()
     if let jump {
-      if now >= jump.target { endJump() }
+      if now >= jump.target { endClockAdvance() }
     } else {
       pace.recordProgress(now, clock)
     }
     let done = waiting.filter { $0.until <= now }
     waiting.removeAll { $0.until <= now }
     if !done.isEmpty { ports?.refresh() }
-    for wait in done { answer(wait.connection, clockJSON) }
+    for wait in done { sendJSONResponse(wait.connection, clockJSON) }
     if !pausedClients.isEmpty { resumePausedClients() }
     ports?.refreshIfDue()
     if inbox.isEmpty { rewinder?.snapshotIfDue() }
@@ -385,7 +385,7 @@ package final class LabServer {
 
   /// Logs each new invariant violation once. A simulator that silently breaks its own rules would mislead its user.
   func logInvariantViolations() {
-    for text in world.violations() where !bugs.contains(text) {
+    for text in world.invariantViolations() where !bugs.contains(text) {
       bugs.append(text)
       logBug(
         "a bug of swarmlab's: an invariant does not hold: \(text). Please report "
@@ -394,10 +394,10 @@ package final class LabServer {
   }
 
   /// Ends the current `clock advance` at the instant that it has reached.
-  func endJump() {
+  func endClockAdvance() {
     guard let jump else { return }
     self.jump = nil
-    pace.anchor(at: world.now(), clock)
+    pace.resetAnchor(at: world.now(), clock)
     persistAndAnswer(jump.connection)
   }
 
@@ -414,20 +414,20 @@ package final class LabServer {
       if pace.isPaused { return }
       if ports?.isScanPending ?? false { delay = min(delay, PublishedPorts.scanInterval.nanoseconds) }
     }
-    wake = loop.assumeIsolated().scheduleTask(in: .nanoseconds(delay)) { [unowned self] in pump() }
+    wake = loop.assumeIsolated().scheduleTask(in: .nanoseconds(delay)) { [unowned self] in processPendingWork() }
   }
 
   /// Stops serving, shuts down all machines gracefully, and persists their disks for the next `up`.
-  package func close() throws(LabError) {
+  package func shutDownAndPersist() throws(LabError) {
     wake?.cancel()
     isPumping = true
     dashboard?.stop()
     world.shutDown()
     store?.serverState.isStopped = true
     defer {
-      do { try real?.close() } catch { log("real containers could not be stopped: \(error)") }
+      do { try real?.stopAllContainers() } catch { log("real containers could not be stopped: \(error)") }
     }
-    if let failure = persist(synced: true) { throw failure }
+    if let failure = persistState(synced: true) { throw failure }
   }
 }
 
@@ -436,7 +436,7 @@ package final class LabServer {
 extension LabServer {
   /// Writes the lab's state to disk. Returns the error if that fails.
   @discardableResult
-  package func persist(synced: Bool) -> LabError? {
+  package func persistState(synced: Bool) -> LabError? {
     guard let store else { return nil }
     storeClockSettings()
     do throws(LabError) {
@@ -453,7 +453,7 @@ extension LabServer {
   private func persistInBackground(synced: Bool = true, _ resume: @escaping (LabError?) -> Void) {
     // A lab whose swarm was never formed is recreated, so nothing needs to be persisted until then.
     if isForming { return resume(nil) }
-    guard let store, hasBegun else { return resume(persist(synced: synced)) }
+    guard let store, hasBegun else { return resume(persistState(synced: synced)) }
     storeClockSettings()
     store.persist(synced: synced, on: loop) { [self] failure in
       if let failure { logStoreError(failure) } else { storeError = nil }
@@ -470,10 +470,10 @@ extension LabServer {
   }
 
   /// Rejects a modifying request that could not be journaled. Returns false for inputs that cannot be rejected.
-  private func refuse(_ input: JournalInput, because failure: LabError) -> Bool {
+  private func rejectUnjournaledInput(_ input: JournalInput, because failure: LabError) -> Bool {
     guard case .request(let id, _, _) = input, changes.contains(id), let reply = replies[id] else { return false }
-    if let change = pendingChanges[id] { rewinder?.withdraw(change) }
-    forget(id)
+    if let change = pendingChanges[id] { rewinder?.withdrawChange(change) }
+    unregisterRequest(id)
     reply.refuse(500, "nothing was changed, for it could not be kept: \(failure)")
     return true
   }
@@ -496,21 +496,21 @@ extension LabServer {
   /// Sends all requests at once and runs the world at full speed until the last response arrives.
   func sendRequests(_ requests: [(node: Int, request: EngineRequest)], timeout: Duration) -> [EngineResponse?] {
     let answers = requests.map { node, request in
-      let answer = LocalResponse()
+      let answer = LocalResponseCollector()
       inbox.append(.request(registerRequest(.local(answer), request), node: node, request))
       return answer
     }
-    acceptAll()
-    runUnpaced(to: world.now() + timeout) { answers.allSatisfy(\.isWhole) }
+    applyPendingInputs()
+    runAtFullSpeed(to: world.now() + timeout) { answers.allSatisfy(\.isWhole) }
     return answers.map { $0.isWhole ? $0.response : nil }
   }
 
   /// Runs the world at full speed up to `limit`, or until `isDone` returns true.
-  func runUnpaced(to limit: Instant, until isDone: () -> Bool = { false }) {
-    deliver()
+  func runAtFullSpeed(to limit: Instant, until isDone: () -> Bool = { false }) {
+    deliverOutputs()
     var reported = world.now()
     while !isDone() && world.run(until: limit, atMost: 1) > 0 {
-      deliver()
+      deliverOutputs()
       if world.now() - reported < .milliseconds(1) { continue }
       reported = world.now()
       CrashReporter.resetWatchdog()

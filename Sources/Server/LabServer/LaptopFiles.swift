@@ -16,7 +16,7 @@ import SimBase
 /// Before a request that may read a bind-mounted laptop folder, the folder is scanned. If it has changed, the server
 /// uploads it in a request of its own, which is journaled, so a replay does not need the laptop's files. Nothing is
 /// written back. System paths such as `/proc` and `/usr` keep the simulated machine's content.
-final class LaptopFiles {
+final class BindMountUploader {
   /// For each mount source, the digest of its file metadata at the last upload.
   private var uploadedDigests: [String: [UInt8]] = [:]
   private let log: (String) -> Void
@@ -38,18 +38,18 @@ final class LaptopFiles {
   init(log: @escaping (String) -> Void) { self.log = log }
 
   /// Returns the upload requests to submit before `request`. `binds` returns the existing containers' mount sources.
-  func requests(before request: EngineRequest, binds: () -> [String]) -> [EngineRequest] {
-    guard LaptopFiles.mayReadFiles(request), request.header(EngineRequest.promptHeader) == nil else { return [] }
+  func uploadRequests(before request: EngineRequest, binds: () -> [String]) -> [EngineRequest] {
+    guard BindMountUploader.mayReadFiles(request), request.header(EngineRequest.promptHeader) == nil else { return [] }
     let old = hasPrompts ? binds().filter(named.contains) : binds()
-    let sources = Set(old + LaptopFiles.sources(in: request)).filter(LaptopFiles.isUserPath)
+    let sources = Set(old + BindMountUploader.bindMountSources(in: request)).filter(BindMountUploader.isUserPath)
     rememberSources(sources)
-    return sources.sorted().compactMap(uploadRequest)
+    return sources.sorted().compactMap(makeUploadRequest)
   }
 
   /// Sets the lab's folder. Existing mounts are trusted as the user's own unless a lesson terminal has used the lab.
-  func open(_ folder: LabFolder, binds: [String]) {
+  func attachToLab(_ folder: LabFolder, binds: [String]) {
     self.folder = folder
-    if !hasPrompts { rememberSources(Set(binds.filter(LaptopFiles.isUserPath))) }
+    if !hasPrompts { rememberSources(Set(binds.filter(BindMountUploader.isUserPath))) }
   }
 
   /// Forgets what was uploaded. Call it after a rewind, since the restored world may have other files.
@@ -75,7 +75,7 @@ final class LaptopFiles {
   }
 
   /// Returns the bind-mount sources in a container-create request.
-  private static func sources(in request: EngineRequest) -> [String] {
+  private static func bindMountSources(in request: EngineRequest) -> [String] {
     guard request.target.includes("/containers/create"), let body = try? JSON.parse(request.body) else { return [] }
     let host = body["HostConfig"]
     let binds = (host["Binds"].array ?? []).compactMap(\.string).map { String($0.prefix { $0 != ":" }) }
@@ -89,13 +89,13 @@ final class LaptopFiles {
   }
 
   /// Returns the request that uploads a mount source, or nil if the source is unchanged, missing or too large.
-  private func uploadRequest(_ source: String) -> EngineRequest? {
-    var reader = FolderReader(mostBytes: LaptopFiles.mostBytes, mostFiles: LaptopFiles.mostFiles)
+  private func makeUploadRequest(_ source: String) -> EngineRequest? {
+    var reader = FolderReader(mostBytes: BindMountUploader.mostBytes, mostFiles: BindMountUploader.mostFiles)
     guard reader.scan(at: source) else {
       if reader.isFull, loggedAsTooLarge.insert(source).inserted {
         log(
-          "\(source) is not shown to containers: it holds more than \(LaptopFiles.mostFiles) files or "
-            + "\(LaptopFiles.mostBytes >> 20) MiB. Mount a smaller folder.")
+          "\(source) is not shown to containers: it holds more than \(BindMountUploader.mostFiles) files or "
+            + "\(BindMountUploader.mostBytes >> 20) MiB. Mount a smaller folder.")
       }
       return nil
     }
@@ -108,7 +108,7 @@ final class LaptopFiles {
 
 /// Reads a file, or a folder recursively.
 private struct FolderReader {
-  private struct Found {
+  private struct ScannedEntry {
     var path: String
     var name: String
     var facts: stat
@@ -116,7 +116,7 @@ private struct FolderReader {
 
   private let mostBytes: Int
   private let mostFiles: Int
-  private var found: [Found] = []
+  private var found: [ScannedEntry] = []
   private var bytes = 0
   /// Whether the byte or file limit was exceeded.
   private(set) var isFull = false
@@ -148,7 +148,7 @@ private struct FolderReader {
     // Skip sockets, pipes and devices.
     guard [S_IFREG, S_IFDIR, S_IFLNK].contains(kind) else { return }
     if kind == S_IFREG { bytes += Int(facts.st_size) }
-    found.append(Found(path: path, name: name, facts: facts))
+    found.append(ScannedEntry(path: path, name: name, facts: facts))
     if bytes > mostBytes || found.count > mostFiles { return isFull = true }
     if kind != S_IFDIR { return }
     for child in Files.allNames(in: path).sorted() { scan(path + "/" + child, as: name + "/" + child) }
@@ -160,7 +160,7 @@ private struct FolderReader {
       let kind: TarArchive.Item.Kind
       switch one.facts.st_mode & S_IFMT {
       case S_IFDIR: kind = .directory
-      case S_IFLNK: kind = .link(FolderReader.target(of: one.path))
+      case S_IFLNK: kind = .link(FolderReader.symlinkTarget(of: one.path))
       default:
         // Skip files that are unreadable or were deleted since the scan.
         guard let bytes = try? Files.read(one.path) else { continue }
@@ -174,7 +174,7 @@ private struct FolderReader {
     return archive
   }
 
-  private static func target(of path: String) -> String {
+  private static func symlinkTarget(of path: String) -> String {
     var buffer = [CChar](repeating: 0, count: 4_096)
     let count = readlink(path, &buffer, buffer.count)
     return String(decoding: buffer.prefix(max(0, count)).map { UInt8(bitPattern: $0) }, as: UTF8.self)

@@ -23,7 +23,7 @@ public struct NodeEndpoints: Sendable, Equatable {
 }
 
 /// Binds a lab's listening sockets. All are on the loopback interface or in an owner-only folder.
-package struct Listeners: Sendable {
+package struct ListenerFactory: Sendable {
   package let loop: any EventLoop
   package let server: NIOLoopBound<LabServer>
   package var allowsOtherUsers: Bool = false
@@ -35,7 +35,7 @@ package struct Listeners: Sendable {
   }
 
   /// The sockets that `bindAll` has bound.
-  struct Bound: Sendable {
+  struct BoundSockets: Sendable {
     /// The access policies that all listeners share.
     var policies: ListenerPolicies
     /// The lab's state folder.
@@ -48,21 +48,21 @@ package struct Listeners: Sendable {
   }
 
   /// Binds the control socket and each node's Unix and TCP listeners. It blocks, so do not call it on the event loop.
-  func bindAll(_ folder: LabFolder, _ plan: LabPlan) throws(LabError) -> Bound {
+  func bindAll(_ folder: LabFolder, _ plan: LabPlan) throws(LabError) -> BoundSockets {
     let policies = ListenerPolicies(
       pages: OriginGuard(nodes: plan.nodes.map(\.name)), folder: folder.path, allowsOtherUsers: allowsOtherUsers)
     let (sockets, control) = try folder.createSocketFolder(plan) { sockets throws(LabError) in
       try bind(unix: sockets.control, policies.control)
     }
-    var bound = Bound(policies: policies, folder: folder, sockets: sockets)
+    var bound = BoundSockets(policies: policies, folder: folder, sockets: sockets)
     let machines = plan.machines
     do {
       for (index, machine) in machines.enumerated() {
         // The laptop's Docker gets no TCP port: it can read the user's files, and any local user can reach a port.
         let hasPort = !machine.isLaptop && !plan.isConfined
-        let endpoint = hasPort ? try bindTCP(plan.loopback(of: index), policies.portPolicy(of: index)) : nil
+        let endpoint = hasPort ? try bindTCP(plan.loopbackAddress(of: index), policies.portPolicy(of: index)) : nil
         bound.channels.append(endpoint.map { [$0.0] } ?? [])
-        bound.endpoints.append(NodeEndpoints(socket: sockets.node(machine.name), tcp: endpoint?.1 ?? ""))
+        bound.endpoints.append(NodeEndpoints(socket: sockets.nodeSocketPath(machine.name), tcp: endpoint?.1 ?? ""))
       }
       for index in machines.indices {
         bound.channels[index].append(try bind(unix: bound.endpoints[index].socket, policies.socketPolicy(of: index)))
@@ -76,9 +76,9 @@ package struct Listeners: Sendable {
 
   private func bind(unix path: String, _ endpoint: ListenerPolicy) throws(LabError) -> any Channel {
     do {
-      return try bootstrap(endpoint).bind(unixDomainSocketPath: path).wait()
+      return try makeServerBootstrap(endpoint).bind(unixDomainSocketPath: path).wait()
     } catch {
-      throw .cannotListen(path, reason: Listeners.errorMessage(error))
+      throw .cannotListen(path, reason: ListenerFactory.errorMessage(error))
     }
   }
 
@@ -87,15 +87,15 @@ package struct Listeners: Sendable {
     let host = address
     let port = Loopback.portToBind(2_375)
     do {
-      let channel = try bootstrap(endpoint).bind(host: host, port: port).wait()
+      let channel = try makeServerBootstrap(endpoint).bind(host: host, port: port).wait()
       return (channel, "\(host):\(channel.localAddress?.port ?? port)")
     } catch {
       if (error as? IOError)?.errnoCode == EADDRINUSE { throw .addressInUse("\(host):\(port)") }
-      throw .cannotListen("\(host):\(port)", reason: Listeners.errorMessage(error))
+      throw .cannotListen("\(host):\(port)", reason: ListenerFactory.errorMessage(error))
     }
   }
 
-  package func bootstrap(_ endpoint: ListenerPolicy) -> ServerBootstrap {
+  package func makeServerBootstrap(_ endpoint: ListenerPolicy) -> ServerBootstrap {
     let server = server
     return ServerBootstrap(group: loop)
       // A thousand clients may connect while the loop is busy. Many systems allow no larger backlog.
@@ -130,7 +130,7 @@ package struct Listeners: Sendable {
 package final class NodeListeners {
   /// The Engine API addresses of each node, including nodes that are down.
   private(set) var nodeEndpoints: [NodeEndpoints]
-  private let listeners: Listeners
+  private let listeners: ListenerFactory
   private let policies: ListenerPolicies
   private let folder: LabFolder
   private let sockets: LabSockets
@@ -142,7 +142,7 @@ package final class NodeListeners {
   /// Whether the TLS keys are derived from the lab's public seed, so that a client certificate proves nothing.
   private var hasGuessableKeys: Bool = false
 
-  init(_ bound: Listeners.Bound, _ listeners: Listeners) {
+  init(_ bound: ListenerFactory.BoundSockets, _ listeners: ListenerFactory) {
     nodeEndpoints = bound.endpoints
     policies = bound.policies
     folder = bound.folder
@@ -153,10 +153,10 @@ package final class NodeListeners {
   }
 
   /// Registers the listeners of a newly added machine. They open at the next `setListeners`.
-  package func add(_ name: String, number: Int, _ plan: LabPlan) {
-    try? sockets.add(name, for: folder)
-    let tcp = plan.isConfined ? "" : "\(plan.loopback(of: number)):\(Loopback.portToBind(2_375))"
-    let place = NodeEndpoints(socket: sockets.node(name), tcp: tcp)
+  package func addMachine(_ name: String, number: Int, _ plan: LabPlan) {
+    try? sockets.registerMachineSocket(name, for: folder)
+    let tcp = plan.isConfined ? "" : "\(plan.loopbackAddress(of: number)):\(Loopback.portToBind(2_375))"
+    let place = NodeEndpoints(socket: sockets.nodeSocketPath(name), tcp: tcp)
     tlsListeners[number] = nil
     // A rewind can cause a node index to be reused.
     if number < nodeEndpoints.count { return nodeEndpoints[number] = place }
@@ -167,7 +167,7 @@ package final class NodeListeners {
 
   /// Opens a node's TLS port 2376, which requires a client certificate from the lab's CA.
   func openTLSPort(_ node: Int, _ machine: LabMachine, _ plan: LabPlan) -> EventLoopFuture<any Channel>? {
-    let loopback = plan.loopback(of: node)
+    let loopback = plan.loopbackAddress(of: node)
     if tlsListeners[node] != nil || machine.isLaptop || plan.isConfined { return nil }
     let addresses = [machine.address, loopback].compactMap { IPv4Address($0) }
     let source = plan.authority
@@ -185,7 +185,7 @@ package final class NodeListeners {
     endpoint.isOwnerOnly = hasGuessableKeys && !policies.allowsOtherUsers
     return tlsListeners[node].map {
       bind(
-        $0.bootstrap(listeners.bootstrap(endpoint), endpoint: endpoint, service: listeners.server), at: \.tls, of: node)
+        $0.bootstrap(listeners.makeServerBootstrap(endpoint), endpoint: endpoint, service: listeners.server), at: \.tls, of: node)
     }
   }
 
@@ -210,16 +210,16 @@ package final class NodeListeners {
   }
 
   /// Closes or reopens a node's listeners. The returned futures complete when the listeners are open.
-  package func set(_ node: Int, isOpen wanted: Bool) -> [EventLoopFuture<any Channel>] {
+  package func setListeners(_ node: Int, isOpen wanted: Bool) -> [EventLoopFuture<any Channel>] {
     if isOpen[node] == wanted { return [] }
     isOpen[node] = wanted
     for channel in channels[node] { channel.close(promise: nil) }
     channels[node] = []
     if !wanted { return [] }
-    let socket = listeners.bootstrap(policies.socketPolicy(of: node))
+    let socket = listeners.makeServerBootstrap(policies.socketPolicy(of: node))
       .bind(unixDomainSocketPath: nodeEndpoints[node].socket, cleanupExistingSocketFile: true)
     let port =
-      nodeEndpoints[node].tcp.isEmpty ? nil : bind(listeners.bootstrap(policies.portPolicy(of: node)), at: \.tcp, of: node)
+      nodeEndpoints[node].tcp.isEmpty ? nil : bind(listeners.makeServerBootstrap(policies.portPolicy(of: node)), at: \.tcp, of: node)
     return [trackChannel(socket, of: node), port, bindTLS(node)].compactMap { $0 }
   }
 }

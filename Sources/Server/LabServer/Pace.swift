@@ -10,7 +10,7 @@ import SimBase
 /// Dates come from an `Epoch`, whose zero is chosen so that the ages that a client computes from the laptop's clock
 /// equal the virtual ages. At speed 1 the zero is fixed, so that two `inspect`s agree. It moves when virtual and wall
 /// time diverge: at a pause, resume, advance, slip or laptop sleep, and continuously at other speeds.
-struct Pace: Sendable {
+struct ClockPacer: Sendable {
   /// Virtual seconds per second.
   private(set) var speed: Double
   private(set) var isPaused = false
@@ -32,11 +32,11 @@ struct Pace: Sendable {
     virtualAnchor = now
     zero = Timestamp(unixNanoseconds: 0)
     dateOffset = 0
-    anchor(at: now, clock)
+    resetAnchor(at: now, clock)
   }
 
   /// Maps the virtual instant `now` to the current wall-clock time.
-  mutating func anchor(at now: Instant, _ clock: WallClock) {
+  mutating func resetAnchor(at now: Instant, _ clock: WallClock) {
     wallAnchor = clock.monotonic()
     virtualAnchor = now
     let date = clock.date()
@@ -45,7 +45,7 @@ struct Pace: Sendable {
   }
 
   /// Returns the virtual instant that corresponds to the current wall-clock time.
-  func due(_ clock: WallClock) -> Instant {
+  func dueInstant(_ clock: WallClock) -> Instant {
     if isPaused { return virtualAnchor }
     let elapsed = Double(max(0, clock.monotonic() - wallAnchor)) * speed
     return virtualAnchor + .nanoseconds(elapsed < 9e18 ? Int64(elapsed) : .max)
@@ -61,36 +61,36 @@ struct Pace: Sendable {
   /// Records the instant that the simulation has reached. If it lags too far behind, the lost time is written off.
   mutating func recordProgress(_ now: Instant, _ clock: WallClock) {
     if isPaused { return }
-    let lag = Double((due(clock) - now).nanoseconds) / speed
-    if lag > Double(Pace.lagLimit) {
+    let lag = Double((dueInstant(clock) - now).nanoseconds) / speed
+    if lag > Double(ClockPacer.lagLimit) {
       slipped += Int64(lag)
-      anchor(at: now, clock)
+      resetAnchor(at: now, clock)
     }
   }
 
   /// Changes the speed from this instant on.
   mutating func setSpeed(_ speed: Double, at now: Instant, _ clock: WallClock) {
     self.speed = speed
-    anchor(at: now, clock)
+    resetAnchor(at: now, clock)
   }
 
   /// Stops virtual time at this instant.
   mutating func pause(at now: Instant, _ clock: WallClock) {
     isPaused = true
-    anchor(at: now, clock)
+    resetAnchor(at: now, clock)
   }
 
   /// Resumes virtual time from this instant.
   mutating func resume(at now: Instant, _ clock: WallClock) {
     isPaused = false
-    anchor(at: now, clock)
+    resetAnchor(at: now, clock)
   }
 
   /// Returns the current mapping from virtual instants to calendar dates.
-  mutating func epoch(at now: Instant, _ clock: WallClock) -> Epoch {
+  mutating func currentEpoch(at now: Instant, _ clock: WallClock) -> Epoch {
     let date = clock.date().unixNanoseconds
     let movesAlways = speed != 1 && !isPaused
-    if movesAlways || abs(date - clock.monotonic() - dateOffset) > Pace.sleepLimit {
+    if movesAlways || abs(date - clock.monotonic() - dateOffset) > ClockPacer.sleepLimit {
       zero = Timestamp(unixNanoseconds: date - now.nanoseconds)
       dateOffset = date - clock.monotonic()
     }

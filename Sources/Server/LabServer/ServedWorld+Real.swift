@@ -8,7 +8,7 @@ import SwarmNode
 import World
 
 /// The parts of the world that the runtime for real containers needs.
-extension ServedWorld {
+extension ServedSimulation {
   /// A value that changes whenever a node or one of its containers may have changed.
   var realNodesVersion: UInt64 {
     world.hosts.reduce(world.portsRevision) { version, host in
@@ -18,25 +18,25 @@ extension ServedWorld {
   }
 
   /// Returns a snapshot of each node, by index. While the clock is paused, all nodes count as halted.
-  func realNodes(isPaused: Bool) -> [RealNode] {
+  func realNodeSnapshots(isPaused: Bool) -> [RealNodeSnapshot] {
     world.plan.nodes.enumerated().map { number, plan in
       let host = HostID(number)
       let node = world.node(host)
-      return RealNode(
+      return RealNodeSnapshot(
         plan.name, node.engine, isUp: node.isUp, isHalted: isPaused || world.isFrozen(host), isCut: world.isCut(host))
     }
   }
 
   /// Decides how the real engine takes part in a request to a node. Returns nil if it takes no part.
-  func realVerdict(on request: EngineRequest, to node: Int) -> RealRequest.Verdict? {
+  func realEngineRouting(on request: EngineRequest, to node: Int) -> RealEngineRequest.RequestRouting? {
     let isPlanned = node < world.plan.nodes.count
     if isPlanned, !world[HostID(node)].isUp { return nil }
     // Logins are checked on the laptop too: its containers are simulated, but its client uses the same config.json.
-    if let login = RealRequest.verdict(onLogin: request, machines: { self.world.machineNamesAndAddresses }) {
+    if let login = RealEngineRequest.decideRouting(onLogin: request, machines: { self.world.machineNamesAndAddresses }) {
       return login
     }
     if !isPlanned { return nil }
-    return RealRequest.verdict(on: request, at: world.node(HostID(node)).engine)
+    return RealEngineRequest.decideRouting(on: request, at: world.node(HostID(node)).engine)
   }
 }
 

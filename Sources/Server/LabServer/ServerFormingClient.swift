@@ -5,7 +5,7 @@ import SimBase
 import Simulation
 
 /// Sends the requests that form a new lab's swarm, running the world at full speed before any client connects.
-struct ServerFormingClient: SwarmSetupClient {
+struct ServerSwarmSetupClient: SwarmSetupClient {
   let server: LabServer
 
   func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? { server.sendRequest(node, request) }
@@ -14,7 +14,7 @@ struct ServerFormingClient: SwarmSetupClient {
     server.sendRequests(requests, timeout: .seconds(120))
   }
 
-  func pause() { server.runUnpaced(to: server.world.now() + .milliseconds(100)) }
+  func pause() { server.runAtFullSpeed(to: server.world.now() + .milliseconds(100)) }
 }
 
 extension LabServer {
@@ -23,7 +23,7 @@ extension LabServer {
     if plan.isBare { return }
     isForming = true
     defer { isForming = false }
-    var endpoint = ServerFormingClient(server: self)
+    var endpoint = ServerSwarmSetupClient(server: self)
     do throws(SwarmSetupError) {
       try SwarmSetup(plan.nodes.map { ($0.name, $0.address) }, managers: plan.managers).run(through: &endpoint)
     } catch {

@@ -34,7 +34,7 @@ public struct ServerProcess: Sendable {
   /// Blocks the calling thread, which must be the process's first and only one so far.
   public func run(_ hold: LabLock, allowingOtherUsers: Bool, isForeground: Bool, ready: () -> Void) throws {
     hold.writeStatus(.starting)
-    let plan = try folder.plan()
+    let plan = try folder.readPlan()
     StudentLimits.limitProcess(for: plan, isServer: true)
     CurrentProcess.raiseDescriptorLimit()
     var signals = sigset_t()
@@ -53,12 +53,12 @@ public struct ServerProcess: Sendable {
       let lab = try LabOpener(folder, plan, progress: report, remark: remark).open()
       return (NIOLoopBound(makeServer(of: lab, plan, loop), eventLoop: loop), lab.isBooting, lab.orphans)
     }.wait()
-    let listeners = Listeners(loop: loop, server: server, allowsOtherUsers: allowingOtherUsers)
-    let bound = try bind(listeners, plan)
+    let listeners = ListenerFactory(loop: loop, server: server, allowsOtherUsers: allowingOtherUsers)
+    let bound = try bindAllSockets(listeners, plan)
     try loop.submit {
       // Close the requests that were open when the previous server died.
-      for id in orphans { server.value.acceptNow(.hangUp(id)) }
-      try start(server.value, plan, NodeListeners(bound, listeners), isWaking: isWaking)
+      for id in orphans { server.value.applyInputImmediately(.hangUp(id)) }
+      try startServing(server.value, plan, NodeListeners(bound, listeners), isWaking: isWaking)
       server.value.dashboard?.canRenew = !isForeground
     }.wait()
     CrashReporter.watchForHang(cpuSeconds: 0)
@@ -77,56 +77,56 @@ public struct ServerProcess: Sendable {
     sigwait(&signals, &signal)
     if !hold.isAbandoned {
       hold.writeStatus(.stopping)
-      try loop.submit { try server.value.close() }.wait()
+      try loop.submit { try server.value.shutDownAndPersist() }.wait()
     }
-    try bound.sockets.close(plan)
+    try bound.sockets.removeOwnSockets(plan)
     withExtendedLifetime(hold) {}
   }
 
   /// Binds all sockets. If the lab's loopback addresses are in use, it moves to a free block, which does not affect the
   /// history.
-  private func bind(_ listeners: Listeners, _ plan: LabPlan) throws(LabError) -> Listeners.Bound {
+  private func bindAllSockets(_ listeners: ListenerFactory, _ plan: LabPlan) throws(LabError) -> ListenerFactory.BoundSockets {
     var plan = plan
     var taken: Set<Int> = []
     while true {
       do {
         let bound = try listeners.bindAll(folder, plan)
-        if !taken.isEmpty { try folder.save(plan) }
+        if !taken.isEmpty { try folder.savePlan(plan) }
         return bound
       } catch LabError.addressInUse {
         taken.insert(plan.block)
-        plan.block = try folder.folders.freeBlock(besides: taken)
+        plan.block = try folder.folders.findFreeLoopbackBlock(besides: taken)
       }
     }
   }
 
   /// Creates the `LabServer` for a lab that has just been opened.
-  private func makeServer(of lab: LabOpener.Opened, _ plan: LabPlan, _ loop: any EventLoop) -> LabServer {
+  private func makeServer(of lab: LabOpener.OpenedLab, _ plan: LabPlan, _ loop: any EventLoop) -> LabServer {
     let server = LabServer(
       plan: plan, world: lab.world, loop: loop, store: lab.store, lastRequest: lab.lastRequest)
-    server.laptopFiles.open(folder, binds: lab.world.mountedPaths())
+    server.laptopFiles.attachToLab(folder, binds: lab.world.mountedPaths())
     if plan.isConfined { server.unreadLimit = StudentLimits.unreadBytes }
     server.end = { kill(getpid(), SIGTERM) }
     return server
   }
 
-  private func start(_ server: LabServer, _ plan: LabPlan, _ endpoints: NodeListeners, isWaking: Bool) throws {
-    server.plan.block = try folder.plan().block  // Binding may have moved the lab.
+  private func startServing(_ server: LabServer, _ plan: LabPlan, _ endpoints: NodeListeners, isWaking: Bool) throws {
+    server.plan.block = try folder.readPlan().block  // Binding may have moved the lab.
     server.endpoints = endpoints
     server.ports = PublishedPorts(server, beside: endpoints.nodeEndpoints.map(\.tcp), folder: folder.path)
     if plan.isConfined { server.ports?.openProxy(at: folder.sockets.proxy) } else { server.ports?.openProxy() }
     if isWaking { BootWaiter(server: server, plan: plan, remark: remark).run() }
     if !Files.exists(folder.formedPath) {
       try server.formSwarm(plan)
-      if let failure = server.persist(synced: true) { throw failure }
+      if let failure = server.persistState(synced: true) { throw failure }
       try Files.removeFile(folder.unfinishedPath)
       try Files.write([], to: folder.formedPath)
     }
-    if let engine = plan.realEngine { server.open(engine) }
+    if let engine = plan.realEngine { server.startRealRuntime(engine) }
     server.dashboard = try DashboardServer(server, folder)
     server.enableRewind(in: folder)
-    server.begin()
+    server.startClock()
     // The state file now exists, so upgrade `lab.json` to this build's format.
-    if Files.exists(folder.disksPath) { try folder.save(folder.plan()) }
+    if Files.exists(folder.disksPath) { try folder.savePlan(folder.readPlan()) }
   }
 }

@@ -16,10 +16,10 @@ package protocol PortClient: AnyObject {
 }
 
 /// The interface through which published ports and the proxy use the lab's server. Call it on the server's loop.
-package protocol PortHost: AnyObject {
+package protocol PortForwardingHost: AnyObject {
   var loop: any EventLoop { get }
   var plan: LabPlan { get }
-  var world: ServedWorld { get }
+  var world: ServedSimulation { get }
   var machines: [LabMachine] { get }
   var ports: PublishedPorts? { get }
   var limiter: ConnectionLimiter { get }

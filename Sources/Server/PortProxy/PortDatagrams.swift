@@ -3,7 +3,7 @@ import LabStore
 import NIOCore
 
 /// Relays a published UDP port. Each sender address gets one flow into the lab, which expires after a minute idle.
-final class PortDatagrams: ChannelInboundHandler {
+final class UDPPortRelay: ChannelInboundHandler {
   typealias InboundIn = AddressedEnvelope<ByteBuffer>
   typealias OutboundOut = AddressedEnvelope<ByteBuffer>
 
@@ -32,7 +32,7 @@ final class PortDatagrams: ChannelInboundHandler {
     func resume() { bytesInFlight = 0 }
   }
 
-  private let lab: any PortHost
+  private let lab: any PortForwardingHost
   private let destination: () -> LabPort?
   private var flows: [SocketAddress: Flow] = [:]
   private var sweep: Scheduled<Void>?
@@ -40,14 +40,14 @@ final class PortDatagrams: ChannelInboundHandler {
   private static let timeout = TimeAmount.seconds(60)
   private static let maximumFlows = 1_000
 
-  init(_ lab: any PortHost, to destination: @escaping () -> LabPort?) {
+  init(_ lab: any PortForwardingHost, to destination: @escaping () -> LabPort?) {
     self.lab = lab
     self.destination = destination
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     let envelope = unwrapInboundIn(data)
-    guard let flow = flow(of: envelope.remoteAddress, context), let connectionID = flow.connectionID else { return }
+    guard let flow = findOrCreateFlow(of: envelope.remoteAddress, context), let connectionID = flow.connectionID else { return }
     flow.lastActivity = .now()
     if flow.bytesInFlight >= sendWindow { return lab.waitForDelivery(flow, connectionID) }
     let bytes = Array(envelope.data.readableBytesView)
@@ -56,28 +56,28 @@ final class PortDatagrams: ChannelInboundHandler {
   }
 
   /// Returns a client's flow, creating a new one if there is none or the lab has closed it.
-  private func flow(of client: SocketAddress, _ context: ChannelHandlerContext) -> Flow? {
+  private func findOrCreateFlow(of client: SocketAddress, _ context: ChannelHandlerContext) -> Flow? {
     if let flow = flows[client], flow.connectionID != nil { return flow }
-    if flows.count >= PortDatagrams.maximumFlows { removeIdleFlows() }
-    guard flows.count < PortDatagrams.maximumFlows, let port = destination() else { return nil }
+    if flows.count >= UDPPortRelay.maximumFlows { removeIdleFlows() }
+    guard flows.count < UDPPortRelay.maximumFlows, let port = destination() else { return nil }
     let flow = Flow(client, context.channel)
     flow.connectionID = lab.connect(flow, to: port)
     flows[client] = flow
-    if sweep == nil { sweepLater(context.eventLoop) }
+    if sweep == nil { scheduleIdleFlowCleanup(context.eventLoop) }
     return flow
   }
 
-  private func sweepLater(_ loop: any EventLoop) {
-    sweep = loop.assumeIsolated().scheduleTask(in: PortDatagrams.timeout) { [weak self] in
+  private func scheduleIdleFlowCleanup(_ loop: any EventLoop) {
+    sweep = loop.assumeIsolated().scheduleTask(in: UDPPortRelay.timeout) { [weak self] in
       guard let self else { return }
       removeIdleFlows()
       sweep = nil
-      if !flows.isEmpty { sweepLater(loop) }
+      if !flows.isEmpty { scheduleIdleFlowCleanup(loop) }
     }
   }
 
   private func removeIdleFlows() {
-    let limit = NIODeadline.now() - PortDatagrams.timeout
+    let limit = NIODeadline.now() - UDPPortRelay.timeout
     for (client, flow) in flows where flow.lastActivity <= limit || flow.connectionID == nil {
       flows[client] = nil
       if let connectionID = flow.connectionID { lab.hangUp(connectionID) }

@@ -12,11 +12,11 @@ final class ProxyHandler: ChannelInboundHandler {
   typealias InboundOut = ByteBuffer
 
   private let connection: PortConnection
-  private let lab: any PortHost
+  private let lab: any PortForwardingHost
   private let gate: HTTPHeadSplitter = HTTPHeadSplitter()
   private var context: ChannelHandlerContext?
 
-  init(_ connection: PortConnection, _ lab: any PortHost) { (self.connection, self.lab) = (connection, lab) }
+  init(_ connection: PortConnection, _ lab: any PortForwardingHost) { (self.connection, self.lab) = (connection, lab) }
 
   /// The pipeline handlers to install, ending with this one.
   var handlers: [any ChannelHandler] { [gate, ByteToMessageHandler(HTTPRequestDecoder()), self] }
@@ -27,7 +27,7 @@ final class ProxyHandler: ChannelInboundHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     guard case .head(let head) = unwrapInboundIn(data) else { return }
     gate.bypass = { [self] in self.context?.fireChannelRead(wrapInboundOut($0)) }
-    do { try forward(ProxyRequest(head), context) } catch { connection.answer(ProxyHandler.errorResponse(error)) }
+    do { try forwardRequest(ProxyRequest(head), context) } catch { connection.respondAndClose(ProxyHandler.errorResponse(error)) }
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -38,11 +38,11 @@ final class ProxyHandler: ChannelInboundHandler {
     let (status, words) =
       error == .headerOverflow
       ? (431, "the request's head is too long") : (400, "this is the lab's proxy, and that was no request of HTTP/1")
-    connection.answer(ProxyHandler.errorResponse(ProxyRequest.RefusalError(status: status, words: words)))
+    connection.respondAndClose(ProxyHandler.errorResponse(ProxyRequest.RefusalError(status: status, words: words)))
   }
 
-  private func forward(_ request: ProxyRequest, _ context: ChannelHandlerContext) throws(ProxyRequest.RefusalError) {
-    guard let node = node(at: request.host) else {
+  private func forwardRequest(_ request: ProxyRequest, _ context: ChannelHandlerContext) throws(ProxyRequest.RefusalError) {
+    guard let node = nodeIndex(at: request.host) else {
       throw ProxyRequest.RefusalError(
         status: 403,
         words:
@@ -66,7 +66,7 @@ final class ProxyHandler: ChannelInboundHandler {
   }
 
   /// Returns the index of the node with this name, simulated address or loopback address.
-  private func node(at host: String) -> Int? {
+  private func nodeIndex(at host: String) -> Int? {
     let known = lab.machines.firstIndex { machine in
       machine.exists && (machine.address == host || machine.name.lowercased() == host)
     }

@@ -29,7 +29,7 @@ struct ProxyRequest: Equatable {
     let target = head.uri.dropFirst(isConnect ? 0 : 7)
     let authority = target.prefix { $0 != "/" && $0 != "?" }
     guard let place = Self.parseAuthority(authority, usual: isConnect ? 443 : 80) else {
-      throw Self.invalidAuthority(authority)
+      throw Self.invalidAuthorityError(authority)
     }
     (host, port) = place
     if isConnect { return }
@@ -47,7 +47,7 @@ struct ProxyRequest: Equatable {
       ([start] + headers.map { "\($0.name): \($0.value)" } + ["", ""]).joined(separator: "\r\n").utf8)
   }
 
-  private static func invalidAuthority(_ text: Substring) -> RefusalError {
+  private static func invalidAuthorityError(_ text: Substring) -> RefusalError {
     RefusalError(status: 400, words: "'\(text)' names no host and port")
   }
 

@@ -39,7 +39,7 @@ package final class PublishedPorts {
   /// Each node's loopback address. On systems that have only 127.0.0.1, all are the same.
   package private(set) var addresses: [String]
 
-  private unowned let lab: any PortHost
+  private unowned let lab: any PortForwardingHost
   /// The folder in which output for slow clients is buffered.
   private let folder: String
   /// The ports of each node at the last scan.
@@ -65,7 +65,7 @@ package final class PublishedPorts {
   private static let slice = TimeAmount.milliseconds(1)
 
   /// Creates the port table for nodes whose Engine API listens on these TCP addresses. No port is opened yet.
-  package init(_ lab: any PortHost, beside endpoints: [String], folder: String) {
+  package init(_ lab: any PortForwardingHost, beside endpoints: [String], folder: String) {
     self.lab = lab
     self.folder = folder
     // The laptop itself has no address but 127.0.0.1.
@@ -74,7 +74,7 @@ package final class PublishedPorts {
   }
 
   /// Registers a newly added machine and its loopback address.
-  package func add(_ address: String, number: Int) {
+  package func addMachine(_ address: String, number: Int) {
     if number < addresses.count { return }  // A rewind can cause a node index to be reused.
     addresses.append(address)
     ports.append([])
@@ -102,20 +102,20 @@ package final class PublishedPorts {
   }
 
   /// Scans one node's ports.
-  package func refresh(at node: Int) { set(node, lab.world.surveyPorts()(node)) }
+  package func refresh(at node: Int) { updateNodePorts(node, lab.world.beginPortScan()(node)) }
 
   private func refresh(until end: NIODeadline) {
-    let mark = lab.world.portsMark()
-    if mark != self.mark { (self.mark, survey, nodesLeft) = (mark, lab.world.surveyPorts(), ports.count) }
+    let mark = lab.world.publishedPortsRevision()
+    if mark != self.mark { (self.mark, survey, nodesLeft) = (mark, lab.world.beginPortScan(), ports.count) }
     while nodesLeft > 0 {
-      set(nextNode, survey(nextNode))
+      updateNodePorts(nextNode, survey(nextNode))
       nextNode = (nextNode + 1) % ports.count
       nodesLeft -= 1
       if NIODeadline.now() >= end { return }
     }
   }
 
-  private func set(_ node: Int, _ new: [LabPort]) {
+  private func updateNodePorts(_ node: Int, _ new: [LabPort]) {
     let old = ports[node]
     if new == old { return }
     ports[node] = new
@@ -124,18 +124,18 @@ package final class PublishedPorts {
     let before = Set(old)
     let after = Set(new)
     for port in old where !after.contains(port) {
-      close(ListenerKey(node: node, number: port.number, isUDP: port.isUDP))
+      closeListener(ListenerKey(node: node, number: port.number, isUDP: port.isUDP))
       let shared = ListenerKey(number: port.number, isUDP: port.isUDP)
       holders[shared, default: 1] -= 1
-      if holders[shared] == 0 { close(shared) }
+      if holders[shared] == 0 { closeListener(shared) }
     }
     for port in new where !before.contains(port) {
       let shared = ListenerKey(number: port.number, isUDP: port.isUDP)
       holders[shared, default: 0] += 1
-      open(shared, on: Loopback.localhost)
+      openListener(shared, on: Loopback.localhost)
       // A port bound to the node's own loopback is exposed only on the laptop's 127.0.0.1.
       if !port.isLoopbackOnly && node != lab.plan.nodes.count {
-        open(ListenerKey(node: node, number: port.number, isUDP: port.isUDP), on: addresses[node])
+        openListener(ListenerKey(node: node, number: port.number, isUDP: port.isUDP), on: addresses[node])
       }
     }
   }
@@ -153,27 +153,27 @@ package final class PublishedPorts {
 
   // MARK: Listening
 
-  private func open(_ spot: ListenerKey, on address: String) {
+  private func openListener(_ spot: ListenerKey, on address: String) {
     if listeners[spot] != nil || lab.plan.isConfined { return }
     // Leave half of the file descriptors for client connections.
     if listeners.count >= lab.limiter.fileLimit / 2 {
       return logOnce(spot, "is not open on \(address): this process may have \(lab.limiter.fileLimit) files open")
     }
     do throws(IOError) {
-      let (socket, failure) = try bind(spot, on: address)
+      let (socket, failure) = try bindWithFallback(spot, on: address)
       let listener = Listener("\(address):\(socket.number)")
       listeners[spot] = listener
       if let failure {
         logOnce(spot, "answers on \(listener.place): \(address):\(spot.number) cannot be had (\(failure))")
       }
-      serve(socket, spot, listener)
+      startForwarding(socket, spot, listener)
     } catch {
       logOnce(spot, "is not open on \(address): \(errnoMessage(error.errnoCode))")
     }
   }
 
   /// Binds the port's own number. If that is taken or privileged, tries the number plus 20000 and then any free port.
-  private func bind(_ spot: ListenerKey, on address: String) throws(IOError) -> (ListeningSocket, failure: String?) {
+  private func bindWithFallback(_ spot: ListenerKey, on address: String) throws(IOError) -> (ListeningSocket, failure: String?) {
     var numbers: [UInt16] = [spot.number, 0]
     if spot.number < 10_000 { numbers.insert(20_000 + spot.number, at: 1) }
     // On 127.0.0.1, the port's own number is reserved for the listener that all nodes share.
@@ -190,7 +190,7 @@ package final class PublishedPorts {
     throw failure ?? IOError(errnoCode: EADDRINUSE, reason: "bind")
   }
 
-  private func serve(_ socket: ListeningSocket, _ spot: ListenerKey, _ listener: Listener) {
+  private func startForwarding(_ socket: ListeningSocket, _ spot: ListenerKey, _ listener: Listener) {
     let loop = lab.loop
     let folder = folder
     let bound = NIOLoopBound((ports: self, lab: lab), eventLoop: loop)
@@ -200,12 +200,12 @@ package final class PublishedPorts {
         .channelInitializer { channel in
           channel.eventLoop.makeCompletedFuture {
             let (ports, lab) = bound.value
-            let handler = PortDatagrams(lab) { [weak ports] in ports?.destination(of: spot) }
+            let handler = UDPPortRelay(lab) { [weak ports] in ports?.destination(of: spot) }
             try channel.pipeline.syncOperations.addHandler(handler)
           }
         }.withBoundSocket(socket.file)
     } else {
-      serving = bootstrap { channel in
+      serving = makeServerBootstrap { channel in
         let (ports, lab) = bound.value
         try PortConnection.install(on: channel, lab, folder: folder) { [weak ports] in ports?.destination(of: spot) }
       }.withBoundSocket(socket.file)
@@ -218,7 +218,7 @@ package final class PublishedPorts {
     }
   }
 
-  private func bootstrap(_ install: @escaping @Sendable (any Channel) throws -> Void) -> ServerBootstrap {
+  private func makeServerBootstrap(_ install: @escaping @Sendable (any Channel) throws -> Void) -> ServerBootstrap {
     let lab = NIOLoopBound(lab, eventLoop: lab.loop)
     return ServerBootstrap(group: lab.value.loop)
       .serverChannelOption(.maxMessagesPerRead, value: 16)
@@ -233,7 +233,7 @@ package final class PublishedPorts {
       .childChannelInitializer { channel in channel.eventLoop.makeCompletedFuture { try install(channel) } }
   }
 
-  private func close(_ spot: ListenerKey) {
+  private func closeListener(_ spot: ListenerKey) {
     guard let listener = listeners.removeValue(forKey: spot) else { return }
     listener.isWanted = false
     listener.channel?.close(promise: nil)
@@ -254,7 +254,7 @@ package final class PublishedPorts {
     for number in numbers {
       guard let socket = try? ListeningSocket(on: address, number, isUDP: false) else { continue }
       proxy = "\(address):\(socket.number)"
-      _ = bootstrap { channel in try PortConnection.installProxy(on: channel, lab.value, folder: folder) }
+      _ = makeServerBootstrap { channel in try PortConnection.installProxy(on: channel, lab.value, folder: folder) }
         .withBoundSocket(socket.file)
       return
     }
@@ -265,7 +265,7 @@ package final class PublishedPorts {
   package func openProxy(at path: String) {
     let folder = folder
     let lab = NIOLoopBound(lab, eventLoop: lab.loop)
-    bootstrap { channel in try PortConnection.installProxy(on: channel, lab.value, folder: folder) }
+    makeServerBootstrap { channel in try PortConnection.installProxy(on: channel, lab.value, folder: folder) }
       .bind(unixDomainSocketPath: path).whenFailure { lab.value.log("the lab has no proxy: \($0)") }
   }
 

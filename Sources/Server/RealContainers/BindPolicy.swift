@@ -12,7 +12,7 @@ import SimBase
 ///
 /// Access to the engine's socket means root on its host, and a lab's sockets lead to that engine too. Symbolic links
 /// and mounts are resolved on this machine; for a remote engine, only the standard paths are known.
-public struct BindPolicy: Sendable {
+public struct BindMountPolicy: Sendable {
   /// The reason why a path may not be bind-mounted into a real container.
   struct Refusal {
     let message: String
@@ -31,14 +31,14 @@ public struct BindPolicy: Sendable {
   private static let socketNames: [Substring] = ["docker.sock", "containerd.sock", "podman.sock"]
 
   /// Creates the policy for a lab. `labSockets` are the socket folders of all labs.
-  public init(_ settings: RealSettings, labSockets: [String]) {
+  public init(_ settings: RealContainerSettings, labSockets: [String]) {
     shared = settings.shared
     let isUnix = settings.host.hasPrefix("unix://")
     ownPaths = labSockets + (isUnix ? [String(settings.host.dropFirst("unix://".count))] : [])
   }
 
   /// Returns why a path may not be bind-mounted, or nil if it may.
-  func refusal(toBind source: String) -> Refusal? {
+  func refusalReason(toBind source: String) -> Refusal? {
     if source.split(separator: "/").contains("..") {
       return Refusal(message: "a real container cannot bind \(source): write the path without `..`", isFinal: true)
     }
@@ -71,7 +71,7 @@ public struct BindPolicy: Sendable {
     let shown = [target] + Self.mountPoints.filter { $0.isWithin(target) }
     if shown.compactMap(FileIdentity.init(at:)).contains(where: identities.contains) { return true }
     let linked = protectedPaths.filter(Self.isHardLinkedSocket).compactMap(FileIdentity.init(at:))
-    return !linked.isEmpty && Self.folder(target, holdsAnyOf: linked)
+    return !linked.isEmpty && Self.directory(target, holdsAnyOf: linked)
   }
 
   private var protectedPaths: [String] {
@@ -96,12 +96,12 @@ public struct BindPolicy: Sendable {
   }
 
   /// Searches a folder for the sockets. Symbolic links are not followed, since they resolve differently in a container.
-  private static func folder(_ path: String, holdsAnyOf sockets: [FileIdentity]) -> Bool {
+  private static func directory(_ path: String, holdsAnyOf sockets: [FileIdentity]) -> Bool {
     var facts = stat()
     if lstat(path, &facts) != 0 { return false }
     if facts.st_mode & S_IFMT == S_IFSOCK { return FileIdentity(at: path).map(sockets.contains) == true }
     if facts.st_mode & S_IFMT != S_IFDIR { return false }
-    return Files.allNames(in: path).contains { folder(path + "/" + $0, holdsAnyOf: sockets) }
+    return Files.allNames(in: path).contains { directory(path + "/" + $0, holdsAnyOf: sockets) }
   }
 }
 

@@ -9,7 +9,7 @@ import SimBase
   let id: ContainerID
   /// Serialises the engine requests for this container.
   let line = SerialWorkQueue()
-  unowned let runtime: RealRuntime
+  unowned let runtime: RealContainerRuntime
   private let nodeNumber: Int
   private(set) var plan: RealContainerPlan
   private(set) var plug: NetworkSidecar?
@@ -20,11 +20,11 @@ import SimBase
   private var isPaused = false
   private var limits: JSON?
 
-  var node: RealNode { runtime.nodes[nodeNumber] }
-  var name: String { engine.name(id.short, on: node.name) }
-  private var engine: RealEngine { runtime.engine }
+  var node: RealNodeSnapshot { runtime.nodes[nodeNumber] }
+  var name: String { engine.resourceName(id.short, on: node.name) }
+  private var engine: RealEngineClient { runtime.engine }
 
-  init(_ plan: RealContainerPlan, on node: Int, _ runtime: RealRuntime) {
+  init(_ plan: RealContainerPlan, on node: Int, _ runtime: RealContainerRuntime) {
     id = plan.container.id
     self.plan = plan
     nodeNumber = node
@@ -38,20 +38,20 @@ import SimBase
   /// Applies a new plan: networks, pause state and resource limits.
   func update(_ plan: RealContainerPlan) {
     self.plan = plan
-    plug?.update(plan)
-    if plan.run != nil { line.add { await self.adjust() } }
+    plug?.updateNetworkConfig(plan)
+    if plan.run != nil { line.add { await self.syncPauseStateAndLimits() } }
   }
 
-  private func adjust() async {
+  private func syncPauseStateAndLimits() async {
     guard isRunning, let realID else { return }
     do {
       if isPaused != (node.isHalted || plan.container.state.status == .paused) {
-        try await engine.call("POST", "/containers/\(realID)/\(isPaused ? "unpause" : "pause")")
+        try await engine.requestJSON("POST", "/containers/\(realID)/\(isPaused ? "unpause" : "pause")")
         isPaused.toggle()
       }
       if limits != plan.limits {
         limits = plan.limits
-        try await engine.call("POST", "/containers/\(realID)/update", plan.limits)
+        try await engine.requestJSON("POST", "/containers/\(realID)/update", plan.limits)
       }
     } catch {
       runtime.log("the real container \(name) is not as \(plan.container.name) is to be: \(error)")
@@ -66,7 +66,7 @@ import SimBase
     if let plugID {
       let plug = NetworkSidecar(try await attachAndStart(plugID), of: self, run: run)
       self.plug = plug
-      try await plug.setUp(plan)
+      try await plug.configureNetwork(plan)
     }
     if !plan.files.isEmpty {
       try await engine.send(
@@ -76,14 +76,14 @@ import SimBase
     isRunning = true
     report(.started(run))
     plug?.startForwarding()
-    await adjust()
+    await syncPauseStateAndLimits()
     return connection
   }
 
   private func attachAndStart(_ id: String) async throws -> DuplexStream {
     let attach = EngineRequest("POST", "/containers/\(id)/attach?stream=1&stdin=1&stdout=1&stderr=1")
-    let connection = try await engine.upgrade(attach, on: runtime.loop)
-    do { try await engine.call("POST", "/containers/\(id)/start") } catch {
+    let connection = try await engine.openUpgradedConnection(attach, on: runtime.loop)
+    do { try await engine.requestJSON("POST", "/containers/\(id)/start") } catch {
       connection.close()
       throw error
     }
@@ -91,9 +91,9 @@ import SimBase
   }
 
   /// Kills the container and its sidecar. The next start looks them up again, since the engine may have lost them.
-  func halt() async {
+  func killWithSidecar() async {
     plug?.close()
-    for id in [realID, plugID].compactMap(\.self) { await kill(id) }
+    for id in [realID, plugID].compactMap(\.self) { await killContainer(id) }
     plug = nil
     realID = nil
     plugID = nil
@@ -102,10 +102,10 @@ import SimBase
   }
 
   /// Kills a container or sidecar that is still running on the engine although it is stopped in the lab.
-  func killUnlessWanted(_ id: String) { line.add { if !self.isRunning { await self.kill(id) } } }
+  func killIfStoppedInLab(_ id: String) { line.add { if !self.isRunning { await self.killContainer(id) } } }
 
-  private func kill(_ id: String) async {
-    do { try await engine.call("POST", "/containers/\(id)/kill") } catch {
+  private func killContainer(_ id: String) async {
+    do { try await engine.requestJSON("POST", "/containers/\(id)/kill") } catch {
       // An error response means that it had already exited. Without a response, sweep again later.
       if (error as? RealEngineError)?.status == nil { runtime.needsSweep = true }
     }
@@ -118,39 +118,39 @@ import SimBase
     if let realID { return realID }
     if let objection = plan.refusalReason(runtime.binds, on: node) { throw RealEngineError(objection) }
     if plan.namespace == id {
-      plugID = try await findOrCreate(name + "-plug") { plan.plugRequest(image: try await runtime.plugImage.id()) }
+      plugID = try await findOrCreateContainer(name + "-plug") { plan.sidecarCreateBody(image: try await runtime.plugImage.findOrCreateImageID()) }
     }
     guard let network = runtime.containers[plan.namespace]?.plugID else {
       throw RealEngineError(
         "a real container can share the network of a real one only: put both on one network instead")
     }
-    let made = try await findOrCreate(name) {
+    let made = try await findOrCreateContainer(name) {
       if plan.image.hasPrefix("sha256:") {
-        try await runtime.images.hold(plan.image)
+        try await runtime.images.pinImage(plan.image)
       } else {
         _ = try await runtime.images.fetch(ImageReference(plan.image), login: "")
       }
       limits = plan.limits
-      return plan.request(to: engine, on: node, network: network)
+      return plan.containerCreateBody(to: engine, on: node, network: network)
     }
     realID = made
     return made
   }
 
-  private func findOrCreate(_ name: String, _ request: @RealActor () async throws -> JSON) async throws -> String {
+  private func findOrCreateContainer(_ name: String, _ request: @RealActor () async throws -> JSON) async throws -> String {
     // If another owner's container has this name, the engine rejects the create request below.
-    if let found = try await engine.callIgnoringNotFound("GET", "/containers/\(name)/json"),
+    if let found = try await engine.requestIgnoringNotFound("GET", "/containers/\(name)/json"),
       let id = found["Id"].string,
-      found["Config"]["Labels"][RealEngine.ownerLabel].string == engine.owner
+      found["Config"]["Labels"][RealEngineClient.ownerLabel].string == engine.owner
     {
-      if found["State"]["Running"] == true { await kill(id) }
+      if found["State"]["Running"] == true { await killContainer(id) }
       return id
     }
     let labels = engine.labels.adding([
-      RealEngine.containerLabel: .string(id.description), "swarmlab.node": .string(node.name),
+      RealEngineClient.containerLabel: .string(id.description), "swarmlab.node": .string(node.name),
       "swarmlab.name": .string(plan.container.name),
     ])
-    let made = try await engine.call("POST", "/containers/create?name=" + name, request().adding(["Labels": labels]))
+    let made = try await engine.requestJSON("POST", "/containers/create?name=" + name, request().adding(["Labels": labels]))
     return made["Id"].string ?? name
   }
 }

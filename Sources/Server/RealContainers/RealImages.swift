@@ -6,8 +6,8 @@ import SimBase
 import Workloads
 
 /// Reports the real engine's images to the simulated nodes. Only metadata is copied; the layers stay on the engine.
-@RealActor final class RealImages {
-  private let engine: RealEngine
+@RealActor final class RealImageCatalog {
+  private let engine: RealEngineClient
   private var known: [String: Image] = [:]
   /// For each node, the image ID last reported for each name. An untagged image is keyed by its ID.
   private var reportedIDs: [Int: [String: String]] = [:]
@@ -17,25 +17,25 @@ import Workloads
   /// The mapping between the lab's virtual instants and calendar dates.
   var epoch = Epoch.fixed
 
-  init(_ engine: RealEngine) { self.engine = engine }
+  init(_ engine: RealEngineClient) { self.engine = engine }
 
   /// Returns an image, pulling it if the engine lacks it. If the reference has no digest, the image's ID is used as
   /// one.
   func fetch(_ reference: ImageReference, login: String) async throws -> Image {
     let image = try await findOrPull(reference, login: login)
-    try await hold("sha256:\(image.id)")
+    try await pinImage("sha256:\(image.id)")
     return image
   }
 
   /// Pins an image on the real engine until `down`, even if its tags are removed.
-  func hold(_ id: String) async throws {
+  func pinImage(_ id: String) async throws {
     if held.contains(id) { return }
-    try await engine.hold(id)
+    try await engine.pinImage(id)
     held.insert(id)
   }
 
   /// Makes the next report include these newly built or loaded names, even if the node had removed them.
-  func expect(_ names: [String], on node: Int) {
+  func markForNextReport(_ names: [String], on node: Int) {
     let names = Set(names.compactMap { try? ImageReference($0).withDefaultTag.familiar })
     reportedIDs[node] = reportedIDs[node]?.filter { names.isEmpty ? $0.key != $0.value : !names.contains($0.key) }
   }
@@ -57,12 +57,12 @@ import Workloads
   private func findOrPull(_ reference: ImageReference, login: String) async throws -> Image {
     let name = reference.digest.map { "\(reference.familiarName)@\($0)" } ?? reference.withDefaultTag.familiar
     for key in [reference.digest, name].compactMap(\.self) {
-      if let image = try await inspect(at: key, digest: reference.digest) { return image }
+      if let image = try await inspectImage(at: key, digest: reference.digest) { return image }
     }
     let target = "/images/create?fromImage=" + RequestDateRewriter.percentEncoded(name)
     try await engine.sendAwaitingProgress(
       EngineRequest("POST", target, headers: [HTTPHeader("X-Registry-Auth", login)]))
-    guard let image = try await inspect(at: name, digest: reference.digest) else {
+    guard let image = try await inspectImage(at: name, digest: reference.digest) else {
       throw RealEngineError("the real engine has pulled \(name), and shows no such image")
     }
     return image
@@ -71,12 +71,12 @@ import Workloads
   /// Reports to the nodes each image name that is new or now refers to another image.
   func reportImages(_ nodes: [Int], _ report: @Sendable (Int, RealEngineReport) -> Void) async throws {
     let choice = engine.settings.choice
-    for row in try await engine.allImages() where row["Labels"][RealEngine.ownerLabel].isNull {
+    for row in try await engine.listAllImages() where row["Labels"][RealEngineClient.ownerLabel].isNull {
       guard let id = row["Id"].string else { continue }
-      let names = RealEngine.userNames(of: row)
+      let names = RealEngineClient.userVisibleTags(of: row)
       let wanted = names.filter { (try? ImageReference($0)).map { choice.includes($0) } == true }
       for name in names.isEmpty && choice == .all ? [""] : wanted {
-        if known[id] == nil { known[id] = try await inspect(at: id, digest: nil) }
+        if known[id] == nil { known[id] = try await inspectImage(at: id, digest: nil) }
         guard let image = known[id] else { continue }
         for node in nodes where reportedIDs[node, default: [:]].updateValue(id, forKey: name.isEmpty ? id : name) != id
         {
@@ -86,8 +86,8 @@ import Workloads
     }
   }
 
-  private func inspect(at key: String, digest: String?) async throws -> Image? {
-    guard let shown = try await engine.callIgnoringNotFound("GET", "/images/\(key)/json"),
+  private func inspectImage(at key: String, digest: String?) async throws -> Image? {
+    guard let shown = try await engine.requestIgnoringNotFound("GET", "/images/\(key)/json"),
       let text = shown["Id"].string,
       let id = ImageID(String(text.dropFirst("sha256:".count)))
     else { return nil }

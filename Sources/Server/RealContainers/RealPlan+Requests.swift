@@ -12,14 +12,14 @@ extension RealContainerPlan {
     "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT", "IPC_LOCK", "NET_ADMIN", "SYS_PTRACE",
   ]
 
-  static func refusal(of option: String) -> String {
+  static func unsupportedOptionMessage(of option: String) -> String {
     "a real container of a lab cannot have \(option): leave that out, or keep its image simulated"
   }
 
   /// Returns why the container may not run on the real engine, or nil if it may.
-  func refusalReason(_ binds: BindPolicy, on node: RealNode) -> String? {
+  func refusalReason(_ binds: BindMountPolicy, on node: RealNodeSnapshot) -> String? {
     let host = container.host.value
-    let refusals = container.mounts.filter { $0.kind == .bind }.compactMap { binds.refusal(toBind: $0.source) }
+    let refusals = container.mounts.filter { $0.kind == .bind }.compactMap { binds.refusalReason(toBind: $0.source) }
     // Prefer a final refusal: the advice to share a folder helps only if nothing else is refused.
     if let refusal = refusals.first(where: \.isFinal) ?? refusals.first { return refusal.message }
     let modes = [host.networkMode, host.pidMode, host.ipcMode, host.utsMode, host.usernsMode, host.cgroupnsMode]
@@ -35,18 +35,18 @@ extension RealContainerPlan {
       (volumes.contains { $0.options?.isEmpty == false }, "a volume with options for its driver"),
       (host.isReadOnly && !files.isEmpty, "secrets or configs together with --read-only"),
     ]
-    return options.first(where: \.isAsked).map { RealContainerPlan.refusal(of: $0.words) }
+    return options.first(where: \.isAsked).map { RealContainerPlan.unsupportedOptionMessage(of: $0.words) }
   }
 
   /// Returns the container's create request. Logs, health checks and restarts are left to the simulated node.
-  func request(to engine: RealEngine, on node: RealNode, network: String) -> JSON {
+  func containerCreateBody(to engine: RealEngineClient, on node: RealNodeSnapshot, network: String) -> JSON {
     let config = container.config.value
     let host = container.host.value
     let ulimits: [JSON] = (host.limits ?? []).map {
       ["Name": .string($0.name), "Soft": .int($0.soft), "Hard": .int($0.hard)]
     }
     let memory = container.mounts.filter { $0.kind == .tmpfs }.map { JSON.Field($0.target, .string($0.tmpfsOptions)) }
-    let mounts = container.mounts.filter { $0.kind != .tmpfs }.map { $0.request(to: engine, on: node) }
+    let mounts = container.mounts.filter { $0.kind != .tmpfs }.map { $0.mountJSON(to: engine, on: node) }
     let machine: JSON = [
       "NetworkMode": .string("container:" + network), "LogConfig": ["Type": "none"], "Mounts": .array(mounts),
       "Tmpfs": .object(memory), "ReadonlyRootfs": .bool(host.isReadOnly), "Init": .bool(host.usesInit ?? false),
@@ -78,7 +78,7 @@ extension RealContainerPlan {
   }
 
   /// Returns the sidecar's create request. The sidecar joins no real network, and exits when the lab disconnects.
-  func plugRequest(image: String) -> JSON {
+  func sidecarCreateBody(image: String) -> JSON {
     let path = JSON.string(SidecarProgram.device)
     let device: JSON = ["PathOnHost": path, "PathInContainer": path, "CgroupPermissions": "rw"]
     let machine: JSON = [
@@ -106,10 +106,10 @@ extension RealContainerPlan {
 }
 
 extension Mount {
-  fileprivate func request(to engine: RealEngine, on node: RealNode) -> JSON {
+  fileprivate func mountJSON(to engine: RealEngineClient, on node: RealNodeSnapshot) -> JSON {
     let mount: JSON = ["Type": .string(kind.text), "Target": .string(target), "ReadOnly": .bool(isReadOnly)]
     if kind == .bind { return mount.adding(["Source": .string(source)]) }
-    let name = node.volumes.first { $0.name == source }.map { engine.name(of: $0, on: node.name) }
+    let name = node.volumes.first { $0.name == source }.map { engine.realVolumeName(of: $0, on: node.name) }
     let options: JSON = ["Labels": engine.labels, "NoCopy": .bool(isNoCopy), "Subpath": .string(details.subpath)]
     return mount.adding(["Source": .string(name ?? ""), "VolumeOptions": options])
   }
@@ -123,9 +123,9 @@ extension Mount {
   }
 }
 
-extension RealEngine {
+extension RealEngineClient {
   /// Returns the real engine's name for a node's volume. A volume that is removed and recreated gets a new name.
-  func name(of volume: Volume, on node: String) -> String {
-    name("\(volume.name)-\(String(volume.created.nanoseconds, radix: 36))", on: node)
+  func realVolumeName(of volume: Volume, on node: String) -> String {
+    resourceName("\(volume.name)-\(String(volume.created.nanoseconds, radix: 36))", on: node)
   }
 }

@@ -16,7 +16,7 @@ import Workloads
   /// The rate limit for a container's output. All output is journaled, so endless output must be throttled.
   private static let loggedBytesPerMillisecond = 1_000
 
-  private var engine: RealEngine { container.runtime.engine }
+  private var engine: RealEngineClient { container.runtime.engine }
   private var hasTerminal: Bool { exec?.tty ?? container.plan.container.config.value.tty }
 
   init(_ id: RealProcessID, in container: RealContainer, exec: ExecSpec?) {
@@ -25,12 +25,12 @@ import Workloads
     self.exec = exec
     container.line.add { [self] in
       if isOver { return }
-      do { try await begin() } catch { return container.report(.failed(id, "\(error)")) }
+      do { try await startProcess() } catch { return container.report(.failed(id, "\(error)")) }
       Task { await relayOutput() }
     }
   }
 
-  private func begin() async throws {
+  private func startProcess() async throws {
     guard let exec else {
       connection = try await container.runtime.withStartSlot { try await container.start(as: id) }
       path = container.realID.map { "/containers/" + $0 }
@@ -41,11 +41,11 @@ import Workloads
       "WorkingDir": .string(exec.workingDirectory), "Tty": .bool(exec.tty), "AttachStdin": .bool(exec.attachStdin),
       "AttachStdout": true, "AttachStderr": true,
     ]
-    if exec.isPrivileged { throw RealEngineError(RealContainerPlan.refusal(of: "--privileged")) }
-    let made = try await engine.call("POST", "/containers/\(container.createIfNeeded())/exec", request)
+    if exec.isPrivileged { throw RealEngineError(RealContainerPlan.unsupportedOptionMessage(of: "--privileged")) }
+    let made = try await engine.requestJSON("POST", "/containers/\(container.createIfNeeded())/exec", request)
     let path = "/exec/\(made["Id"].string ?? "")"
     let start = EngineRequest("POST", path + "/start", json: ["Tty": .bool(exec.tty)])
-    connection = try await engine.upgrade(start, on: container.runtime.loop)
+    connection = try await engine.openUpgradedConnection(start, on: container.runtime.loop)
     self.path = path
   }
 
@@ -60,7 +60,7 @@ import Workloads
         }
       case .signal(let signal):
         // Ignore errors: the process may have just exited.
-        if let path { _ = try? await engine.call("POST", "\(path)/kill?signal=\(signal.number)") }
+        if let path { _ = try? await engine.requestJSON("POST", "\(path)/kill?signal=\(signal.number)") }
       case .wake, .wrote, .wantsInput, .ended, .notFound, .outOfMemory: break
       }
     }
@@ -71,26 +71,26 @@ import Workloads
     isOver = true
     container.line.add { [self] in
       connection?.close()
-      if exec == nil { await container.halt() }
+      if exec == nil { await container.killWithSidecar() }
     }
   }
 
   private func relayOutput() async {
-    var frames = StreamFrames()
+    var frames = StreamFrameCodec()
     while let bytes = await connection?.read(), !isOver {
       for (kind, piece) in hasTerminal ? [(kind: UInt8(1), bytes: bytes)] : frames.decode(bytes) {
         container.report(.wrote(id, kind == 1 ? .output : .error, piece))
       }
       if exec == nil { await sleepFor(milliseconds: bytes.count / RealProcess.loggedBytesPerMillisecond) }
     }
-    do { try await reportEnd() } catch { container.report(.failed(id, "\(error)")) }
+    do { try await waitAndReportExit() } catch { container.report(.failed(id, "\(error)")) }
   }
 
   /// Polls until the process has exited, and reports its exit code. It may close its output long before it exits.
-  private func reportEnd() async throws {
+  private func waitAndReportExit() async throws {
     var pauseMilliseconds = 5
     while let path, !isOver {
-      let shown = try await engine.call("GET", path + "/json")
+      let shown = try await engine.requestJSON("GET", path + "/json")
       let state = exec == nil ? shown["State"] : shown
       if state["Running"] == false, let code = state["ExitCode"].int {
         return container.report(.exited(id, code: Int32(clamping: code), isOutOfMemory: state["OOMKilled"] == true))

@@ -8,11 +8,11 @@ import SimBase
 
 /// A client's request that only the real engine can answer, such as one for files, statistics or a build. It does not
 /// change the world, so it is not journaled.
-public struct RealRequest: Sendable {
+public struct RealEngineRequest: Sendable {
   /// How a request is handled in a lab with real containers.
-  public enum Verdict {
+  public enum RequestRouting {
     /// The request is forwarded to the real Docker engine.
-    case pass(RealRequest)
+    case pass(RealEngineRequest)
     /// The simulated node answers the request.
     case simulate
     /// The simulated node answers the request, after this image has been pinned on the real engine.
@@ -30,13 +30,13 @@ public struct RealRequest: Sendable {
     case failure(String)
   }
 
-  fileprivate enum Subject {
+  fileprivate enum TargetResource {
     case engine
     case container(ContainerID)
     case exec(ExecID)
   }
 
-  fileprivate let subject: Subject
+  fileprivate let subject: TargetResource
   /// The request to forward. Its target is relative to the subject's path.
   fileprivate let request: EngineRequest
   fileprivate let upgrade: String?
@@ -48,25 +48,25 @@ public struct RealRequest: Sendable {
   /// Decides how to handle a request to a node. Returns nil if the real engine is not involved.
   ///
   /// For a request about images, the result is valid only after `syncImages` has updated the node.
-  public static func verdict(on request: EngineRequest, at engine: Engine) -> Verdict? {
+  public static func decideRouting(on request: EngineRequest, at engine: Engine) -> RequestRouting? {
     guard let choice = engine.config.real else { return nil }
     let parts = request.pathParts
     let tail = String(request.target.drop { $0 != "?" })
     let query = URLQuery(String(tail.dropFirst()))
     let key = parts.dropFirst().dropLast().joined(separator: "/")
     let verb = parts.last ?? ""
-    func pass(_ subject: Subject, _ path: String, using names: [String] = [], making made: [String]? = nil) -> Verdict {
+    func forwardToRealEngine(_ subject: TargetResource, _ path: String, using names: [String] = [], making made: [String]? = nil) -> RequestRouting {
       let passed = EngineRequest(
         request.method, "/" + path + tail, headers: request.headers.endToEnd, body: request.body)
-      var real = RealRequest(subject: subject, request: passed, upgrade: request.header("Upgrade"), madeNames: made)
-      for name in names { real.idsByName[name] = realImage(name) }
+      var real = RealEngineRequest(subject: subject, request: passed, upgrade: request.header("Upgrade"), madeNames: made)
+      for name in names { real.idsByName[name] = realImageID(name) }
       return .pass(real)
     }
-    func realImage(_ name: String) -> String? {
+    func realImageID(_ name: String) -> String? {
       (try? engine.findImage(name)).flatMap { $0.isReal ? "sha256:\($0.id)" : nil }
     }
     var allNames: [String] { engine.images.flatMap { engine.tagsAndDigests(of: $0.id).tags } }
-    func real(_ key: String) -> ContainerID? {
+    func realContainerID(_ key: String) -> ContainerID? {
       (try? engine.container(.typed(key)).id).flatMap { engine.isReal($0) ? $0 : nil }
     }
     let path = parts.joined(separator: "/")
@@ -74,7 +74,7 @@ public struct RealRequest: Sendable {
       ["build", "grpc", "session", "images/load"].contains(path)
       || path == "images/create" && query["fromImage"].isEmpty
     if makesImage, request.method == "POST", choice == .all {
-      return pass(
+      return forwardToRealEngine(
         .engine, path, using: ["build", "grpc"].contains(path) ? allNames : [],
         making: path == "build" ? query.allValues("t") : nil)
     }
@@ -82,22 +82,22 @@ public struct RealRequest: Sendable {
     case ("GET", "containers", "stats"), ("GET", "containers", "top"), ("GET", "containers", "changes"),
       ("GET", "containers", "export"), ("POST", "containers", "resize"), ("GET", "containers", "archive"),
       ("HEAD", "containers", "archive"), ("PUT", "containers", "archive"):
-      return real(key).map { pass(.container($0), verb) }
+      return realContainerID(key).map { forwardToRealEngine(.container($0), verb) }
     case ("POST", "exec", "resize"):
       guard let exec = try? engine.findExec(key), engine.isReal(exec.container) else { return nil }
-      return pass(.exec(exec.id), verb)
-    case ("POST", "commit", _) where real(query["container"]) != nil:
+      return forwardToRealEngine(.exec(exec.id), verb)
+    case ("POST", "commit", _) where realContainerID(query["container"]) != nil:
       return .refuse(
         "a lab makes no image of a real container: use `docker build`, or `docker export` and `docker import`")
-    case ("GET", "images", "history"): return realImage(key).map { pass(.engine, "images/\($0)/history") } ?? .simulate
+    case ("GET", "images", "history"): return realImageID(key).map { forwardToRealEngine(.engine, "images/\($0)/history") } ?? .simulate
     case ("GET", "images", "get"):
       let asked = key.isEmpty ? query.allValues("names") : [key]
       let familiar = asked.compactMap { try? ImageReference($0).familiar }
       let names = allNames.filter { name in familiar.contains { name == $0 || name.hasPrefix($0 + ":") } }
-      return (asked + names).contains { realImage($0) != nil } ? pass(.engine, path, using: names) : .simulate
-    case ("POST", "images", "tag"): return realImage(key).map(Verdict.hold) ?? .simulate
+      return (asked + names).contains { realImageID($0) != nil } ? forwardToRealEngine(.engine, path, using: names) : .simulate
+    case ("POST", "images", "tag"): return realImageID(key).map(RequestRouting.hold) ?? .simulate
     case ("POST", "images", "push"):
-      return realImage(query["tag"].isEmpty ? key : "\(key):\(query["tag"])").map(Verdict.hold) ?? .simulate
+      return realImageID(query["tag"].isEmpty ? key : "\(key):\(query["tag"])").map(RequestRouting.hold) ?? .simulate
     case (_, "images", _), (_, "distribution", _), ("POST", "containers", "create"), ("POST", "services", _):
       return .simulate
     default: return nil
@@ -108,7 +108,7 @@ public struct RealRequest: Sendable {
   ///
   /// A client stores the password once it is accepted, and only the real engine can ask a real registry. `machines`
   /// gives the names and addresses of the lab's machines.
-  public static func verdict(onLogin request: EngineRequest, machines: () -> [String]) -> Verdict? {
+  public static func decideRouting(onLogin request: EngineRequest, machines: () -> [String]) -> RequestRouting? {
     guard request.method == "POST", request.pathParts == ["auth"] else { return nil }
     let fields = (try? JSON.parse(request.body))?.fields ?? []
     let server = fields.last { $0.key.lowercased() == "serveraddress" }?.value.string ?? ""
@@ -117,7 +117,7 @@ public struct RealRequest: Sendable {
     // A name without a dot is never looked up outside the lab.
     if !name.isEmpty, !name.contains(".") || name.hasPrefix("127.") || machines().contains(name) { return nil }
     let passed = EngineRequest("POST", "/auth", headers: request.headers.endToEnd, body: request.body)
-    return .pass(RealRequest(subject: .engine, request: passed, upgrade: nil))
+    return .pass(RealEngineRequest(subject: .engine, request: passed, upgrade: nil))
   }
 }
 
@@ -128,13 +128,13 @@ extension EngineRequest {
   }
 }
 
-extension RealRuntime {
+extension RealContainerRuntime {
   /// Sends part of a response to a client. The result is false once the client has disconnected.
-  public typealias Client = @Sendable (RealRequest.ResponsePart) -> EventLoopFuture<Bool>
+  public typealias Client = @Sendable (RealEngineRequest.ResponsePart) -> EventLoopFuture<Bool>
 
   /// Reports new images to the nodes, then calls the completion handler, even if the real engine is unreachable.
   public nonisolated func syncImages(dated epoch: Epoch, then resume: @escaping @Sendable () -> Void) {
-    post { [self] in
+    enqueueWork { [self] in
       images.epoch = epoch
       Task {
         try? await images.reportImages(nodes.indices.filter { nodes[$0].isUp }, report)
@@ -144,10 +144,10 @@ extension RealRuntime {
   }
 
   /// Pins an image on the real engine, then calls the completion handler.
-  public nonisolated func hold(_ image: String, then resume: @escaping @Sendable () -> Void) {
-    post { [self] in
+  public nonisolated func pinImage(_ image: String, then resume: @escaping @Sendable () -> Void) {
+    enqueueWork { [self] in
       Task {
-        do { try await images.hold(image) } catch {
+        do { try await images.pinImage(image) } catch {
           log("image \(image) could not be held on the real engine: \(error)")
         }
         resume()
@@ -157,20 +157,20 @@ extension RealRuntime {
 
   /// Forwards a client's request to the real engine. `input` carries the client's bytes after an upgrade.
   public nonisolated func forward(
-    _ passed: RealRequest, of node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client
+    _ passed: RealEngineRequest, of node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client
   ) {
-    post { [self] in
+    enqueueWork { [self] in
       Task {
         do {
           if passed.idsByName.isEmpty {
-            try await answer(passed, of: node, input, client)
+            try await relayRequest(passed, of: node, input, client)
           } else {
             try await images.withAliases(passed.idsByName) { conflicts in
-              try checkNames(conflicts, for: passed.request)
-              try await answer(passed, of: node, input, client)
+              try reportTagConflicts(conflicts, for: passed.request)
+              try await relayRequest(passed, of: node, input, client)
             }
           }
-          if let names = passed.madeNames { images.expect(names, on: node) }
+          if let names = passed.madeNames { images.markForNextReport(names, on: node) }
           _ = client(.end)
         } catch { _ = client(.failure("\(error)")) }
       }
@@ -178,7 +178,7 @@ extension RealRuntime {
   }
 
   /// Reports tags that refer to a different image on the real engine, where the wrong image would be used.
-  private func checkNames(_ conflicts: [String], for request: EngineRequest) throws {
+  private func reportTagConflicts(_ conflicts: [String], for request: EngineRequest) throws {
     for name in conflicts {
       let words =
         "\(name) is another image on the real engine, where builds and saves run: use a name that is new there"
@@ -187,7 +187,7 @@ extension RealRuntime {
     }
   }
 
-  private func answer(_ passed: RealRequest, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client)
+  private func relayRequest(_ passed: RealEngineRequest, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client)
     async throws
   {
     var request = passed.request
@@ -206,7 +206,7 @@ extension RealRuntime {
       }
       request.target = path + request.target
     }
-    try await onThread { [self, request, renamed, engine] in
+    try await runOnNewThread { [self, request, renamed, engine] in
       var hasNames = false
       try LibCurl.shared.get().transfer(request, to: engine.settings.host, timeoutSeconds: 0) { head in
         hasNames = !renamed.isEmpty && (head.status >= 400 || passed.request.target.hasPrefix("/stats"))
@@ -215,7 +215,7 @@ extension RealRuntime {
         if request.target.hasPrefix("/images/load") {
           let lines = JSON.parseStream(bytes).compactMap { $0["stream"].string }
           let names = lines.compactMap { $0.split(whereSeparator: \.isWhitespace).last.map(String.init) }
-          if !names.isEmpty { self.post { self.images.expect(names, on: node) } }
+          if !names.isEmpty { self.enqueueWork { self.images.markForNextReport(names, on: node) } }
         }
         var bytes = bytes
         for name in renamed where hasNames {
@@ -231,22 +231,22 @@ extension RealRuntime {
   )
     async throws
   {
-    let connection = try await engine.upgrade(request, to: kind, on: loop)
+    let connection = try await engine.openUpgradedConnection(request, to: kind, on: loop)
     _ = client(.head(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", kind)])))
     Task {
       let filter =
         request.target.hasPrefix("/grpc")
-        ? NIOLoopBoundBox.makeEmptyBox(valueType: CallFilter.self, eventLoop: loop) : nil
+        ? NIOLoopBoundBox.makeEmptyBox(valueType: BuildKitCallFilter.self, eventLoop: loop) : nil
       defer { if let filter { loop.execute { filter.value = nil } } }
       reading: for await bytes in input {
-        let verdict = try? await loop.submit { () -> CallFilter.Verdict in
+        let verdict = try? await loop.submit { () -> BuildKitCallFilter.FilterDecision in
           guard let filter else { return .pass(building: []) }
-          if filter.value == nil { filter.value = CallFilter() }
+          if filter.value == nil { filter.value = BuildKitCallFilter() }
           return filter.value?.filter(bytes) ?? .refuse([])
         }.get()
         switch verdict ?? .refuse([]) {
         case .pass(let names):
-          if !names.isEmpty { images.expect(names, on: node) }
+          if !names.isEmpty { images.markForNextReport(names, on: node) }
           connection.write(bytes)
         case .refuse(let answer):
           _ = client(.bytes(answer))

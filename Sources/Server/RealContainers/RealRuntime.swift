@@ -5,7 +5,7 @@ import SimBase
 import Workloads
 
 /// A snapshot of the parts of a node that the real engine needs.
-public struct RealNode: Sendable {
+public struct RealNodeSnapshot: Sendable {
   let name: String
   let address: IPv4Address?
   let isUp: Bool
@@ -31,15 +31,15 @@ public struct RealNode: Sendable {
 ///
 /// It receives one-off actions, and a snapshot of the nodes whenever they change. Anything missing from the snapshot is
 /// removed, which covers removals, node crashes, a killed lab and engine outages alike.
-@RealActor public final class RealRuntime {
-  let engine: RealEngine
-  let binds: BindPolicy
+@RealActor public final class RealContainerRuntime {
+  let engine: RealEngineClient
+  let binds: BindMountPolicy
   let loop: any EventLoop
   let report: @Sendable (_ node: Int, RealEngineReport) -> Void
   let log: @Sendable (String) -> Void
   let plugImage: SidecarImage
-  private(set) lazy var images = RealImages(engine)
-  private(set) var nodes: [RealNode] = []
+  private(set) lazy var images = RealImageCatalog(engine)
+  private(set) var nodes: [RealNodeSnapshot] = []
   private(set) var containers: [ContainerID: RealContainer] = [:]
   private(set) var processes: [RealProcessID: RealProcess] = [:]
   /// Whether the real engine may have containers or volumes that the node snapshot lacks.
@@ -56,36 +56,36 @@ public struct RealNode: Sendable {
   /// Creates a runtime without any nodes. `build` identifies this build of swarmlab, and `labSockets` are the socket
   /// folders of all labs.
   public nonisolated init(
-    _ engine: RealEngine, build: String, labSockets: [String], on loop: any EventLoop,
+    _ engine: RealEngineClient, build: String, labSockets: [String], on loop: any EventLoop,
     log: @escaping @Sendable (String) -> Void,
     report: @escaping @Sendable (_ node: Int, RealEngineReport) -> Void
   ) {
     (self.engine, self.loop, self.log, self.report) = (engine, loop, log, report)
-    binds = BindPolicy(engine.settings, labSockets: labSockets)
+    binds = BindMountPolicy(engine.settings, labSockets: labSockets)
     plugImage = SidecarImage(engine, build: build)
     Task { @RealActor in for await work in inbox.stream { work() } }
   }
 
   /// Enqueues work on the actor, after all work that was posted earlier.
-  nonisolated func post(_ work: @escaping @RealActor () -> Void) { inbox.continuation.yield(work) }
+  nonisolated func enqueueWork(_ work: @escaping @RealActor () -> Void) { inbox.continuation.yield(work) }
 
   /// Replaces the snapshot of the nodes, which are ordered by index.
-  public nonisolated func updateNodes(_ nodes: [RealNode]) { post { self.reconcile(nodes) } }
+  public nonisolated func updateNodes(_ nodes: [RealNodeSnapshot]) { enqueueWork { self.reconcileContainers(nodes) } }
 
   /// Enqueues a node's action.
-  public nonisolated func submit(_ action: RealEngineAction, of node: Int) { post { self.perform(action, of: node) } }
+  public nonisolated func submit(_ action: RealEngineAction, of node: Int) { enqueueWork { self.perform(action, of: node) } }
 
   /// Stops all containers gracefully, and blocks until they have stopped.
-  public nonisolated func close() throws(RealEngineError) {
+  public nonisolated func stopAllContainers() throws(RealEngineError) {
     try runBlocking { [self] in
       isClosed = true
       for _ in 0..<40 where starting > 0 { await sleepFor(milliseconds: 50) }
-      try await engine.callForEach(engine.ownContainers(), "POST", "/stop?t=10")
+      try await engine.requestForEachContainer(engine.listLabContainers(), "POST", "/stop?t=10")
     }
   }
 
-  private func reconcile(_ picture: [RealNode]) {
-    if nodes.isEmpty { Task { await keepSweeping() } }
+  private func reconcileContainers(_ picture: [RealNodeSnapshot]) {
+    if nodes.isEmpty { Task { await runCleanupLoop() } }
     let volumesBefore = volumeNames
     let before = containers
     nodes = picture
@@ -98,24 +98,24 @@ public struct RealNode: Sendable {
       }
     }
     // A node that crashes sends no actions, so end its processes here.
-    for (id, process) in processes where containers[process.container.id]?.plan.run == nil { end(id) }
+    for (id, process) in processes where containers[process.container.id]?.plan.run == nil { endProcess(id) }
     for (id, gone) in before where containers[id] == nil { gone.line.add { self.needsSweep = true } }
     if !volumesBefore.isSubset(of: volumeNames) { needsSweep = true }
   }
 
   private func perform(_ action: RealEngineAction, of node: Int) {
     switch action {
-    case .fetch(let call, let reference, let login): fetch(reference, login: login, call: call, for: node)
-    case .start(let id, let container): begin(id, in: container, nil)
-    case .exec(let id, let container, let spec): begin(id, in: container, spec)
+    case .fetch(let call, let reference, let login): pullImage(reference, login: login, call: call, for: node)
+    case .start(let id, let container): startProcess(id, in: container, nil)
+    case .exec(let id, let container, let spec): startProcess(id, in: container, spec)
     case .tell(let id, let input): processes[id]?.send(input)
     case .carry(let id, let event): processes[id]?.container.plug?.deliver(event)
     case .offer(let id, let offer): processes[id]?.container.plug?.router.accept(offer)
-    case .end(let id): end(id)
+    case .end(let id): endProcess(id)
     }
   }
 
-  private func fetch(_ reference: ImageReference, login: String, call: Int, for node: Int) {
+  private func pullImage(_ reference: ImageReference, login: String, call: Int, for node: Int) {
     fetching[node, default: [:]][call] = reference
     Task {
       let outcome: RealEngineReport
@@ -129,18 +129,18 @@ public struct RealNode: Sendable {
     }
   }
 
-  private func begin(_ id: RealProcessID, in container: ContainerID, _ spec: ExecSpec?) {
+  private func startProcess(_ id: RealProcessID, in container: ContainerID, _ spec: ExecSpec?) {
     guard let container = containers[container], container.plan.run != nil else { return }
     // After an immediate restart of a node, no snapshot showed the container stopped, so end its old processes here.
-    if spec == nil { for (id, old) in processes where old.container === container { end(id) } }
+    if spec == nil { for (id, old) in processes where old.container === container { endProcess(id) } }
     processes[id] = RealProcess(id, in: container, exec: spec)
   }
 
-  private func end(_ id: RealProcessID) { processes.removeValue(forKey: id)?.end() }
+  private func endProcess(_ id: RealProcessID) { processes.removeValue(forKey: id)?.end() }
 
   /// Runs `start` once fewer than `concurrentStartLimit` starts are in progress.
   func withStartSlot<Value>(_ start: @RealActor () async throws -> Value) async throws -> Value {
-    while starting >= RealRuntime.concurrentStartLimit { await sleepFor(milliseconds: 20) }
+    while starting >= RealContainerRuntime.concurrentStartLimit { await sleepFor(milliseconds: 20) }
     if isClosed { throw RealEngineError("the lab is stopping") }
     starting += 1
     defer { starting -= 1 }
@@ -150,16 +150,16 @@ public struct RealNode: Sendable {
   // MARK: Sweeping
 
   private var volumeNames: Set<String> {
-    Set(nodes.flatMap { node in node.volumes.map { engine.name(of: $0, on: node.name) } })
+    Set(nodes.flatMap { node in node.volumes.map { engine.realVolumeName(of: $0, on: node.name) } })
   }
 
-  private func keepSweeping() async {
+  private func runCleanupLoop() async {
     // Create the sidecar image now, so that the first container does not wait for it.
-    Task { try? await withStartSlot { try await plugImage.id() } }
+    Task { try? await withStartSlot { try await plugImage.findOrCreateImageID() } }
     var lastFailure = ""
     while !isClosed {
       do {
-        if needsSweep { try await sweep() }
+        if needsSweep { try await cleanUpStrayResources() }
       } catch {
         if lastFailure != "\(error)" { log("real containers cannot be cleared away yet: \(error)") }
         lastFailure = "\(error)"
@@ -169,22 +169,22 @@ public struct RealNode: Sendable {
     }
   }
 
-  private func sweep() async throws {
+  private func cleanUpStrayResources() async throws {
     needsSweep = false
     var strays: [JSON] = []
-    for found in try await engine.ownContainers() {
-      let id = found["Labels"][RealEngine.containerLabel].string.flatMap { ContainerID($0) }
+    for found in try await engine.listLabContainers() {
+      let id = found["Labels"][RealEngineClient.containerLabel].string.flatMap { ContainerID($0) }
       guard let container = id.flatMap({ containers[$0] }) else {
         strays.append(found)
         continue
       }
       if found["State"] == "running" || found["State"] == "paused", let id = found["Id"].string {
-        container.killUnlessWanted(id)
+        container.killIfStoppedInLab(id)
       }
     }
     try await engine.remove(containers: strays)
-    for name in Set(try await engine.ownVolumes()).subtracting(volumeNames) {
-      try await engine.callIgnoringNotFound("DELETE", "/volumes/" + name)
+    for name in Set(try await engine.listLabVolumes()).subtracting(volumeNames) {
+      try await engine.requestIgnoringNotFound("DELETE", "/volumes/" + name)
     }
   }
 }

@@ -20,12 +20,12 @@ struct ClassServe: ParsableCommand {
       guard let hold = LabLock.inherited(folder.server) else {
         throw LabError.refused("`\(group.command("up"))` starts a class.")
       }
-      try ClassProcess(folder, ClassRecord(reading: folder)).run(hold, ready: ready)
+      try ClassServerProcess(folder, ClassRecord(reading: folder)).run(hold, ready: ready)
     }
   }
 }
 
-extension ClassProcess {
+extension ClassServerProcess {
   /// Creates a classroom server, loading the lessons and the TLS certificate that its stored settings name.
   init(_ folder: ClassFolder, _ record: ClassRecord) throws {
     if let lost = record.lessonPaths.first(where: { $0.hasPrefix("/") && !Files.exists($0) }) {

@@ -57,11 +57,11 @@ struct ClassUp: ParsableCommand {
 
   func run() throws {
     let folder = try group.folder()
-    try folder.server.folders.prepare()
+    try folder.server.folders.createDirectories()
     folder.server.waitUntilStopped()
     let before = folder.exists ? try ClassRecord(reading: folder) : nil
     let record = try applyingOptions(before ?? ClassRecord())
-    let process = try ClassProcess(folder, record)
+    let process = try ClassServerProcess(folder, record)
     guard let hold = try folder.server.acquireLock(under: folder.server.folders.lock()) else {
       throw LabError.refused(
         "\(group.title.lowercased()) is running already. `\(group.command("status"))` shows its links; to change its "

@@ -62,7 +62,7 @@ struct ClassVerb: ParsableCommand {
     @OptionGroup var group: ClassOption
 
     func run() throws {
-      try group.existing().clear()
+      try group.existing().stopAndDelete()
       Terminal.printLine("\(group.title) is gone.")
     }
   }

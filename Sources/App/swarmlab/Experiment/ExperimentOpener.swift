@@ -56,13 +56,13 @@ struct ExperimentOpener {
   private func writeLab(
     _ folder: LabFolder, with simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64
   ) throws -> LabLock {
-    try folder.folders.prepare()
+    try folder.folders.createDirectories()
     let lock = try folder.folders.lock()
     defer { withExtendedLifetime(lock) {} }
     let plan = LabPlan(
       name: folder.name, seed: seed,
       nodes: experiment.cluster.machines.map { .init(name: $0.name, address: $0.ip, daemon: $0.daemon) },
-      managers: experiment.cluster.managers, block: try folder.folders.freeBlock(), catalog: experiment.images.catalog)
+      managers: experiment.cluster.managers, block: try folder.folders.findFreeLoopbackBlock(), catalog: experiment.images.catalog)
     guard let hold = try folder.beginCopy(plan, under: lock) else {
       throw LabError.refused(
         "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.nameArgument)`."
@@ -70,7 +70,7 @@ struct ExperimentOpener {
     }
     do {
       try LabOpener(folder, plan, progress: { _ in }, remark: { Terminal.writeError($0) })
-        .adopt(simulation.recorder?.inputs ?? [], end: simulation.now, traceHash: simulation.world.traceHash)
+        .importHistory(simulation.recorder?.inputs ?? [], end: simulation.now, traceHash: simulation.world.traceHash)
     } catch {
       // If this fails too, the folder is an abandoned copy, which a later command removes.
       _ = try? folder.remove(under: lock)

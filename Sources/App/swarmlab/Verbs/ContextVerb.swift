@@ -16,10 +16,10 @@ struct ContextVerb: ParsableCommand {
 
   func run() throws {
     let folder = try lab.existing()
-    if let node { try folder.checkMachine(node) }
+    if let node { try folder.checkMachineExists(node) }
     try folder.checkRunning()
-    let node = try node ?? folder.plan().nodes.first?.name
-    let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
+    let node = try node ?? folder.readPlan().nodes.first?.name
+    let host = try node.map(folder.sockets.dockerHost) ?? folder.laptopHost()
     let name = "swarmlab-\(folder.name)-\(node ?? "laptop")"
     do throws(CLIError) {
       try folder.contexts.saveContext(

@@ -42,7 +42,7 @@ struct Diff: ParsableCommand {
 
   private func facts(of name: String) throws -> LabInventory {
     try LabName.validate(name, "lab")
-    let client = try ControlClient(LabFolders.current().existing(name))
+    let client = try ControlClient(LabFolders.current().existingLab(name))
     do {
       return LabInventory(scene: try client.get("/scene"), objects: try client.get("/specs").array ?? [])
     } catch {

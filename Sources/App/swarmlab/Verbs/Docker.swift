@@ -59,9 +59,9 @@ struct Docker: ParsableCommand {
     let own = name == nil ? Terminal.environment("SWARMLAB_LAB") : nil
     let lab = name ?? LabName.standard
     try LabName.validate(lab, "lab")
-    let folder = try folders.existing(lab)
+    let folder = try folders.existingLab(lab)
     try folder.checkRunning()
-    guard own == nil, let first = try folder.plan().nodes.first else { return try folder.laptopHost() }
-    return folder.sockets.host(first.name)
+    guard own == nil, let first = try folder.readPlan().nodes.first else { return try folder.laptopHost() }
+    return folder.sockets.dockerHost(first.name)
   }
 }

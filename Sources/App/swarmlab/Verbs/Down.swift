@@ -16,7 +16,7 @@ struct Down: ParsableCommand {
 
   func run() throws {
     let folder = try lab.folder().isAbandonedCopy ? lab.folder() : lab.existing()
-    let engine = (try? folder.plan())?.realEngine
+    let engine = (try? folder.readPlan())?.realEngine
     let remainders = try folder.stopAndRemove()
     do { try folder.contexts.removeAll() } catch {
       Terminal.writeError("swarmlab: the lab's Docker contexts stay: \(error.message). Use `docker context rm -f`.")

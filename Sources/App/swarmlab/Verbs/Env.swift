@@ -48,14 +48,14 @@ struct Env: ParsableCommand {
 
   private func settingLines() throws -> [String] {
     let folder = try lab.existing()
-    if let node { try folder.checkMachine(node) }
+    if let node { try folder.checkMachineExists(node) }
     try folder.checkRunning()
     var saved = saved
     for name in changed where !saved.contains(where: { $0.key == name }) {
       saved.append(JSON.Field(name, Terminal.environment(name).map(JSON.string) ?? .null))
     }
     var lines = [
-      dialect.set("DOCKER_HOST", to: try node.map(folder.sockets.host) ?? folder.laptopHost()),
+      dialect.set("DOCKER_HOST", to: try node.map(folder.sockets.dockerHost) ?? folder.laptopHost()),
       dialect.unset(ShellStartup.conflictingVariables),
       dialect.set(Env.savedVariable, to: Base64.encode(Array(JSON.object(saved).text.utf8))),
     ]

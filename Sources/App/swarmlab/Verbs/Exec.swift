@@ -21,7 +21,7 @@ struct Exec: ParsableCommand {
 
   func run() throws {
     let folder = try lab.existing()
-    try folder.checkMachine(node)
+    try folder.checkMachineExists(node)
     try folder.checkRunning()
     let words = command.first == "--" ? Array(command.dropFirst()) : command
     guard let program = words.first else {
@@ -30,7 +30,7 @@ struct Exec: ParsableCommand {
       throw ExitCode(64)
     }
     // docker runs in this process, so that `docker stack deploy -c` reads the user's files and not the node's.
-    if program == "docker" { throw BuiltInDocker.run(Array(words.dropFirst()), at: folder.sockets.host(node)) }
+    if program == "docker" { throw BuiltInDocker.run(Array(words.dropFirst()), at: folder.sockets.dockerHost(node)) }
     let flags = Terminal.isInteractive ? ["-i", "-t"] : ["-i"]
     throw BuiltInDocker.run(["exec"] + flags + [node] + words, at: try folder.laptopHost())
   }

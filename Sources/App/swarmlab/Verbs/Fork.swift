@@ -22,10 +22,10 @@ struct Fork: ParsableCommand {
   func run() throws {
     try LabName.validate(new, "lab")
     let original = try lab.existing()
-    let (file, instant) = try ControlClient(original).save(at: at)
+    let (file, instant) = try ControlClient(original).exportSavedLab(at: at)
     var saved = try SavedLab(file, from: "lab \(lab.name)")
     // Nodes hold certificates that are derived from this secret, so with another one the history would not replay.
-    saved.plan.tlsSecret = try original.plan().tlsSecret
+    saved.plan.tlsSecret = try original.readPlan().tlsSecret
     let up = try Up.parse(["--name", new])
     try up.start(saved: saved, original: original) { _, _, _ in
       let program = Terminal.program

@@ -137,7 +137,7 @@ struct RunningLabOption: ParsableArguments {
 
   /// Reads the named lab file, or else the lesson that the lab remembers.
   static func lesson(_ file: String?, of folder: LabFolder) throws -> Lesson {
-    if let lesson = try file.map(LabSources.lesson) ?? Lesson(of: folder.folders.existing(folder.name)) {
+    if let lesson = try file.map(LabSources.lesson) ?? Lesson(of: folder.folders.existingLab(folder.name)) {
       return lesson
     }
     throw LabError.malformed("lab \(folder.name) has no lab file yet: name one. `swarmlab lab ls` lists some.")

@@ -22,7 +22,7 @@ struct List: ParsableCommand {
           let standing = lab.status
           $0.field("running", standing == .running)
           $0.field("state", standing.rawValue)
-          if let plan = try? lab.plan() {
+          if let plan = try? lab.readPlan() {
             $0.field("nodes", plan.nodes.count)
             $0.field("seed", String(plan.seed))
           }
@@ -33,7 +33,7 @@ struct List: ParsableCommand {
     }
     var rows = [["LAB", "STATE", "NODES", "SEED"]]
     for lab in labs {
-      let plan = try? lab.plan()
+      let plan = try? lab.readPlan()
       rows.append([
         lab.name, lab.status.rawValue, plan?.summary ?? "?", plan.map { String($0.seed) } ?? "?",
       ])

@@ -29,10 +29,10 @@ struct Renew: ParsableCommand {
 
   /// Replaces the lab by a new one with the lesson's machines. The dashboard keeps its address.
   static func renew(_ folder: LabFolder, for lesson: Lesson) throws {
-    try folder.folders.prepare()
-    let old = try? folder.plan()
+    try folder.folders.createDirectories()
+    let old = try? folder.readPlan()
     // The plan is built before the lab is removed, because the lesson's machines or images may be rejected.
-    var plan = try Up.plan(for: lesson, in: folder, block: old?.block ?? folder.folders.freeBlock())
+    var plan = try Up.plan(for: lesson, in: folder, block: old?.block ?? folder.folders.findFreeLoopbackBlock())
     plan.real = old?.real
     plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
     let page = try? Files.read(folder.dashboardPath)

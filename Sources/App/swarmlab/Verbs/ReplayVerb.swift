@@ -17,10 +17,10 @@ struct ReplayVerb: ParsableCommand {
 
   func run() throws {
     let path = try file ?? lab.existing().path
-    let history = try History.replay(path) { Terminal.showProgress($0) }
+    let history = try JournalReplayResult.replay(path) { Terminal.showProgress($0) }
     Terminal.showProgress("")
     if let shortfall = history.shortfall { Terminal.writeError(shortfall) }
     Terminal.writeWithReadableTimes("\(history.inputs) inputs replayed, to \(history.end) s of virtual time\n")
-    Terminal.printLine("trace \(TraceText.hex(history.traceHash)) seed \(history.seed)")
+    Terminal.printLine("trace \(TraceHashFormatter.hexString(history.traceHash)) seed \(history.seed)")
   }
 }

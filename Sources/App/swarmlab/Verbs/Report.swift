@@ -39,7 +39,7 @@ struct Report: ParsableCommand {
     }
     Terminal.showProgress("")
     guard let file else { return Terminal.put(history.json + [0x0A], STDOUT_FILENO) }
-    let page = DashboardPage.report(history.json)
+    let page = DashboardPage.reportHTML(history.json)
     let output = OutputFile(path: file)
     try output.write(page)
     for remark in history.remarks { Terminal.writeError(remark) }

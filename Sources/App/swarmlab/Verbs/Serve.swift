@@ -27,7 +27,7 @@ struct Serve: ParsableCommand {
         throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
       let process = ServerProcess(
-        try folder.enter(), report: { Serve.reportToLauncher("progress \($0)") },
+        try folder.enterAsWorkingDirectory(), report: { Serve.reportToLauncher("progress \($0)") },
         remark: {
           CurrentProcess.log($0)
           Serve.reportToLauncher("remark \($0)")
@@ -38,7 +38,7 @@ struct Serve: ParsableCommand {
 
   /// Runs a server as a detached child process, and reports success or failure of its start to the `ServerLauncher`.
   static func detached(_ serve: (_ ready: () -> Void) throws -> Void) throws {
-    ServerLauncher.detach()
+    ServerLauncher.detachFromTerminal()
     var isReady = false
     do {
       try serve {

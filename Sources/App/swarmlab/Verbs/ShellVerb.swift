@@ -30,9 +30,9 @@ struct ShellVerb: ParsableCommand {
 
   func run() throws {
     let folder = try node == nil ? lab.runningOrNew() : lab.existing()
-    if let node { try folder.checkMachine(node) }
+    if let node { try folder.checkMachineExists(node) }
     try folder.checkRunning()
-    let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
+    let host = try node.map(folder.sockets.dockerHost) ?? folder.laptopHost()
     let proxy = try ControlClient(folder).get("/ports")["proxy"].string
     let place = ShellEnvironment(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
     // The user's own docker cannot explain that it waits for a paused clock.

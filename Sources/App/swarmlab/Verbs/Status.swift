@@ -18,7 +18,7 @@ struct Status: ParsableCommand {
     let folder = try lab.existing()
     let holder = folder.holder
     if holder?.status != .running && !json {
-      let plan = try folder.plan()
+      let plan = try folder.readPlan()
       let process = holder?.pid.map { " (process \($0))" } ?? ""
       let standing = (holder?.status ?? .stopped).rawValue
       Terminal.printLine("Lab \(folder.name) is \(standing)\(process): \(plan.summary), seed \(plan.seed).")
@@ -31,7 +31,7 @@ struct Status: ParsableCommand {
       return
     }
     Terminal.printLine(
-      "Lab \(folder.name) is running: \(try folder.plan().summary), seed \(status["seed"].string ?? "?").")
+      "Lab \(folder.name) is running: \(try folder.readPlan().summary), seed \(status["seed"].string ?? "?").")
     Terminal.printLine("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
     if let page = status["dashboard"].string { Terminal.printLine("dashboard     \(page)") }
     Terminal.writeWithReadableTimes(ClockVerb.text(of: ClockStatus(status)))

@@ -122,7 +122,7 @@ struct Up: ParsableCommand {
     // In the foreground, the server handles Ctrl+C itself.
     if !foreground { Interrupt.watch() }
     let folder = try lab.folder()
-    try folder.folders.prepare()
+    try folder.folders.createDirectories()
     folder.waitUntilStopped()
     if folder.isRunning, managers != nil || workers != nil, try grow(folder) { return }
     let lessonFile = try lesson.map(LabSources.lesson)
@@ -137,12 +137,12 @@ struct Up: ParsableCommand {
     defer { withExtendedLifetime(hold) {} }
     if isNew && seed == nil && lessonFile == nil && saved == nil { Terminal.writeError("seed \(plan.seed)") }
     do {
-      do throws(RealEngineError) { try plan.realEngine?.check() } catch { throw LabError.refused("\(error).") }
+      do throws(RealEngineError) { try plan.realEngine?.checkCompatibility() } catch { throw LabError.refused("\(error).") }
       try lessonFile?.save(in: folder)
       try saved?.unpack(into: folder, original: original)
       if foreground {
         let process = ServerProcess(
-          try folder.enter(), report: { Terminal.writeError($0) }, remark: { Terminal.writeError($0) })
+          try folder.enterAsWorkingDirectory(), report: { Terminal.writeError($0) }, remark: { Terminal.writeError($0) })
         try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: true) { opened(plan, isNew) }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
@@ -163,7 +163,7 @@ struct Up: ParsableCommand {
 
   /// Adds nodes until the lab has the requested `--managers` and `--workers`. Returns whether any node was added.
   private func grow(_ folder: LabFolder) throws -> Bool {
-    let plan = try folder.plan()
+    let plan = try folder.readPlan()
     if plan.isBare || managers == nil && workers == nil { return false }
     let added = try LabGrowth(folder).grow(managers: managers ?? plan.managers, workers: workers ?? plan.workers)
     if added.isEmpty { return false }
@@ -179,7 +179,7 @@ struct Up: ParsableCommand {
     defer { withExtendedLifetime(lock) {} }
     if var plan = saved?.plan {
       plan.name = folder.name
-      plan.block = try folder.folders.freeBlock()
+      plan.block = try folder.folders.findFreeLoopbackBlock()
       guard let hold = try folder.beginCopy(plan, under: lock) else {
         throw LabError.refused(
           "there is a lab \(folder.name) already. Choose another name, or remove it: `\(Terminal.program) down\(lab.nameArgument)`."
@@ -188,12 +188,12 @@ struct Up: ParsableCommand {
       return (hold, plan, true)
     }
     if let holder = folder.holder { throw LabError.alreadyRunning(folder.name, pid: holder.pid) }
-    let existing = folder.hasContent ? try folder.plan() : nil
+    let existing = folder.hasContent ? try folder.readPlan() : nil
     if let existing { try checkMatchesOptions(folder, existing, for: lessonFile) }
     let plan =
       try existing
       ?? newPlan(
-        folder, for: lessonFile, block: folder.folders.freeBlock(),
+        folder, for: lessonFile, block: folder.folders.findFreeLoopbackBlock(),
         seed: seed ?? lessonFile.map { LabSources.seed(of: $0.document) } ?? UInt64.random(in: 1...999_999_999))
     guard let hold = try folder.acquireLock(under: lock) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
@@ -263,7 +263,7 @@ struct Up: ParsableCommand {
       nodes = try plannedNodes(node.map(splitNode))
     } else {
       managerCount = managers ?? 1
-      let names = LabPlan.names(managers: managerCount, workers: workers ?? 3)
+      let names = LabPlan.defaultNodeNames(managers: managerCount, workers: workers ?? 3)
       nodes = try plannedNodes(names.map { ($0, nil) })
     }
     return LabPlan(
@@ -285,7 +285,7 @@ struct Up: ParsableCommand {
   private func plannedNodes(
     _ named: [(name: String, address: String?)], started daemons: [DaemonFlags] = []
   ) throws -> [LabPlan.Node] {
-    let addresses = try NodeAddresses(subnet: subnet ?? "192.168.99.0/24".widened(for: named.count))
+    let addresses = try NodeAddressAllocator(subnet: subnet ?? "192.168.99.0/24".widened(for: named.count))
     var nodes: [LabPlan.Node] = []
     var seen: Set<String> = []
     for (index, entry) in named.enumerated() {
@@ -307,17 +307,17 @@ struct Up: ParsableCommand {
   private func printSummary(_ folder: LabFolder, _ plan: LabPlan, isNew: Bool) {
     Terminal.printLine("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")
     if let real = plan.real { Terminal.printLine("Its real containers run on \(real.host).") }
-    if !isNew, let now = try? folder.plan(), now.block != plan.block {
+    if !isNew, let now = try? folder.readPlan(), now.block != plan.block {
       Terminal.writeError(
-        "its loopback addresses have changed, since another program has the old ones: tcp://\(plan.loopback(of: 0)):2375 "
-          + "is now tcp://\(now.loopback(of: 0)):2375. `\(Terminal.program) ports\(lab.nameArgument)` shows all.")
+        "its loopback addresses have changed, since another program has the old ones: tcp://\(plan.loopbackAddress(of: 0)):2375 "
+          + "is now tcp://\(now.loopbackAddress(of: 0)):2375. `\(Terminal.program) ports\(lab.nameArgument)` shows all.")
     }
     let sockets = folder.sockets
     var rows = [["NODE", "ADDRESS", "DOCKER_HOST"]]
     let status = try? ControlClient(folder).get("/status")
     for node in plan.nodes.prefix(20) {
       let address = status?["nodes"].array?.first { $0["name"].string == node.name }?["address"].string
-      rows.append([node.name, address ?? node.address, sockets.host(node.name)])
+      rows.append([node.name, address ?? node.address, sockets.dockerHost(node.name)])
     }
     if !plan.nodes.isEmpty { Terminal.printTable(rows) }
     if plan.nodes.count > 20 {

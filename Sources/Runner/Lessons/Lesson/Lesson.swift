@@ -105,7 +105,7 @@ package struct Lesson: Equatable, Sendable {
   package func machines() throws(LabError) -> [LabNode] {
     switch document.nodes {
     case .formed(let managers, let workers):
-      return LabPlan.names(managers: managers, workers: workers).map { LabNode(name: $0) }
+      return LabPlan.defaultNodeNames(managers: managers, workers: workers).map { LabNode(name: $0) }
     case .bare(var nodes):
       for (index, node) in nodes.enumerated() {
         let address = node.address ?? LabNode.defaultAddress(index)

@@ -64,7 +64,7 @@ struct StoredProgress: Equatable {
       "book": .string(progress.lesson), "done": .array(progress.done.map { .int(Int64($0)) }),
       "printed": .array(progress.printed.map { [.int(Int64($0)), .strings($1)] }), "seats": .array(prompts),
       "instants": .array(progress.instants.map { [.int(Int64($0)), .int($1.nanoseconds)] }),
-      ProgressHistory.instantKey: .int(instant.nanoseconds),
+      ProgressFileHistory.instantKey: .int(instant.nanoseconds),
     ]
     var archive = Archive()
     var text = Array(kept.text.utf8)

@@ -33,7 +33,7 @@ final class GRPCCall {
   var method: String { headers.value(of: ":path") ?? "" }
 
   /// Sets the handler for incoming messages.
-  func on<Request: Message>(_ type: Request.Type, _ handle: @escaping (Request) -> Void) {
+  func onMessage<Request: Message>(_ type: Request.Type, _ handle: @escaping (Request) -> Void) {
     decode = { handle(try Request(serializedBytes: $0)) }
   }
 

@@ -45,7 +45,7 @@ public final class GRPCConnection {
     isClosed = true
     write = { _ in }
     self.hangUp = {}
-    for call in calls.values { end(call, .canceled) }
+    for call in calls.values { endCall(call, .canceled) }
     hangUp()
   }
 
@@ -56,21 +56,21 @@ public final class GRPCConnection {
     if isClosed { return }
     channel.pipeline.fireChannelRead(ByteBuffer(bytes: bytes))
     channel.pipeline.fireChannelReadComplete()
-    while !isClosed, let frame = try? channel.readInbound(as: HTTP2Frame.self) { handle(frame) }
+    while !isClosed, let frame = try? channel.readInbound(as: HTTP2Frame.self) { handleFrame(frame) }
     flush()
     do { try channel.throwIfErrorCaught() } catch let error as NIOHTTP2Errors.StreamError {
-      if let call = calls[error.streamID] { end(call, .canceled) }
+      if let call = calls[error.streamID] { endCall(call, .canceled) }
     } catch { close() }
   }
 
-  private func handle(_ frame: HTTP2Frame) {
+  private func handleFrame(_ frame: HTTP2Frame) {
     let stream = frame.streamID
     switch frame.payload {
     case .headers(let content):
       let headers = content.headers.map { HTTPHeader($0.name, $0.value) }
       if let serve, Int(stream) > lastStream {
         send([HTTPHeader(":status", "200"), Self.contentType], on: stream)
-        serve(open(stream, headers))
+        serve(registerCall(stream, headers))
       }
       if content.endStream { handleEnd(of: stream, trailers: headers) }
     case .data(let content):
@@ -79,7 +79,7 @@ public final class GRPCConnection {
       if size > 0 { send(.windowUpdate(windowSizeIncrement: size), on: .rootStream) }
       calls[stream]?.receive(bytes)
       if content.endStream { handleEnd(of: stream, trailers: []) }
-    case .rstStream: if let call = calls[stream] { end(call, .canceled) }
+    case .rstStream: if let call = calls[stream] { endCall(call, .canceled) }
     default: break
     }
   }
@@ -92,16 +92,16 @@ public final class GRPCConnection {
   // MARK: Calls
 
   /// Calls a method of the peer. The metadata must fit into one frame (`GRPCCall.headerLimit`).
-  func call(_ method: String, _ metadata: [HTTPHeader] = []) -> GRPCCall {
+  func startCall(_ method: String, _ metadata: [HTTPHeader] = []) -> GRPCCall {
     let usual = [
       (":method", "POST"), (":scheme", "http"), (":path", method), (":authority", "localhost"), ("te", "trailers"),
     ]
-    let call = open(HTTP2StreamID(lastStream + 2), usual.map(HTTPHeader.init) + [Self.contentType] + metadata)
+    let call = registerCall(HTTP2StreamID(lastStream + 2), usual.map(HTTPHeader.init) + [Self.contentType] + metadata)
     send(call.headers, on: call.stream)
     return call
   }
 
-  private func open(_ stream: HTTP2StreamID, _ headers: [HTTPHeader]) -> GRPCCall {
+  private func registerCall(_ stream: HTTP2StreamID, _ headers: [HTTPHeader]) -> GRPCCall {
     let call = GRPCCall(on: self, stream: stream, headers: headers)
     calls[stream] = call
     lastStream = Int(stream)
@@ -112,16 +112,16 @@ public final class GRPCConnection {
   func finish(_ call: GRPCCall, trailers: [HTTPHeader]) {
     if serve == nil { return send(.data(.init(data: .byteBuffer(ByteBuffer()), endStream: true)), on: call.stream) }
     send(trailers, on: call.stream, isLast: true)
-    end(call, nil)
+    endCall(call, nil)
   }
 
   /// Cancels a call immediately with RST_STREAM.
   func reset(_ call: GRPCCall, _ error: GRPCError?) {
     send(.rstStream(.cancel), on: call.stream)
-    end(call, error)
+    endCall(call, error)
   }
 
-  private func end(_ call: GRPCCall, _ error: GRPCError?) { calls.removeValue(forKey: call.stream)?.end(error) }
+  private func endCall(_ call: GRPCCall, _ error: GRPCError?) { calls.removeValue(forKey: call.stream)?.end(error) }
 
   // MARK: Sending
 

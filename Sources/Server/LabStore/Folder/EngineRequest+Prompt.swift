@@ -7,7 +7,7 @@ extension EngineRequest {
   /// Returns the request with `promptHeader` set, so that the server exposes none of the user's files to it.
   ///
   /// Length headers are removed: with `curl`, a lab file could use them to smuggle in a second, unmarked request.
-  package func markedAsFromPrompt() -> EngineRequest {
+  package func markedAsUntrusted() -> EngineRequest {
     var marked = self
     marked.headers.removeAll { header in
       ["content-length", "transfer-encoding"].contains { header.name.lowercased().hasPrefix($0) }

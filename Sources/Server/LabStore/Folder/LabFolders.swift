@@ -26,20 +26,20 @@ public struct LabFolders: Sendable {
 
   /// Determines the folders from environment variables.
   public init(environment: (String) -> String?) throws(LabError) {
-    func value(_ name: String) -> String? { environment(name).flatMap { $0.isEmpty ? nil : $0 } }
-    if let home = value("SWARMLAB_HOME") {
+    func nonEmptyVariable(_ name: String) -> String? { environment(name).flatMap { $0.isEmpty ? nil : $0 } }
+    if let home = nonEmptyVariable("SWARMLAB_HOME") {
       state = Files.absolutePath(home)
-    } else if let shared = value("XDG_STATE_HOME") {
+    } else if let shared = nonEmptyVariable("XDG_STATE_HOME") {
       state = Files.absolutePath(shared) + "/swarmlab"
-    } else if let home = value("HOME") {
+    } else if let home = nonEmptyVariable("HOME") {
       state = Files.absolutePath(home) + "/.local/state/swarmlab"
     } else {
       throw .malformed("neither SWARMLAB_HOME nor HOME is set: there is no place to keep labs.")
     }
-    if let shared = value("XDG_RUNTIME_DIR"), Files.exists(shared) {
+    if let shared = nonEmptyVariable("XDG_RUNTIME_DIR"), Files.exists(shared) {
       runtime = Files.absolutePath(shared) + "/swarmlab"
     } else {
-      runtime = Files.absolutePath(value("TMPDIR") ?? "/tmp") + "/swarmlab-\(getuid())"
+      runtime = Files.absolutePath(nonEmptyVariable("TMPDIR") ?? "/tmp") + "/swarmlab-\(getuid())"
     }
   }
 
@@ -55,7 +55,7 @@ public struct LabFolders: Sendable {
   public var labs: [LabFolder] { Files.names(in: state).map(lab).filter(\.exists) }
 
   /// Returns the lab with this name, or throws an error that lists the existing labs.
-  public func existing(_ name: String) throws(LabError) -> LabFolder {
+  public func existingLab(_ name: String) throws(LabError) -> LabFolder {
     let folder = lab(name)
     if folder.exists { return folder }
     try checkReadable()
@@ -67,7 +67,7 @@ public struct LabFolders: Sendable {
   public func checkReadable() throws(LabError) { try Files.checkReadable(state) }
 
   /// Creates the state and socket folders, and checks that the socket folder is private to this user.
-  public func prepare() throws(LabError) {
+  public func createDirectories() throws(LabError) {
     try Files.makeFolder(state)
     try Files.makeFolder(runtime)
     var facts = stat()
@@ -91,8 +91,8 @@ public struct LabFolders: Sendable {
 
   /// Returns the first loopback block, from 127.99.0.0/16 up, that is not in `tried`, belongs to no lab and has no
   /// listener.
-  public func freeBlock(besides tried: Set<Int> = []) throws(LabError) -> Int {
-    let taken = tried.union(labs.compactMap { try? $0.plan().block })
+  public func findFreeLoopbackBlock(besides tried: Set<Int> = []) throws(LabError) -> Int {
+    let taken = tried.union(labs.compactMap { try? $0.readPlan().block })
     for block in 99..<255 where !taken.contains(block) && Loopback.isFree(block: block) {
       return block
     }
@@ -193,13 +193,13 @@ public struct LabFolder: Sendable {
   }
 
   /// Throws unless the lab has a machine with this name. Machines that were added after creation count.
-  public func checkMachine(_ name: String) throws(LabError) {
-    if !Files.isSocket(sockets.node(name)) { _ = try plan().index(of: name) }
+  public func checkMachineExists(_ name: String) throws(LabError) {
+    if !Files.isSocket(sockets.nodeSocketPath(name)) { _ = try readPlan().index(of: name) }
   }
 
   /// Returns the `DOCKER_HOST` value for the laptop's own Docker in this lab.
   public func laptopHost() throws(LabError) -> String {
-    sockets.host(LabSockets.laptopName(besides: try plan().nodes.map(\.name)))
+    sockets.dockerHost(LabSockets.laptopName(besides: try readPlan().nodes.map(\.name)))
   }
 
   /// The lab's sockets, at the path that its server chose, even if this process's environment selects another.
@@ -211,7 +211,7 @@ public struct LabFolder: Sendable {
   }
 
   /// Reads the lab's plan from `lab.json`, or from the backup if that file is damaged.
-  public func plan() throws(LabError) -> LabPlan {
+  public func readPlan() throws(LabError) -> LabPlan {
     var plan: LabPlan
     do { plan = try LabPlan.read(planPath) } catch {
       if case .laterFormat = error { throw error }
@@ -231,15 +231,15 @@ public struct LabFolder: Sendable {
 
   /// Writes the plan of a new lab. Socket paths that are too long are rejected before anything is created.
   public func create(_ plan: LabPlan) throws(LabError) {
-    try LabSockets(folder: folders.runtime + "/" + name).check(plan)
-    try folders.prepare()
+    try LabSockets(folder: folders.runtime + "/" + name).checkPathLengths(plan)
+    try folders.createDirectories()
     try Files.makeFolder(path)
     try Files.write([], to: unfinishedPath, synced: false)
-    try save(plan)
+    try savePlan(plan)
   }
 
   /// Writes the plan to `lab.json` and its backup copy, if they differ from it.
-  package func save(_ plan: LabPlan) throws(LabError) {
+  package func savePlan(_ plan: LabPlan) throws(LabError) {
     for path in [planPath, planCopyPath] where (try? Files.read(path)) != plan.json {
       try Files.write(plan.json, to: path)
     }
@@ -248,7 +248,7 @@ public struct LabFolder: Sendable {
   /// Changes the working directory to the lab's folder and returns the folder with relative paths.
   ///
   /// The lab's files are then found even if the folder or one of its parents is renamed while the lab runs.
-  public func enter() throws(LabError) -> LabFolder {
+  public func enterAsWorkingDirectory() throws(LabError) -> LabFolder {
     if chdir(path) != 0 { throw .system(doing: "enter", path, errno) }
     var inside = self
     inside.path = "."
@@ -264,10 +264,10 @@ public struct LabFolder: Sendable {
     try Files.makeFolder(folders.runtime)
     let lock = try FileLock(waitingFor: folders.runtime)
     defer { withExtendedLifetime(lock) {} }
-    _ = try sockets.clear(for: self)
+    _ = try sockets.removeStaleSockets(for: self)
     for number in 1..<100 {
       let wanted = LabSockets(folder: folders.runtime + "/" + name + (number == 1 ? "" : "-\(number)"))
-      try wanted.check(plan)
+      try wanted.checkPathLengths(plan)
       if try !wanted.claim(for: self, plan) { continue }
       try Files.write(Array(wanted.folder.utf8), to: socketsPointerPath)
       return (wanted, try listen(wanted))
@@ -279,7 +279,7 @@ public struct LabFolder: Sendable {
   ///
   /// No other process may hold the lab's lock. Nothing is written, because the disk may be full.
   public func remove(under _: FileLock) throws(LabError) -> [LeftoverFolder] {
-    let remainder = try sockets.clear(for: self)
+    let remainder = try sockets.removeStaleSockets(for: self)
     rename(formedPath, unfinishedPath)
     try Files.removeFile(formedPath)
     try Files.removeFile(formedPath + ".new")

@@ -38,7 +38,7 @@ public struct LabPlan: Sendable, Equatable {
   /// The images that are available in the lab.
   public var catalog: PersonaCatalog
   /// The settings for real containers, or nil if all containers are simulated.
-  public var real: RealSettings?
+  public var real: RealContainerSettings?
   /// Whether the lab is for an untrusted user: it opens no host ports, reads no host files and has `StudentLimits`.
   package var isConfined: Bool = false
   /// The folder format in which the lab was created.
@@ -54,7 +54,7 @@ public struct LabPlan: Sendable, Equatable {
 
   public init(
     name: String, seed: UInt64, nodes: [Node], managers: Int, speed: Double = 1, block: Int = 99,
-    catalog: PersonaCatalog = PersonaCatalog(), real: RealSettings? = nil
+    catalog: PersonaCatalog = PersonaCatalog(), real: RealContainerSettings? = nil
   ) {
     self.name = name
     self.seed = seed
@@ -86,7 +86,7 @@ public struct LabPlan: Sendable, Equatable {
   }
 
   /// The loopback address that leads to a node.
-  public func loopback(of node: Int) -> String {
+  public func loopbackAddress(of node: Int) -> String {
     Loopback.isSingleAddress ? Loopback.localhost : "127.\(block).\(node / 250).\(1 + node % 250)"
   }
 }
@@ -182,13 +182,13 @@ extension LabPlan {
     tlsSecret = document["tlsSecret"].string
     isConfined = document["confined"].bool ?? false
     format = Int(document["format"].int ?? 1)
-    real = RealSettings(document["real"])
+    real = RealContainerSettings(document["real"])
     firstFormat = Int(document["firstFormat"].int ?? document["format"].int ?? 1)
   }
 }
 
 /// Allocates the nodes' simulated IP addresses, by default from 192.168.99.100 up.
-public struct NodeAddresses: Sendable {
+public struct NodeAddressAllocator: Sendable {
   private let subnet: IPv4Subnet
   private let text: String
 
@@ -213,7 +213,7 @@ public struct NodeAddresses: Sendable {
 
 extension LabPlan {
   /// Returns the default node names: `manager1`, …, `worker1`, ….
-  public static func names(managers: Int, workers: Int) -> [String] {
+  public static func defaultNodeNames(managers: Int, workers: Int) -> [String] {
     (0..<managers).map { "manager\($0 + 1)" } + (0..<workers).map { "worker\($0 + 1)" }
   }
 }

@@ -20,9 +20,9 @@ public struct LabSockets: Sendable {
   package var page: String { folder + "/" + LabSockets.pageName }
   package var proxy: String { folder + "/" + LabSockets.proxyName }
   /// Returns the path of a node's Engine API socket.
-  public func node(_ name: String) -> String { folder + "/" + name + ".sock" }
+  public func nodeSocketPath(_ name: String) -> String { folder + "/" + name + ".sock" }
   /// Returns the `DOCKER_HOST` value for a node's Engine API socket.
-  public func host(_ name: String) -> String { "unix://" + node(name) }
+  public func dockerHost(_ name: String) -> String { "unix://" + nodeSocketPath(name) }
 
   /// Returns a name for the laptop's own Docker and its socket that no node uses.
   package static func laptopName(besides nodes: [String]) -> String {
@@ -35,8 +35,8 @@ public struct LabSockets: Sendable {
   private var markPath: String { folder + "/.lab" }
 
   /// Rejects socket paths that are too long. The system's limit is 107 bytes, and the real CLI panics beyond it.
-  func check(_ plan: LabPlan) throws(LabError) {
-    let paths = plan.nodes.map { node($0.name) } + [control]
+  func checkPathLengths(_ plan: LabPlan) throws(LabError) {
+    let paths = plan.nodes.map { nodeSocketPath($0.name) } + [control]
     if let longest = paths.max(by: { $0.utf8.count < $1.utf8.count }), longest.utf8.count > 100 {
       throw .pathTooLong(longest)
     }
@@ -66,7 +66,7 @@ public struct LabSockets: Sendable {
     var bytes: [UInt8] { Array(([lab, identity] + names).joined(separator: "\n").utf8) + [0x0A] }
 
     /// Returns whether the marker names this lab, even if its folder was renamed or restored from a copy.
-    func belongs(_ folder: LabFolder) -> Bool {
+    func identifiesLab(_ folder: LabFolder) -> Bool {
       lab == folder.absolutePath || FileIdentity(at: folder.path)?.description == identity
     }
 
@@ -75,14 +75,14 @@ public struct LabSockets: Sendable {
   }
 
   /// Returns whether these sockets are this lab's. While a lab is stopped, another with its name may take the folder.
-  package func belong(to lab: LabFolder) -> Bool { OwnerMarker(at: markPath)?.belongs(lab) == true }
+  package func belong(to lab: LabFolder) -> Bool { OwnerMarker(at: markPath)?.identifiesLab(lab) == true }
 
-  private static func names(_ plan: LabPlan) -> [String] {
+  private static func socketNames(_ plan: LabPlan) -> [String] {
     plan.machines.map { $0.name + ".sock" } + [controlName] + (plan.isConfined ? [pageName, proxyName] : [])
   }
 
   /// Records the socket name of a newly added machine in the marker file.
-  package func add(_ name: String, for lab: LabFolder) throws(LabError) {
+  package func registerMachineSocket(_ name: String, for lab: LabFolder) throws(LabError) {
     guard var mark = OwnerMarker(at: markPath), !mark.names.contains(name + ".sock") else { return }
     mark.names.append(name + ".sock")
     try Files.write(mark.bytes, to: markPath, synced: false)
@@ -95,11 +95,11 @@ public struct LabSockets: Sendable {
   ///
   /// Returns false if a lab of the same name in another home owns the folder, or if other files use the socket names.
   package func claim(for lab: LabFolder, _ plan: LabPlan) throws(LabError) -> Bool {
-    let names = LabSockets.names(plan)
+    let names = LabSockets.socketNames(plan)
     if Files.exists(folder) {
       if !Files.isOwnFolder(folder) || isServed { return false }
       if let mark = OwnerMarker(at: markPath) {
-        if !mark.belongs(lab) && mark.ownerExists { return false }
+        if !mark.identifiesLab(lab) && mark.ownerExists { return false }
         _ = try removeSockets(mark.names)
       } else if Files.exists(control) {
         _ = try removeSockets(names)  // Older builds wrote no marker file.
@@ -113,23 +113,23 @@ public struct LabSockets: Sendable {
   }
 
   /// Removes the sockets left by this lab's killed server. Returns the remaining files, unless another lab owns them.
-  func clear(for lab: LabFolder) throws(LabError) -> LeftoverFolder? {
+  func removeStaleSockets(for lab: LabFolder) throws(LabError) -> LeftoverFolder? {
     if !Files.exists(folder) || isServed { return nil }
     if let mark = OwnerMarker(at: markPath) {
-      if !mark.belongs(lab) { return nil }
+      if !mark.identifiesLab(lab) { return nil }
       let remainder = try removeSockets(mark.names)
       // The remaining files belong to no known lab.
       try Files.removeFile(markPath)
       return remainder
     }
     // Older builds wrote no marker file.
-    if Files.exists(control), let plan = try? lab.plan() { return try removeSockets(LabSockets.names(plan)) }
+    if Files.exists(control), let plan = try? lab.readPlan() { return try removeSockets(LabSockets.socketNames(plan)) }
     return Files.exists(lab.socketsPointerPath) ? LeftoverFolder(folder: folder, names: []) : nil
   }
 
   /// Removes the sockets of this server process.
-  package func close(_ plan: LabPlan) throws(LabError) {
-    _ = try removeSockets(OwnerMarker(at: markPath)?.names ?? LabSockets.names(plan))
+  package func removeOwnSockets(_ plan: LabPlan) throws(LabError) {
+    _ = try removeSockets(OwnerMarker(at: markPath)?.names ?? LabSockets.socketNames(plan))
   }
 
   /// Removes the sockets with these names, and then the marker file and the folder if no other files remain.

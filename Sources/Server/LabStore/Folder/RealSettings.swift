@@ -10,7 +10,7 @@ import SimBase
 #endif
 
 /// The settings of a lab that runs real containers. They are fixed when the lab is created.
-public struct RealSettings: Sendable, Equatable {
+public struct RealContainerSettings: Sendable, Equatable {
   /// The real Docker engine's address: `unix://…` or `tcp://…`.
   public var host: String
   /// Selects the images whose containers run on the real engine.
@@ -28,7 +28,7 @@ public struct RealSettings: Sendable, Equatable {
   }
 
   /// Derives the owner ID from the hostname and folder, so that a later lab there finds any leftover containers.
-  public static func owner(of folder: String) -> String {
+  public static func ownerID(of folder: String) -> String {
     var machine = [UInt8](repeating: 0, count: 256)
     gethostname(&machine, 255)
     return String(hexText(SHA256.digest(machine + folder.utf8)).prefix(12))
@@ -37,9 +37,9 @@ public struct RealSettings: Sendable, Equatable {
   /// Parses the `real` object of `lab.json`. Returns nil if it is absent.
   public init?(_ json: JSON) {
     guard let host = json["engine"].string, let owner = json["owner"].string else { return nil }
-    func texts(_ key: String) -> [String] { json[key].array?.compactMap(\.string) ?? [] }
+    func stringArray(_ key: String) -> [String] { json[key].array?.compactMap(\.string) ?? [] }
     self.init(
-      host: host, choice: RealContainerSelector(patterns: texts("images")), shared: texts("shared"), owner: owner)
+      host: host, choice: RealContainerSelector(patterns: stringArray("images")), shared: stringArray("shared"), owner: owner)
   }
 
   /// Writes the `real` object of `lab.json`.

@@ -18,7 +18,7 @@ package enum StudentLimits {
     ResourceGuard.start(memoryBytes: 256 << 20, cpuPercent: 25, burstSeconds: 5, endsWithParent: !isServer)
   }
 
-  static func limit(_ engine: inout EngineConfig) {
+  static func applyEngineLimits(_ engine: inout EngineConfig) {
     engine.machineLimit = nodes
     engine.taskLimit = tasks
     engine.fileSpace = fileBytes

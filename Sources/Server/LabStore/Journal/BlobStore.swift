@@ -34,7 +34,7 @@ package final class BlobStore {
   }
 
   /// Registers a blob that another thread has already written to the folder.
-  package func adopt(_ body: StoredBody) {
+  package func registerStoredBlob(_ body: StoredBody) {
     if let place = body.baseAddress { known[place] = (body.bytes, body.digest) }
   }
 
@@ -43,7 +43,7 @@ package final class BlobStore {
     let place = bytes.withUnsafeBytes { $0.baseAddress }
     let digest = place.flatMap { known[$0]?.digest } ?? SHA256.digest(bytes)
     if let place { known[place] = comeAgain ? (bytes, digest) : nil }
-    let path = path(digest)
+    let path = blobPath(digest)
     if used.contains(digest) { return digest }
     if collected != nil {
       collected?[digest] = bytes
@@ -59,8 +59,8 @@ package final class BlobStore {
   /// Reads and verifies the blob with this digest.
   package func get(_ digest: [UInt8]) throws(LabError) -> [UInt8] {
     damaged.insert(digest)
-    let bytes = try Files.read(path(digest))
-    if SHA256.digest(bytes) != digest { throw .damaged(path(digest), why: "its content is not what its name says") }
+    let bytes = try Files.read(blobPath(digest))
+    if SHA256.digest(bytes) != digest { throw .damaged(blobPath(digest), why: "its content is not what its name says") }
     damaged.remove(digest)
     used.insert(digest)
     if comeAgain, let place = bytes.withUnsafeBytes({ $0.baseAddress }) { known[place] = (bytes, digest) }
@@ -68,8 +68,8 @@ package final class BlobStore {
   }
 
   /// Stores a backup copy of a blob, for use if the first is damaged.
-  func duplicate(_ bytes: [UInt8], _ digest: [UInt8]) throws(LabError) {
-    let copy = path(digest) + BlobStore.copySuffix
+  func writeBackupCopy(_ bytes: [UInt8], _ digest: [UInt8]) throws(LabError) {
+    let copy = blobPath(digest) + BlobStore.copySuffix
     if collected == nil, Files.size(of: copy) != bytes.count { try Files.write(bytes, to: copy, synced: false) }
   }
 
@@ -102,7 +102,7 @@ package final class BlobStore {
   }
 
   /// Returns whether this array, identified by its memory address, is a known blob.
-  package func has(_ bytes: [UInt8]) -> Bool { bytes.withUnsafeBytes { $0.baseAddress }.flatMap { known[$0] } != nil }
+  package func isKnownBlob(_ bytes: [UInt8]) -> Bool { bytes.withUnsafeBytes { $0.baseAddress }.flatMap { known[$0] } != nil }
 
   /// Clears the set of used digests.
   func resetUsage() {
@@ -112,7 +112,7 @@ package final class BlobStore {
 
   /// Deletes blobs that no record refers to any more.
   package func remove(_ digests: Set<[UInt8]>) {
-    for digest in digests { for suffix in ["", BlobStore.copySuffix] { try? Files.remove(path(digest) + suffix) } }
+    for digest in digests { for suffix in ["", BlobStore.copySuffix] { try? Files.remove(blobPath(digest) + suffix) } }
     known = known.filter { !digests.contains($0.value.digest) }
   }
 
@@ -122,7 +122,7 @@ package final class BlobStore {
     for name in Files.names(in: folder) where !names.contains(name) { try? Files.remove(folder + "/" + name) }
   }
 
-  package func path(_ digest: [UInt8]) -> String { folder + "/" + hexText(digest) }
+  package func blobPath(_ digest: [UInt8]) -> String { folder + "/" + hexText(digest) }
 }
 
 /// A placeholder type for testing whether an array's storage is uniquely referenced. `AnyObject` does not work,

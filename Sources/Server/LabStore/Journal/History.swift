@@ -2,9 +2,9 @@ import OSSupport
 import SimBase
 
 /// The stored history since a lab's machines last booted (an *epoch*): the initial state and all later inputs.
-package struct PastEpoch {
+package struct RecordedHistory {
   /// The simulation in its state at the start of the recorded history.
-  package let world: ServedWorld
+  package let world: ServedSimulation
   /// How many times the machines had rebooted when this history began. It is 0 for a new lab.
   package let number: UInt64
   /// The journal records of all inputs since the machines booted.
@@ -18,7 +18,7 @@ package struct PastEpoch {
     "The history ends where the journal reached its limit of \(InputLimits.historyBytes >> 20) MiB. `stop` and `up` begin a new one."
 
   /// Returns the folder that contains the journal: the path itself, or the parent of the file at that path.
-  package static func folder(of path: String) throws(LabError) -> String {
+  package static func findLabFolder(of path: String) throws(LabError) -> String {
     let around = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
     if Files.exists(path + "/journal") { return path }
     if Files.exists(path) && Files.exists(around + "/journal") { return around }
@@ -32,7 +32,7 @@ package struct PastEpoch {
     let path = folder + "/journal"
     guard Files.exists(folder + "/start") else {
       let isFormat1 = plan.format == 1 && !Files.exists(folder + "/disks")
-      world = ServedWorld(plan, isFormat1: isFormat1)
+      world = ServedSimulation(plan, isFormat1: isFormat1)
       number = 0
       startBodies = []
       journal = try Journal.read(path, bodies: bodies)
@@ -43,8 +43,8 @@ package struct PastEpoch {
     let start = try StateFile.read(folder + "/start", bodies: blobs)
     if let damage = start.damage { throw .refused(damage) }
     if let lost = start.lost.first { throw .refused("\(lost.path) is damaged or missing.") }
-    let kept = try start.world(plan, folder + "/start")
-    world = ServedWorld(plan, from: kept, epoch: start.serverState.epoch)
+    let kept = try start.decodeWorld(plan, folder + "/start")
+    world = ServedSimulation(plan, from: kept, epoch: start.serverState.epoch)
     number = start.serverState.epoch
     startBodies = blobs.used
     journal = try Journal.read(path, bodies: bodies, from: start.serverState.journalStart)
@@ -55,7 +55,7 @@ package struct PastEpoch {
 }
 
 /// The result of replaying a journal.
-public struct History: Sendable {
+public struct JournalReplayResult: Sendable {
   /// How many inputs the journal held.
   public var inputs: Int
   /// The instant of the last input.
@@ -70,18 +70,18 @@ public struct History: Sendable {
   /// Replays the inputs since the lab's last start in a new world. `path` is a lab's folder or a file in it.
   ///
   /// Throws if the replay diverges from the hashes in the journal.
-  public static func replay(_ path: String, report: @escaping (String) -> Void) throws(LabError) -> History {
-    let folder = try PastEpoch.folder(of: path)
+  public static func replay(_ path: String, report: @escaping (String) -> Void) throws(LabError) -> JournalReplayResult {
+    let folder = try RecordedHistory.findLabFolder(of: path)
     let plan = try LabPlan.read(folder + "/lab.json")
-    let past = try PastEpoch(folder, plan)
+    let past = try RecordedHistory(folder, plan)
     if past.journal.isDamaged {
       throw .refused("\(folder)/journal is damaged at byte \(past.journal.end): what follows cannot be replayed.")
     }
     let world = past.world
-    _ = try Replay(world: world, build: past.journal.header.build, report: report)
+    _ = try JournalReplayer(world: world, build: past.journal.header.build, report: report)
       .run(past.journal.records, to: .zero)
-    return History(
+    return JournalReplayResult(
       inputs: past.journal.records.count, end: world.now(), traceHash: world.traceHash(), seed: plan.seed,
-      shortfall: past.journal.isFull ? PastEpoch.journalFullNotice : nil)
+      shortfall: past.journal.isFull ? RecordedHistory.journalFullNotice : nil)
   }
 }

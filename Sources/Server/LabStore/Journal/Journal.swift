@@ -73,7 +73,7 @@ package final class Journal {
     archive.field(&header.build)
     archive.field(&header.seed)
     archive.field(&header.epoch)
-    let beginning = LabFormat.heading("journal") + RecordFrames.framed(archive.exactPieces)
+    let beginning = LabFormat.headerLine("journal") + ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
     try Files.write(beginning, to: path)
     length = beginning.count
     file = open(path, O_RDWR | O_APPEND | O_CLOEXEC)
@@ -88,7 +88,7 @@ package final class Journal {
     if file < 0 { throw .system(doing: "write", path, errno) }
     if ftruncate(file, off_t(end)) != 0 { throw .system(doing: "write", path, errno) }
     length = end
-    bodyBytes = bodies.used.reduce(0) { $0 + Files.size(of: bodies.path($1)) }
+    bodyBytes = bodies.used.reduce(0) { $0 + Files.size(of: bodies.blobPath($1)) }
   }
 
   deinit { close(file) }
@@ -108,7 +108,7 @@ package final class Journal {
   package func enqueue(_ record: JournalRecord) throws(LabError) {
     let size = if case .request(_, _, let request) = record.input { request.body.count } else { 0 }
     guard hasRoom(for: size) else {
-      if !isFull { buffered += RecordFrames.framed([]) }
+      if !isFull { buffered += ChecksummedRecordCodec.encodeRecord([]) }
       isFull = true
       return
     }
@@ -116,8 +116,8 @@ package final class Journal {
     var record = record
     archive.field(&record.instant)
     archive.field(&record.replayHash)
-    try write(record.input, into: &archive)
-    buffered += RecordFrames.framed(archive.exactPieces)
+    try encodeInput(record.input, into: &archive)
+    buffered += ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
   }
 
   /// Writes all buffered records, or none if the write fails.
@@ -133,7 +133,7 @@ package final class Journal {
   }
 
   /// Reads a range of the file.
-  func bytes(in range: Range<Int>) throws(LabError) -> [UInt8] {
+  func readBytes(in range: Range<Int>) throws(LabError) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: range.count)
     if pread(file, &bytes, range.count, off_t(range.lowerBound)) != range.count {
       throw .system(doing: "read", path, errno)
@@ -142,13 +142,13 @@ package final class Journal {
   }
 
   /// Reads the records in a byte range up to and including `instant`, and returns the offset after the last one.
-  func records(in range: Range<Int>, upTo instant: Instant) throws(LabError) -> ([JournalRecord], end: Int) {
-    var frames = RecordFrames(try bytes(in: range), from: 0)
+  func readRecords(in range: Range<Int>, upTo instant: Instant) throws(LabError) -> ([JournalRecord], end: Int) {
+    var frames = ChecksummedRecordCodec(try readBytes(in: range), from: 0)
     var records = [JournalRecord]()
     var end = range.lowerBound
     while end < range.upperBound {
       guard case .record(let content) = frames.next() else { throw .damaged(path, why: "a record cannot be read") }
-      let record = try Journal.record(content, bodies: bodies, path: path)
+      let record = try Journal.decodeRecord(content, bodies: bodies, path: path)
       if record.instant > instant { break }
       records.append(record)
       end = range.lowerBound + frames.offset
@@ -157,7 +157,7 @@ package final class Journal {
   }
 
   /// Replaces everything from an offset on with these encoded records.
-  func replace(from start: Int, by records: [UInt8]) throws(LabError) {
+  func replaceRecords(from start: Int, by records: [UInt8]) throws(LabError) {
     if ftruncate(file, off_t(start)) != 0 { throw .system(doing: "write", path, errno) }
     length = start
     buffered = records
@@ -168,10 +168,10 @@ package final class Journal {
 
   /// Returns whether any record from an offset on is damaged, even by one bit. Bodies are not checked.
   static func hasDamage(_ path: String, from start: Int) -> Bool {
-    guard let bytes = try? Files.read(path), let first = try? LabFormat.check(bytes, is: "journal", path) else {
+    guard let bytes = try? Files.read(path), let first = try? LabFormat.validateHeaderLine(bytes, is: "journal", path) else {
       return false
     }
-    var frames = RecordFrames(bytes, from: min(max(first, start), bytes.count))
+    var frames = ChecksummedRecordCodec(bytes, from: min(max(first, start), bytes.count))
     while case .record = frames.next() {}
     return frames.repairedCount > 0 || frames.next() == .damage
   }
@@ -183,8 +183,8 @@ package final class Journal {
 
   /// Parses bytes that were read from the journal at `path`.
   static func read(_ bytes: [UInt8], of path: String, bodies: BlobStore, from start: Int) throws(LabError) -> Contents {
-    let headingEnd = try LabFormat.check(bytes, is: "journal", path)
-    var frames = RecordFrames(bytes, from: headingEnd)
+    let headingEnd = try LabFormat.validateHeaderLine(bytes, is: "journal", path)
+    var frames = ChecksummedRecordCodec(bytes, from: headingEnd)
     guard case .record(let first) = frames.next() else { throw .damaged(path, why: "its header cannot be read") }
     var archive = Archive(reading: first)
     var past = Contents(header: JournalHeader(build: "", seed: 0), end: 0)
@@ -192,13 +192,13 @@ package final class Journal {
     archive.field(&past.header.seed)
     if !archive.isAtEnd { archive.field(&past.header.epoch) }
     guard archive.isValid else { throw .damaged(path, why: "its header is broken") }
-    if start > 0 { frames = RecordFrames(bytes, from: min(start, bytes.count)) }
+    if start > 0 { frames = ChecksummedRecordCodec(bytes, from: min(start, bytes.count)) }
     while true {
       let offset = frames.offset
       let next = frames.next()
       past.isFull = next == .record([])
       if case .record(let content) = next, !past.isFull {
-        past.records.append(try record(content, bodies: bodies, path: path))
+        past.records.append(try decodeRecord(content, bodies: bodies, path: path))
         if past.records.last?.input.isChange == true { past.changeOffsets.append(offset) }
         continue
       }
@@ -212,29 +212,29 @@ package final class Journal {
 
 // The binary encoding of inputs. The kind numbers are stored on disk and must never change.
 extension Journal {
-  private func write(_ input: JournalInput, into archive: inout Archive) throws(LabError) {
+  private func encodeInput(_ input: JournalInput, into archive: inout Archive) throws(LabError) {
     var kind: UInt64
     switch input {
     case .request(let id, var node, var request):
       kind = 1
       archive.field(&kind)
-      archive.number(id)
+      archive.writeRequestID(id)
       archive.field(&node)
       request.archiveHead(&archive)
-      try write(body: request.body, isApart: request.body.count >= BlobStore.minimumSize, into: &archive)
+      try encode(body: request.body, isApart: request.body.count >= BlobStore.minimumSize, into: &archive)
     case .bytes(let id, let bytes):
       kind = 2
       archive.field(&kind)
-      archive.number(id)
-      try write(body: bytes, isApart: bytes.count > Journal.inlineChunkLimit, into: &archive)
+      archive.writeRequestID(id)
+      try encode(body: bytes, isApart: bytes.count > Journal.inlineChunkLimit, into: &archive)
     case .closeWriting(let id):
       kind = 3
       archive.field(&kind)
-      archive.number(id)
+      archive.writeRequestID(id)
     case .hangUp(let id):
       kind = 4
       archive.field(&kind)
-      archive.number(id)
+      archive.writeRequestID(id)
     case .fault(var words):
       kind = 5
       archive.field(&kind)
@@ -242,18 +242,18 @@ extension Journal {
     case .connect(let id, var port):
       kind = 6
       archive.field(&kind)
-      archive.number(id)
+      archive.writeRequestID(id)
       archive.field(&port)
     case .run(let id, let node, var words):
       kind = 7
       archive.field(&kind)
-      archive.number(id)
+      archive.writeRequestID(id)
       var place = node.map { $0 + 1 } ?? 0
       archive.field(&place)
       archive.field(&words)
     case .real(var node, let report):
       kind = 8
-      var record = ReportRecord(report)
+      var record = RealEngineReportRecord(report)
       archive.field(&kind)
       archive.field(&node)
       archive.field(&record)
@@ -262,7 +262,7 @@ extension Journal {
       archive.field(&kind)
       archive.field(&node)
       let body = changes.archived()
-      try write(body: body, isApart: body.count >= BlobStore.minimumSize, into: &archive)
+      try encode(body: body, isApart: body.count >= BlobStore.minimumSize, into: &archive)
     }
   }
 
@@ -270,7 +270,7 @@ extension Journal {
   /// writing them.
   private static let inlineChunkLimit = 64 << 10
 
-  private func write(body: [UInt8], isApart: Bool, into archive: inout Archive) throws(LabError) {
+  private func encode(body: [UInt8], isApart: Bool, into archive: inout Archive) throws(LabError) {
     var isApart = isApart
     archive.field(&isApart)
     let usedBefore = bodies.used.count
@@ -279,7 +279,7 @@ extension Journal {
     archive.field(&stored)
   }
 
-  private static func record(_ bytes: [UInt8], bodies: BlobStore, path: String) throws(LabError) -> JournalRecord {
+  private static func decodeRecord(_ bytes: [UInt8], bodies: BlobStore, path: String) throws(LabError) -> JournalRecord {
     var archive = Archive(reading: bytes)
     var record = JournalRecord(instant: .zero, replayHash: 0, input: .fault([]))
     archive.field(&record.instant)
@@ -295,9 +295,9 @@ extension Journal {
       var request = EngineRequest("", "")
       archive.field(&node)
       request.archiveHead(&archive)
-      request.body = try body(&archive, bodies)
+      request.body = try decodeBody(&archive, bodies)
       record.input = .request(id, node: node, request)
-    case 2: record.input = .bytes(id, try body(&archive, bodies))
+    case 2: record.input = .bytes(id, try decodeBody(&archive, bodies))
     case 3: record.input = .closeWriting(id)
     case 4: record.input = .hangUp(id)
     case 5:
@@ -316,14 +316,14 @@ extension Journal {
       record.input = .run(id, node: place == 0 ? nil : place - 1, words)
     case 8:
       var node = 0
-      var kept = ReportRecord()
+      var kept = RealEngineReportRecord()
       archive.field(&node)
       archive.field(&kept)
       if let report = kept.report { record.input = .real(node: node, report) } else { archive.markBroken() }
     case 9:
       var node = 0
       archive.field(&node)
-      guard let changes = FileChanges(archived: try body(&archive, bodies)) else { fallthrough }
+      guard let changes = FileChanges(archived: try decodeBody(&archive, bodies)) else { fallthrough }
       record.input = .files(node: node, changes)
     default: archive.markBroken()
     }
@@ -331,7 +331,7 @@ extension Journal {
     return record
   }
 
-  private static func body(_ archive: inout Archive, _ bodies: BlobStore) throws(LabError) -> [UInt8] {
+  private static func decodeBody(_ archive: inout Archive, _ bodies: BlobStore) throws(LabError) -> [UInt8] {
     var isApart = false
     archive.field(&isApart)
     var stored: [UInt8] = []
@@ -341,7 +341,7 @@ extension Journal {
 }
 
 extension Archive {
-  fileprivate mutating func number(_ id: RequestID) {
+  fileprivate mutating func writeRequestID(_ id: RequestID) {
     var number = id.number
     field(&number)
   }

@@ -20,7 +20,7 @@ package final class LabStore {
   /// The server's own part of the persisted state.
   package var serverState: ServerState
 
-  private let world: ServedWorld
+  private let world: ServedSimulation
   let journal: Journal
   private let state: StateFile
   /// The digests of the blobs that the lab's state at the last boot refers to.
@@ -38,7 +38,7 @@ package final class LabStore {
   private var waiting: [(synced: Bool, resume: (LabError?) -> Void)] = []
 
   package init(
-    world: ServedWorld, journal: Journal, state: StateFile, serverState: ServerState, startBodies: Set<[UInt8]> = []
+    world: ServedSimulation, journal: Journal, state: StateFile, serverState: ServerState, startBodies: Set<[UInt8]> = []
   ) {
     self.world = world
     self.journal = journal
@@ -58,14 +58,14 @@ package final class LabStore {
   /// Frees the blobs that the world no longer references.
   package func releaseMemory() {
     if isStoring { return }
-    state.releaseRemoved()
+    state.releaseDeletedBlobs()
     journal.bodies.releaseUnshared()
   }
 
   /// Journals an input at the world's current instant.
   ///
   /// A request is written at once, so that it can be rejected if the write fails. Other inputs wait for `flushJournal`.
-  package func record(_ input: JournalInput) throws(LabError) {
+  package func recordInput(_ input: JournalInput) throws(LabError) {
     try journal.enqueue(JournalRecord(instant: world.now(), replayHash: world.replayHash(), input: input))
     if journal.isFull { markJournalGap() }
     if case .request = input { try journal.flush() }
@@ -83,20 +83,20 @@ package final class LabStore {
   /// Writes the lab's changed state to the state file. With `synced`, it also survives a power cut.
   package func persist(synced: Bool) throws(LabError) {
     captureState()
-    try write(synced: synced)
+    try writePendingState(synced: synced)
   }
 
   /// Persists the state, writing large blobs on other threads, and then calls the completion handler.
   package func persist(synced: Bool, on loop: any EventLoop, then resume: @escaping (LabError?) -> Void) {
     if isStoring { return waiting.append((synced, resume)) }
     captureState()
-    let large = parts.flatMap(\.pieces).filter { $0.count >= StoredBody.minimumSize && !state.bodies.has($0) }
+    let large = parts.flatMap(\.pieces).filter { $0.count >= StoredBody.minimumSize && !state.bodies.isKnownBlob($0) }
     if large.isEmpty { return resume(writeReturningError(synced: synced)) }
     isStoring = true
     let storing = large.map { StoredBody.store($0, in: state.bodies.folder, for: loop) }
     EventLoopFuture.whenAllComplete(storing, on: loop).assumeIsolated().whenSuccess { [self] results in
       // A blob that failed is retried below, which also yields the error to report.
-      for case .success(let body) in results { state.bodies.adopt(body) }
+      for case .success(let body) in results { state.bodies.registerStoredBlob(body) }
       isStoring = false
       resume(writeReturningError(synced: synced))
       let others = waiting
@@ -122,9 +122,9 @@ package final class LabStore {
     marked.hasGap = true
     marked.journalEnd = start
     hasFailed = true
-    try state.writeWhole(marked, world.wholeState(), keeping: startBodies)
+    try state.writeFullState(marked, world.encodeFullState(), keeping: startBodies)
     hasFailed = false
-    do { try journal.replace(from: start, by: records) } catch {
+    do { try journal.replaceRecords(from: start, by: records) } catch {
       markJournalGap()
       return error
     }
@@ -133,7 +133,7 @@ package final class LabStore {
   }
 
   private func writeReturningError(synced: Bool) -> LabError? {
-    do throws(LabError) { try write(synced: synced) } catch { return error }
+    do throws(LabError) { try writePendingState(synced: synced) } catch { return error }
     return nil
   }
 
@@ -143,10 +143,10 @@ package final class LabStore {
     let isWhole = parts.isEmpty && (hasFailed || state.needsCompaction)
     parts.append(
       PendingWrite(
-        isWhole: isWhole, serverState: serverState, pieces: isWhole ? world.wholeState() : world.stateChanges()))
+        isWhole: isWhole, serverState: serverState, pieces: isWhole ? world.encodeFullState() : world.encodeStateChanges()))
   }
 
-  private func write(synced: Bool) throws(LabError) {
+  private func writePendingState(synced: Bool) throws(LabError) {
     // A synchronous write has failed meanwhile and dropped the pending parts, so the whole state must be written.
     if parts.isEmpty && hasFailed { captureState() }
     let parts = parts
@@ -154,9 +154,9 @@ package final class LabStore {
     do throws(LabError) {
       for part in parts {
         if part.isWhole {
-          try state.writeWhole(part.serverState, part.pieces, keeping: startBodies)
+          try state.writeFullState(part.serverState, part.pieces, keeping: startBodies)
         } else {
-          try state.add(part.serverState, part.pieces)
+          try state.appendChanges(part.serverState, part.pieces)
         }
       }
       if synced { try state.sync() }

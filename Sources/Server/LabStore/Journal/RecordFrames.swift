@@ -5,7 +5,7 @@ import SimBase
 ///
 /// A torn record at the end of the file was never acknowledged and is ignored. Any other mismatch is damage: a single
 /// flipped bit is corrected, and anything worse is reported with its offset, so no later record is dropped silently.
-struct RecordFrames {
+struct ChecksummedRecordCodec {
   /// The result of reading at an offset.
   enum ReadResult: Equatable {
     /// A complete record.
@@ -38,7 +38,7 @@ struct RecordFrames {
   }
 
   /// Encodes a record by prefixing the content with its length and checksum.
-  static func framed(_ content: [[UInt8]]) -> [UInt8] {
+  static func encodeRecord(_ content: [[UInt8]]) -> [UInt8] {
     let check = content.reduce(FNV.start) { FNV.hash($1, after: $0) }
     var bytes: [UInt8] = []
     bytes.reserveCapacity(headSize + content.reduce(0) { $0 + $1.count })
@@ -54,7 +54,7 @@ struct RecordFrames {
   /// Not inlined: where a caller ignores the record, Swift 6.3's optimiser frees the array before it has filled it.
   @inline(never) mutating func next() -> ReadResult {
     if offset == bytes.count { return .end }
-    if let content = content(at: offset, length: word(offset)) {
+    if let content = verifiedContentRange(at: offset, length: readUInt32(offset)) {
       offset = content.upperBound
       return .record(Array(bytes[content]))
     }
@@ -66,28 +66,28 @@ struct RecordFrames {
     return hasRecordLater ? .damage : .torn
   }
 
-  private func word(_ index: Int) -> UInt32 {
+  private func readUInt32(_ index: Int) -> UInt32 {
     index + 4 > bytes.count ? .max : bytes[index..<index + 4].reduce(0) { $0 << 8 | UInt32($1) }
   }
 
-  private func content(at offset: Int, length: UInt32) -> Range<Int>? {
-    let start = offset + RecordFrames.headSize
+  private func verifiedContentRange(at offset: Int, length: UInt32) -> Range<Int>? {
+    let start = offset + ChecksummedRecordCodec.headSize
     guard start <= bytes.count, Int(length) <= bytes.count - start else { return nil }
     let content = start..<start + Int(length)
-    return UInt32(truncatingIfNeeded: FNV.hash(bytes[content])) == word(offset + 4) ? content : nil
+    return UInt32(truncatingIfNeeded: FNV.hash(bytes[content])) == readUInt32(offset + 4) ? content : nil
   }
 
   /// Returns the record at the offset if its only defect is one flipped bit in the length, checksum or content.
   private func repairedContent() -> (content: [UInt8], end: Int)? {
-    let length = word(offset)
-    let check = word(offset + 4)
+    let length = readUInt32(offset)
+    let check = readUInt32(offset + 4)
     for bit in 0..<UInt32(32) {
-      if let content = content(at: offset, length: length ^ 1 << bit), !content.isEmpty {
+      if let content = verifiedContentRange(at: offset, length: length ^ 1 << bit), !content.isEmpty {
         return (Array(bytes[content]), content.upperBound)
       }
     }
-    let start = offset + RecordFrames.headSize
-    guard start <= bytes.count, Int(length) <= min(bytes.count - start, RecordFrames.repairLimit) else { return nil }
+    let start = offset + ChecksummedRecordCodec.headSize
+    guard start <= bytes.count, Int(length) <= min(bytes.count - start, ChecksummedRecordCodec.repairLimit) else { return nil }
     let end = start + Int(length)
     var content = Array(bytes[start..<end])
     if (UInt32(truncatingIfNeeded: FNV.hash(content)) ^ check).nonzeroBitCount == 1 { return (content, end) }
@@ -107,11 +107,11 @@ struct RecordFrames {
 
   /// Whether more data follows the bad record. A crash tears only the last record, so this means damage.
   private var hasRecordLater: Bool {
-    let length = Int(word(offset))
-    if length < bytes.count - offset - RecordFrames.headSize { return true }
-    for start in offset + 1..<min(bytes.count, offset + RecordFrames.searchLimit)
-    where word(start) <= RecordFrames.repairLimit {
-      if let content = content(at: start, length: word(start)), content.count > 2 { return true }
+    let length = Int(readUInt32(offset))
+    if length < bytes.count - offset - ChecksummedRecordCodec.headSize { return true }
+    for start in offset + 1..<min(bytes.count, offset + ChecksummedRecordCodec.searchLimit)
+    where readUInt32(start) <= ChecksummedRecordCodec.repairLimit {
+      if let content = verifiedContentRange(at: start, length: readUInt32(start)), content.count > 2 { return true }
     }
     return false
   }

@@ -5,7 +5,7 @@ import SimBase
 import SwarmNode
 
 /// Replays a journal's inputs in a world.
-package struct Replay {
+package struct JournalReplayer {
   /// Selects what a replay does if the simulation diverges from the hashes in the journal.
   package enum DivergencePolicy {
     /// Stop and throw an error.
@@ -24,13 +24,13 @@ package struct Replay {
     package var divergedAt: Int?
   }
 
-  package let world: ServedWorld
+  package let world: ServedSimulation
   package let build: String
   package let report: (String) -> Void
   /// Called after each batch of events.
   var watch: () -> Void = {}
 
-  package init(world: ServedWorld, build: String, report: @escaping (String) -> Void, watch: @escaping () -> Void = {})
+  package init(world: ServedSimulation, build: String, report: @escaping (String) -> Void, watch: @escaping () -> Void = {})
   {
     self.world = world
     self.build = build
@@ -49,9 +49,9 @@ package struct Replay {
     var outcome = Outcome()
     var open = Set(open)
     for (index, record) in records.enumerated() {
-      runAll(to: record.instant, &open)
+      runEvents(to: record.instant, &open)
       if outcome.divergedAt == nil, world.replayHash() != record.replayHash {
-        if parting == .refused { throw divergence(index, records.count) }
+        if parting == .refused { throw divergenceError(index, records.count) }
         outcome.divergedAt = index
       }
       world.accept(record.input)
@@ -66,19 +66,19 @@ package struct Replay {
         report("replaying the journal: \(100 * (index + 1) / records.count) %")
       }
     }
-    runAll(to: max(reached, world.now()), &open)
+    runEvents(to: max(reached, world.now()), &open)
     outcome.open = open.sorted()
     return outcome
   }
 
-  private func runAll(to instant: Instant, _ open: inout Set<RequestID>) {
+  private func runEvents(to instant: Instant, _ open: inout Set<RequestID>) {
     while world.run(until: instant, atMost: 1_024) == 1_024 { watch() }
     watch()
     _ = world.drainRealActions()
     for output in world.drainOutputs() where output.isLast { open.remove(output.request) }
   }
 
-  private func divergence(_ index: Int, _ count: Int) -> LabError {
+  private func divergenceError(_ index: Int, _ count: Int) -> LabError {
     let other =
       build == BuildInfo.identity ? "" : " It was written by another build (\(build); this one is \(BuildInfo.identity))."
     return .refused(

@@ -4,7 +4,7 @@ import SimSockets
 import Workloads
 
 /// The journal's encoding of a `RealReport`. The kind numbers are stored on disk and must never change.
-public struct ReportRecord: Archivable {
+public struct RealEngineReportRecord: Archivable {
   private var kind = 0
   private var process = RealProcessID()
   private var numbers: [Int] = []
@@ -56,7 +56,7 @@ public struct ReportRecord: Archivable {
     case .resolve(let question):
       kind = 8
       text = question.name
-      numbers = [ReportRecord.questions.firstIndex(of: question.kind) ?? 0]
+      numbers = [RealEngineReportRecord.questions.firstIndex(of: question.kind) ?? 0]
     case .dial(let socket, let target, let transport):
       kind = 9
       numbers = [socket.signed, Int(target.ip.raw), Int(target.port), Int(transport.rawValue)]
@@ -93,8 +93,8 @@ public struct ReportRecord: Archivable {
     case 5: return .failed(process, text)
     case 6: return .wrote(process, numbers[0] == 1 ? .output : .error, bytes)
     case 7: return .exited(process, code: Int32(clamping: numbers[0]), isOutOfMemory: numbers[1] == 1)
-    case 8 where ReportRecord.questions.indices.contains(numbers[0]):
-      return .talked(process, .resolve(DNSLookup(text, ReportRecord.questions[numbers[0]])))
+    case 8 where RealEngineReportRecord.questions.indices.contains(numbers[0]):
+      return .talked(process, .resolve(DNSLookup(text, RealEngineReportRecord.questions[numbers[0]])))
     case 9: return .talked(process, .dial(socket, to: target, over: numbers[3] == 0 ? .tcp : .udp))
     case 10: return .talked(process, .send(socket, bytes))
     case 11: return .talked(process, .finish(socket))

@@ -19,9 +19,9 @@ extension StateFile {
 
   /// Reads a state file, omitting the records that were written after the journal grew beyond `journalEnd`.
   package static func read(_ path: String, bodies: BlobStore, upTo journalEnd: Int = .max) throws(LabError) -> Content {
-    var note = RecordFrames((try? Files.read(path + ".length")) ?? [], from: 0)
+    var note = ChecksummedRecordCodec((try? Files.read(path + ".length")) ?? [], from: 0)
     let bytes = try Files.read(path)
-    var frames = RecordFrames(bytes, from: try LabFormat.check(bytes, is: "disks", path))
+    var frames = ChecksummedRecordCodec(bytes, from: try LabFormat.validateHeaderLine(bytes, is: "disks", path))
     var reader = RecordReader(bodies: bodies)
     var next = frames.next()
     while case .record(let record) = next {
@@ -64,7 +64,7 @@ private struct RecordReader {
       archive.field(&isBlob, adding: &code)
       archive.field(&stored)
       if isBlob, blobs[stored] == nil {
-        blobs[stored] = (try? bodies.get(stored)) ?? salvage(stored, code, after: pieces)
+        blobs[stored] = (try? bodies.get(stored)) ?? repairOrReplaceBlob(stored, code, after: pieces)
       }
       pieces.append(isBlob ? blobs[stored] ?? [] : stored)
     }
@@ -74,8 +74,8 @@ private struct RecordReader {
   /// Corrects a damaged blob, or makes a substitute for it.
   ///
   /// Content can be padded to its length, which is the last field before it. Damaged fields are never decoded.
-  private mutating func salvage(_ digest: [UInt8], _ code: ErrorCorrectingChecksum, after pieces: [[UInt8]]) -> [UInt8] {
-    let path = Files.absolutePath(bodies.path(digest))
+  private mutating func repairOrReplaceBlob(_ digest: [UInt8], _ code: ErrorCorrectingChecksum, after pieces: [[UInt8]]) -> [UInt8] {
+    let path = Files.absolutePath(bodies.blobPath(digest))
     let found = (try? Files.read(path)) ?? []
     for case let repaired? in [code.repairing(found), try? Files.read(path + BlobStore.copySuffix)]
     where SHA256.digest(repaired) == digest {
@@ -83,7 +83,7 @@ private struct RecordReader {
       return repaired
     }
     var length: UInt64 = 0
-    if !StateFile.isFields(pieceAt: pieces.count), let fields = pieces.last {
+    if !StateFile.holdsEncodedFields(pieceAt: pieces.count), let fields = pieces.last {
       let start = fields.dropLast().lastIndex { $0 < 0x80 }.map { $0 + 1 } ?? 0
       var archive = Archive(reading: Array(fields[start...]))
       archive.field(&length)

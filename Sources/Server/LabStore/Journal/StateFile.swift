@@ -73,10 +73,10 @@ package final class StateFile {
   deinit { if file >= 0 { close(file) } }
 
   /// Returns whether a piece holds fields. Such pieces alternate with shared content (`Archive.field(sharing:)`).
-  static func isFields(pieceAt index: Int) -> Bool { index % 2 == 0 }
+  static func holdsEncodedFields(pieceAt index: Int) -> Bool { index % 2 == 0 }
 
   /// Frees deleted blobs from memory. Once they exceed half of the state's size, the next write compacts the file.
-  func releaseRemoved() {
+  func releaseDeletedBlobs() {
     removedBytes += bodies.releaseUnshared()
     if removedBytes > max(StateFile.leastLimit, (length + blobBytes) / 2) { limit = 0 }
   }
@@ -88,13 +88,13 @@ package final class StateFile {
   package var needsCompaction: Bool { file < 0 || length > limit }
 
   /// Replaces the file with one that contains the whole state.
-  package func writeWhole(_ serverState: ServerState, _ whole: [[UInt8]], keeping others: Set<[UInt8]> = [])
+  package func writeFullState(_ serverState: ServerState, _ whole: [[UInt8]], keeping others: Set<[UInt8]> = [])
     throws(LabError)
   {
     let before = bodies.used
     bodies.resetUsage()
     var written = 0
-    let bytes = LabFormat.heading("disks") + (try record(serverState, whole, isWhole: true, &written))
+    let bytes = LabFormat.headerLine("disks") + (try encodeStateRecord(serverState, whole, isWhole: true, &written))
     try bodies.sync()
     writeLengthFile(length: 0, synced: true)
     try Files.write(bytes, to: path)
@@ -111,20 +111,20 @@ package final class StateFile {
   }
 
   /// Returns the file that `writeFullState` would write, and its blobs by digest.
-  static func inMemory(_ serverState: ServerState, _ whole: [[UInt8]]) throws(LabError)
+  static func encodeInMemory(_ serverState: ServerState, _ whole: [[UInt8]]) throws(LabError)
     -> (file: [UInt8], blobs: [[UInt8]: [UInt8]])
   {
     let bodies = BlobStore("")
     bodies.collected = [:]
     var written = 0
-    let record = try StateFile("", bodies: bodies).record(serverState, whole, isWhole: true, &written)
-    return (LabFormat.heading("disks") + record, bodies.collected ?? [:])
+    let record = try StateFile("", bodies: bodies).encodeStateRecord(serverState, whole, isWhole: true, &written)
+    return (LabFormat.headerLine("disks") + record, bodies.collected ?? [:])
   }
 
   /// Appends a change record. It survives a killed process at once, and a power cut after `sync`.
-  package func add(_ serverState: ServerState, _ changes: [[UInt8]]) throws(LabError) {
+  package func appendChanges(_ serverState: ServerState, _ changes: [[UInt8]]) throws(LabError) {
     var written = 0
-    let bytes = try record(serverState, changes, isWhole: false, &written)
+    let bytes = try encodeStateRecord(serverState, changes, isWhole: false, &written)
     if !Files.writeAll(file, bytes) {
       let failure = errno
       ftruncate(file, off_t(length))
@@ -145,7 +145,7 @@ package final class StateFile {
     isDirty = false
   }
 
-  private func record(_ serverState: ServerState, _ changes: [[UInt8]], isWhole: Bool, _ written: inout Int)
+  private func encodeStateRecord(_ serverState: ServerState, _ changes: [[UInt8]], isWhole: Bool, _ written: inout Int)
     throws(LabError)
     -> [UInt8]
   {
@@ -155,18 +155,18 @@ package final class StateFile {
     var count = changes.count
     archive.field(&count)
     for (index, piece) in changes.enumerated() {
-      let isFields = StateFile.isFields(pieceAt: index)
+      let isFields = StateFile.holdsEncodedFields(pieceAt: index)
       var isApart = piece.count >= (isFields && !isWhole ? StoredBody.minimumSize : BlobStore.minimumSize)
       let usedBefore = bodies.used.count
       var stored = isApart ? try bodies.put(piece) : piece
       if bodies.used.count > usedBefore { written += piece.count }
       // A lost change can be replayed from the journal, but the fields of the whole state need a backup.
-      if isApart && isFields && isWhole { try bodies.duplicate(piece, stored) }
+      if isApart && isFields && isWhole { try bodies.writeBackupCopy(piece, stored) }
       var code = isApart ? bodies.repairCode(of: piece, stored) : ErrorCorrectingChecksum()
       archive.field(&isApart, adding: &code)
       archive.field(&stored)
     }
-    return RecordFrames.framed(archive.exactPieces)
+    return ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
   }
 
   /// Writes the file's minimum length to a side file, to distinguish a truncated file from a torn last record.
@@ -174,7 +174,7 @@ package final class StateFile {
     let note = open(path + ".length", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
     if note < 0 { return }
     defer { close(note) }
-    _ = Files.writeAll(note, RecordFrames.framed([Array(String(length).padded(to: 20).utf8)]))
+    _ = Files.writeAll(note, ChecksummedRecordCodec.encodeRecord([Array(String(length).padded(to: 20).utf8)]))
     if synced { fsync(note) }
   }
 }

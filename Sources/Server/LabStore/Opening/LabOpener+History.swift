@@ -7,7 +7,7 @@ import World
 extension LabOpener {
   /// Completes a copy (`LabFolder.beginCopy`) with a history that ran in process.
   /// The new lab's server replays the history and starts paused at `end`.
-  package func adopt(_ history: [TraceRecorder.RecordedInput], end: Instant, traceHash: UInt64) throws(LabError) {
+  package func importHistory(_ history: [TraceRecorder.RecordedInput], end: Instant, traceHash: UInt64) throws(LabError) {
     let lab = try open()
     func advance(to instant: Instant) {
       _ = lab.world.run(until: instant, atMost: .max)
@@ -18,7 +18,7 @@ extension LabOpener {
         throw .refused("this run has a step before its fault that a lab cannot repeat.")
       }
       advance(to: entry.instant)
-      try lab.store.record(input)
+      try lab.store.recordInput(input)
       lab.world.accept(input)
     }
     advance(to: end)

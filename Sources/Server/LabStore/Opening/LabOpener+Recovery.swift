@@ -15,14 +15,14 @@ extension LabOpener {
 
   private var backupNotice: String { "The earlier files are kept in \(Files.absolutePath(folder.recoveryPath))." }
 
-  func restoreSmallFiles() throws(LabError) {
+  func restorePlanAndMarkerFiles() throws(LabError) {
     if !Files.exists(folder.formedPath) {
       remark("\(Files.absolutePath(folder.formedPath)) was missing, and has been made again.")
       try Files.write([], to: folder.formedPath)
     }
     if (try? LabPlan.read(folder.planPath)) == nil {
       remark("\(Files.absolutePath(folder.planPath)) was damaged or missing, and has been restored from its copy.")
-      try folder.save(plan)
+      try folder.savePlan(plan)
     }
   }
 
@@ -42,7 +42,7 @@ extension LabOpener {
   }
 
   /// Warns if the journal's length does not match the one recorded in an apparently intact state.
-  func compareWithJournal(_ serverState: ServerState) {
+  func warnIfJournalLengthDiffers(_ serverState: ServerState) {
     let length = Files.size(of: folder.journalPath)
     if length < serverState.journalEnd {
       remark(
@@ -63,18 +63,18 @@ extension LabOpener {
   // MARK: Damage
 
   /// Recovers a damaged lab from the journal, else from the readable part of its state, else from its last boot.
-  func recover(damaged state: StateFile.Content) throws(LabError) -> Opened {
+  func recover(damaged state: StateFile.Content) throws(LabError) -> OpenedLab {
     let damage = ([state.damage].compactMap { $0 } + state.lost.prefix(5).map { "\($0.path) is damaged or missing." })
       .joined(separator: " ")
     let aside = backUpFiles()
-    if folder.crashes.isEmpty, let lab = try? replayEpoch(state) {
+    if folder.crashes.isEmpty, let lab = try? replayJournal(state) {
       remark("\(damage) The lab's history has been repeated instead, and nothing is lost that the journal has.")
       return lab
     }
     for (content, isLatest) in [(state, state.damage == nil), (try readState(folder.startPath), false)] {
       var usable = content
       usable.changes = Array(content.changes.prefix { !$0.contains([]) })
-      guard !usable.changes.isEmpty, let kept = try? usable.world(plan, folder.disksPath) else { continue }
+      guard !usable.changes.isEmpty, let kept = try? usable.decodeWorld(plan, folder.disksPath) else { continue }
       remark("\(damage) \(aside)")
       if !isLatest || usable.changes.count < content.changes.count {
         remark("the lab is as it was after \(kept.now - Instant.zero) of virtual time: what was changed later is lost.")
@@ -96,7 +96,7 @@ extension LabOpener {
   /// Undoes the last changes after repeated crashes, whose cause must be in the state.
   ///
   /// Returns nil after a single crash: the lab then starts from its stored state, without a replay.
-  func recoverFromCrashes() throws(LabError) -> Opened? {
+  func recoverFromCrashes() throws(LabError) -> OpenedLab? {
     let crashes = folder.crashes
     guard let last = crashes.last else { return nil }
     if crashes.count == 1 {
@@ -116,7 +116,7 @@ extension LabOpener {
     ]
     for (file, end, undone) in candidates {
       guard let state = try? StateFile.read("\(old)/\(file)", bodies: BlobStore(old + "/blobs"), upTo: end),
-        !state.changes.isEmpty, state.lost.isEmpty, let kept = try? state.world(plan, file)
+        !state.changes.isEmpty, state.lost.isEmpty, let kept = try? state.decodeWorld(plan, file)
       else { continue }
       remark("\(last). To open the lab, \(undone) are undone. \(backupNotice)")
       return try startFromDisks(kept, state.serverState)

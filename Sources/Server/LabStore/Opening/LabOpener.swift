@@ -24,8 +24,8 @@ import World
 /// | a folder of format 1 | the journal is replayed, even if this build diverges from it |
 package struct LabOpener {
   /// A lab that is ready to be served.
-  package struct Opened {
-    package let world: ServedWorld
+  package struct OpenedLab {
+    package let world: ServedSimulation
     package let store: LabStore
     /// The highest request number used since the lab's machines booted.
     package var lastRequest: UInt64 = 0
@@ -60,11 +60,11 @@ package struct LabOpener {
     blobs = BlobStore(folder.blobsPath, comeAgain: true)
   }
 
-  package func open() throws(LabError) -> Opened {
+  package func open() throws(LabError) -> OpenedLab {
     let holdsData = (folder.historyPaths + [folder.formedPath]).contains(where: Files.exists)
-    if Files.exists(folder.unfinishedPath) || !holdsData { return try makeNew() }
-    try restoreSmallFiles()
-    if plan.format == 1, !Files.exists(folder.disksPath) { return try openFormat1() }
+    if Files.exists(folder.unfinishedPath) || !holdsData { return try createNewLab() }
+    try restorePlanAndMarkerFiles()
+    if plan.format == 1, !Files.exists(folder.disksPath) { return try openFormat1Folder() }
     if let lab = try recoverFromCrashes() { return lab }
     let state = try readState(folder.disksPath)
     if state.damage != nil || !state.lost.isEmpty { return try recover(damaged: state) }
@@ -75,9 +75,9 @@ package struct LabOpener {
       // Allow for a debug build that replays the history of an optimised one.
       CrashReporter.watchForHang(cpuSeconds: 10)
       defer { CrashReporter.watchForHang(cpuSeconds: 0) }
-      if let lab = try? replayEpoch(state) { return lab }
+      if let lab = try? replayJournal(state) { return lab }
     }
-    compareWithJournal(serverState)
+    warnIfJournalLengthDiffers(serverState)
     if isCopy {
       remark(
         "the lab's history is too long, incomplete or of another build: its nodes have started from their disks, as "
@@ -87,26 +87,26 @@ package struct LabOpener {
     }
     // A start replaces these files or appends to them, so links preserve what they hold.
     try? preserveFiles(in: folder.beforeStartPath) { link($0, $1) }
-    return try startFromDisks(state.world(plan, folder.disksPath), serverState)
+    return try startFromDisks(state.decodeWorld(plan, folder.disksPath), serverState)
   }
 
-  private func makeNew() throws(LabError) -> Opened {
+  private func createNewLab() throws(LabError) -> OpenedLab {
     // Remove the leftovers of an unfinished creation.
     try Files.write([], to: folder.unfinishedPath, synced: false)
     for path in folder.historyPaths + [folder.formedPath] { try Files.remove(path) }
-    let world = ServedWorld(plan)
+    let world = ServedSimulation(plan)
     let header = JournalHeader(build: BuildInfo.identity, seed: plan.seed)
     let journal = try Journal(creating: folder.journalPath, bodies: bodies, header)
     var serverState = ServerState()
     serverState.speed = plan.speed
-    return Opened(world: world, store: store(world, journal, StateFile(folder.disksPath, bodies: blobs), serverState))
+    return OpenedLab(world: world, store: makeLabStore(world, journal, StateFile(folder.disksPath, bodies: blobs), serverState))
   }
 
   // MARK: From the history
 
   /// Restores the lab by replaying its journal since the last boot, or throws if an exact replay is impossible.
-  func replayEpoch(_ state: StateFile.Content) throws(LabError) -> Opened {
-    let past = try PastEpoch(folder.path, plan)
+  func replayJournal(_ state: StateFile.Content) throws(LabError) -> OpenedLab {
+    let past = try RecordedHistory(folder.path, plan)
     var serverState = state.serverState
     // A damaged state may end before this epoch began.
     let isCovered =
@@ -121,9 +121,9 @@ package struct LabOpener {
     }
     serverState.isStopped = false
     serverState.hasGap = false
-    let reached = (try? state.world(plan, folder.disksPath))?.now ?? .zero
+    let reached = (try? state.decodeWorld(plan, folder.disksPath))?.now ?? .zero
     var watched = Instant.zero
-    let replay = Replay(world: past.world, build: past.journal.header.build, report: progress) {
+    let replay = JournalReplayer(world: past.world, build: past.journal.header.build, report: progress) {
       if past.world.now() - watched < .seconds(1) { return }
       watched = past.world.now()
       CrashReporter.resetWatchdog()
@@ -131,16 +131,16 @@ package struct LabOpener {
     let outcome = try replay.run(past.journal.records, to: reached)
     serverState.epoch = past.number
     let journal = try Journal(resuming: folder.journalPath, bodies: past.bodies, at: past.journal.end)
-    return Opened(
+    return OpenedLab(
       world: past.world,
-      store: store(past.world, journal, StateFile(folder.disksPath, bodies: blobs), serverState, past.startBodies),
+      store: makeLabStore(past.world, journal, StateFile(folder.disksPath, bodies: blobs), serverState, past.startBodies),
       lastRequest: outcome.lastRequest, orphans: outcome.open)
   }
 
   /// Opens a folder that has a journal but no state. All inputs are applied, even if this build diverges from the one
   /// that wrote them.
-  private func openFormat1() throws(LabError) -> Opened {
-    let past = try PastEpoch(folder.path, plan)
+  private func openFormat1Folder() throws(LabError) -> OpenedLab {
+    let past = try RecordedHistory(folder.path, plan)
     let records = past.journal.records
     let end = past.journal.end
     if past.journal.isDamaged {
@@ -149,7 +149,7 @@ package struct LabOpener {
           + "back from a copy, if there is one.")
     }
     if past.journal.repairedCount > 0 { remark("\(folder.journalPath) had a flipped bit, which could be put right.") }
-    let outcome = try Replay(world: past.world, build: past.journal.header.build, report: progress)
+    let outcome = try JournalReplayer(world: past.world, build: past.journal.header.build, report: progress)
       .run(records, to: folder.reachedInFormat1, parting: .accepted)
     if let parted = outcome.divergedAt {
       remark(
@@ -159,15 +159,15 @@ package struct LabOpener {
     let journal = try Journal(resuming: folder.journalPath, bodies: bodies, at: end)
     var serverState = ServerState()
     serverState.speed = plan.speed
-    let store = store(past.world, journal, StateFile(folder.disksPath, bodies: blobs), serverState)
+    let store = makeLabStore(past.world, journal, StateFile(folder.disksPath, bodies: blobs), serverState)
     if outcome.divergedAt != nil { store.markJournalGap() }
-    return Opened(world: past.world, store: store, lastRequest: outcome.lastRequest, orphans: outcome.open)
+    return OpenedLab(world: past.world, store: store, lastRequest: outcome.lastRequest, orphans: outcome.open)
   }
 
   // MARK: From the disks
 
   /// Boots the machines from their persisted disks, and starts a new journal.
-  func startFromDisks(_ persisted: PersistedWorld, _ serverState: ServerState) throws(LabError) -> Opened {
+  func startFromDisks(_ persisted: PersistedWorld, _ serverState: ServerState) throws(LabError) -> OpenedLab {
     // A damaged journal is preserved for now: this epoch is appended to it, and the next epoch replaces the file.
     let start =
       Journal.hasDamage(folder.journalPath, from: serverState.journalStart) ? Files.size(of: folder.journalPath) : 0
@@ -184,7 +184,7 @@ package struct LabOpener {
     serverState.isStopped = false
     let state = StateFile(folder.disksPath, bodies: blobs)
     let whole = persisted.fullEncoding
-    try state.writeWhole(serverState, whole)
+    try state.writeFullState(serverState, whole)
     try Files.write(Files.read(folder.disksPath), to: folder.startPath)
     let header = JournalHeader(build: BuildInfo.identity, seed: plan.seed, epoch: serverState.epoch)
     let journal =
@@ -194,13 +194,13 @@ package struct LabOpener {
     serverState.hasGap = false
     for store in [bodies, blobs] { store.removeUnused() }
     CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
-    let world = ServedWorld(plan, from: persisted, epoch: serverState.epoch)
+    let world = ServedSimulation(plan, from: persisted, epoch: serverState.epoch)
     for notice in world.simulation.world.migrationNotices { remark(notice) }
-    return Opened(world: world, store: store(world, journal, state, serverState, blobs.used), isBooting: true)
+    return OpenedLab(world: world, store: makeLabStore(world, journal, state, serverState, blobs.used), isBooting: true)
   }
 
-  private func store(
-    _ world: ServedWorld, _ journal: Journal, _ state: StateFile, _ serverState: ServerState,
+  private func makeLabStore(
+    _ world: ServedSimulation, _ journal: Journal, _ state: StateFile, _ serverState: ServerState,
     _ startBodies: Set<[UInt8]> = []
   ) -> LabStore {
     LabStore(world: world, journal: journal, state: state, serverState: serverState, startBodies: startBodies)
@@ -209,7 +209,7 @@ package struct LabOpener {
 
 extension StateFile.Content {
   /// Decodes the world's persisted state from the records.
-  package func world(_ plan: LabPlan, _ path: String) throws(LabError) -> PersistedWorld {
+  package func decodeWorld(_ plan: LabPlan, _ path: String) throws(LabError) -> PersistedWorld {
     var kept = PersistedWorld(nodes: plan.nodes.count)
     for change in changes where !change.isEmpty && (change.contains([]) || !kept.applyChanges(change)) {
       throw .damaged(path, why: "a record makes no sense")

@@ -19,11 +19,11 @@ package struct CommandLog {
     /// A description of the command's first change, shown to the user.
     let summary: String
     /// The key that later changes must match to belong to this command, or nil if none can.
-    let group: Group?
+    let group: CommandGroupingKey?
     var changeCount: Int = 1
   }
 
-  enum Group: Equatable {
+  enum CommandGroupingKey: Equatable {
     case ping(number: Int)
     case header(String)
   }
@@ -58,23 +58,23 @@ package struct CommandLog {
     if request.path.hasSuffix("/_ping") { ping = (agent, nextNumber()) }
     guard request.mayChangeLab else { return nil }
     if ping?.agent != agent, !isFromBuildKit { ping = nil }
-    let group = request.header(EngineRequest.commandHeader).map(Group.header) ?? ping.map { .ping(number: $0.number) }
+    let group = request.header(EngineRequest.commandHeader).map(CommandGroupingKey.header) ?? ping.map { .ping(number: $0.number) }
     if group != nil, commands.last?.group == group {
       commands[commands.count - 1].changeCount += 1
     } else {
-      add(isFromBuildKit ? "a BuildKit request" : "\(request.method) \(request.path)", at: position, group: group)
+      addCommand(isFromBuildKit ? "a BuildKit request" : "\(request.method) \(request.path)", at: position, group: group)
     }
     let command = commands[commands.count - 1].number
     return PendingChange(command: command, instant: position.instant, isPrune: request.path.hasSuffix("/prune"))
   }
 
-  mutating func add(_ summary: String, at position: Position, group: Group? = nil) {
+  mutating func addCommand(_ summary: String, at position: Position, group: CommandGroupingKey? = nil) {
     commands.append(Command(number: nextNumber(), start: position, summary: summary, group: group))
     if commands.count > Self.countLimit { commands.removeFirst() }
   }
 
   /// Removes a change that had no effect, and its command if that has no other changes.
-  mutating func withdraw(_ change: PendingChange) {
+  mutating func withdrawChange(_ change: PendingChange) {
     guard let index = commands.lastIndex(where: { $0.number == change.command }) else { return }
     commands[index].changeCount -= 1
     if commands[index].changeCount == 0 { commands.remove(at: index) }

@@ -28,10 +28,10 @@ extension EngineRequest {
     if ["exec", "auth", "grpc", "session"].contains(parts.first) { return false }
     if ["attach", "resize", "wait", "cancel"].contains(parts.last) { return false }
     guard parts.last == "exec", let command = (try? JSON.parse(body))?["Cmd"].array else { return true }
-    return !Self.onlyReads(command.compactMap(\.string))
+    return !Self.isReadOnlyCommand(command.compactMap(\.string))
   }
 
-  private static func onlyReads(_ command: [String]) -> Bool {
+  private static func isReadOnlyCommand(_ command: [String]) -> Bool {
     guard let program = command.first?.split(separator: "/").last else { return false }
     let arguments = command.dropFirst()
     switch program {

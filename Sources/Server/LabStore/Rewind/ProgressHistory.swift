@@ -6,7 +6,7 @@ import SimBase
 ///
 /// Sessions write that file from their own processes. Each first asks the server for the current instant and stores it
 /// in the file, so a server that checks the file at every control request sees every version.
-package struct ProgressHistory {
+package struct ProgressFileHistory {
   /// The key under which the file's leading JSON stores the instant of the write, in nanoseconds.
   package static let instantKey: String = "at"
 
@@ -28,7 +28,7 @@ package struct ProgressHistory {
   init(of folder: LabFolder) { path = folder.progressPath }
 
   /// Adds the file as a version if it has changed.
-  mutating func update(at present: CommandLog.Position) throws(LabError) {
+  mutating func recordVersionIfChanged(at present: CommandLog.Position) throws(LabError) {
     let found = FileStamp(path)
     if found == stamp { return }
     let bytes = found == nil ? [] : try Files.read(path)
@@ -48,12 +48,12 @@ package struct ProgressHistory {
     let shared = versions.last?.content.flatMap { $0.files == files ? $0.files : nil }
     let content = (head: Array(bytes.prefix(headSize)), files: shared ?? files)
     versions.append(Version(position: position, content: content, sharesFiles: shared != nil))
-    enforceLimit()
+    enforceSizeLimit()
   }
 
   /// Returns the progress file's content at a position in the lab's history, or no bytes if it did not exist.
   func content(at position: CommandLog.Position) throws(LabError) -> [UInt8] {
-    guard let index = index(at: position) else { return [] }
+    guard let index = versionIndex(at: position) else { return [] }
     if let content = versions[index].content { return content.head + content.files }
     let oldest = versions.first { $0.content != nil }?.position.instant ?? position.instant
     throw .refused("the prompts' files are large, and are kept only from \(oldest) s on: go back less far.")
@@ -62,7 +62,7 @@ package struct ProgressHistory {
   /// Removes the versions after a position. Throws if the content of the version at that position was dropped.
   mutating func removeAll(after position: CommandLog.Position) throws(LabError) {
     _ = try content(at: position)
-    versions.removeSubrange((index(at: position).map { $0 + 1 } ?? 0)...)
+    versions.removeSubrange((versionIndex(at: position).map { $0 + 1 } ?? 0)...)
   }
 
   /// Overwrites the progress file with the latest remaining version.
@@ -74,11 +74,11 @@ package struct ProgressHistory {
     stamp = FileStamp(path)
   }
 
-  private func index(at position: CommandLog.Position) -> Int? {
+  private func versionIndex(at position: CommandLog.Position) -> Int? {
     versions.lastIndex { $0.position.instant <= position.instant && $0.position.journalEnd <= position.journalEnd }
   }
 
-  private mutating func enforceLimit() {
+  private mutating func enforceSizeLimit() {
     var size = 0
     var isCounted = false
     for index in versions.indices.reversed() {

@@ -34,17 +34,17 @@ package final class Rewinder {
     /// The branch's journal records from `journalStart` on.
     var journal: [UInt8]
     var log: CommandLog
-    var progress: ProgressHistory
+    var progress: ProgressFileHistory
   }
 
   let store: LabStore
   let folder: LabFolder
-  private let served: ServedWorld
+  private let served: ServedSimulation
   private let openRequests: () -> [RequestID]
   /// The snapshots, or nil once the journal has a gap.
-  private var snapshots: Snapshots?
+  private var snapshots: SnapshotStore?
   private var log: CommandLog = CommandLog()
-  private var progress: ProgressHistory
+  private var progress: ProgressFileHistory
   private var left: Branch?
 
   /// The maximum number of events to replay. The server is unresponsive during a replay.
@@ -52,14 +52,14 @@ package final class Rewinder {
 
   /// Takes the first snapshot from the lab's current state.
   package init(
-    _ store: LabStore, _ served: ServedWorld, _ folder: LabFolder, openRequests: @escaping () -> [RequestID]
+    _ store: LabStore, _ served: ServedSimulation, _ folder: LabFolder, openRequests: @escaping () -> [RequestID]
   ) {
     self.store = store
     self.served = served
     self.folder = folder
     self.openRequests = openRequests
-    progress = ProgressHistory(of: folder)
-    snapshots = Snapshots(first: present)
+    progress = ProgressFileHistory(of: folder)
+    snapshots = SnapshotStore(first: present)
     recordProgressFile()
   }
 
@@ -80,13 +80,13 @@ package final class Rewinder {
       snapshots = nil
       left = nil
     }
-    if snapshots?.isDue(in: served.world) == true { snapshots?.add(present) }
+    if snapshots?.isSnapshotDue(in: served.world) == true { snapshots?.add(present) }
   }
 
   /// Records a new version of the progress file if a session has changed it.
   package func recordProgressFile() {
     // A file that cannot be read is tried again, and a rewind or a copy that needs it fails with the reason.
-    try? progress.update(at: position)
+    try? progress.recordVersionIfChanged(at: position)
   }
 
   /// Records a client's request before the world accepts it. Returns nil if the request is read-only.
@@ -97,7 +97,7 @@ package final class Rewinder {
   }
 
   /// Records an effective fault before it is applied.
-  package func record(fault arguments: [String]) { log.add("chaos " + arguments.joined(separator: " "), at: position) }
+  package func record(fault arguments: [String]) { log.addCommand("chaos " + arguments.joined(separator: " "), at: position) }
 
   /// Records another kind of change before it is made. Repeats of a summary within 100 ms count as one command.
   package func record(change summary: String) {
@@ -105,11 +105,11 @@ package final class Rewinder {
     {
       return
     }
-    log.add(summary, at: position)
+    log.addCommand(summary, at: position)
   }
 
   /// Removes a recorded request that turned out to have no effect.
-  package func withdraw(_ change: CommandLog.PendingChange) { log.withdraw(change) }
+  package func withdrawChange(_ change: CommandLog.PendingChange) { log.withdrawChange(change) }
 
   private var position: CommandLog.Position {
     CommandLog.Position(instant: served.world.now, journalEnd: store.journal.length)
@@ -118,7 +118,7 @@ package final class Rewinder {
   // MARK: Rewinding
 
   /// Reconstructs the lab at an instant, including that instant's inputs up to the journal offset `journalEnd`.
-  package func snapshot(at instant: Instant, journalEnd: Int = .max) throws(LabError) -> Snapshot {
+  package func reconstructSnapshot(at instant: Instant, journalEnd: Int = .max) throws(LabError) -> Snapshot {
     let snapshots = try usableSnapshots()
     if instant > served.world.now {
       throw .refused("\(instant) s has not come yet: the lab is at \(served.world.now) s.")
@@ -135,29 +135,29 @@ package final class Rewinder {
     if share * Double(next.events - start.events) > Self.replayLimit {
       throw .refused("so long ago the history is kept only in part: go to \(start.now) s or to \(next.now) s.")
     }
-    let (records, end) = try store.journal.records(
+    let (records, end) = try store.journal.readRecords(
       in: start.journalEnd..<min(journalEnd, next.journalEnd), upTo: instant)
-    let copy = ServedWorld(start.simulation)
-    let outcome = try Replay(world: copy, build: BuildInfo.identity, report: { _ in })
+    let copy = ServedSimulation(start.simulation)
+    let outcome = try JournalReplayer(world: copy, build: BuildInfo.identity, report: { _ in })
       .run(records, to: instant, open: start.openRequests)
     return Snapshot(simulation: copy.simulation, journalEnd: end, openRequests: outcome.open)
   }
 
   /// Returns the content that the lesson progress file had at an instant.
-  func progress(at instant: Instant) throws(LabError) -> [UInt8] {
-    try progress.update(at: position)
+  func progressFileContent(at instant: Instant) throws(LabError) -> [UInt8] {
+    try progress.recordVersionIfChanged(at: position)
     return try progress.content(at: CommandLog.Position(instant: instant, journalEnd: .max))
   }
 
   /// Replaces the current state with an earlier one, in memory and on disk.
   package func rewind(to target: Target) throws(LabError) -> Outcome {
     _ = try usableSnapshots()
-    try progress.update(at: position)
-    var next = try branch(for: target)
+    try progress.recordVersionIfChanged(at: position)
+    var next = try makeBranch(for: target)
     let undone = next.log.removeAll(from: next.tip.journalEnd)
     let old = Branch(
       tip: present, instant: next.instant, journalStart: next.journalStart,
-      journal: try store.journal.bytes(in: next.journalStart..<store.journal.length), log: log, progress: progress)
+      journal: try store.journal.readBytes(in: next.journalStart..<store.journal.length), log: log, progress: progress)
     let historyError: LabError?
     served.simulation = next.tip.simulation
     do throws(LabError) {
@@ -178,7 +178,7 @@ package final class Rewinder {
     return Outcome(reached: next.tip, undone: undone?.summary, historyError: historyError)
   }
 
-  private func branch(for target: Target) throws(LabError) -> Branch {
+  private func makeBranch(for target: Target) throws(LabError) -> Branch {
     let end: CommandLog.Position
     switch target {
     case .undo:
@@ -191,13 +191,13 @@ package final class Rewinder {
       }
       end = last.start
     }
-    let tip = try snapshot(at: end.instant, journalEnd: end.journalEnd)
+    let tip = try reconstructSnapshot(at: end.instant, journalEnd: end.journalEnd)
     var progress = progress
     try progress.removeAll(after: end)
     return Branch(tip: tip, instant: tip.now, journalStart: tip.journalEnd, journal: [], log: log, progress: progress)
   }
 
-  private func usableSnapshots() throws(LabError) -> Snapshots {
+  private func usableSnapshots() throws(LabError) -> SnapshotStore {
     if store.isStoring { throw .refused("a large change is being written down: try again in a moment.") }
     guard let snapshots, !store.serverState.hasGap else {
       throw .refused(

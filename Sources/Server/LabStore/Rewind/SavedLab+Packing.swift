@@ -13,7 +13,7 @@ extension SavedLab {
     let folder = rewinder.folder
     let store = rewinder.store
     let snapshot =
-      try instant.map { instant throws(LabError) in try rewinder.snapshot(at: instant) } ?? rewinder.present
+      try instant.map { instant throws(LabError) in try rewinder.reconstructSnapshot(at: instant) } ?? rewinder.present
     var serverState = store.serverState
     serverState.journalEnd = snapshot.journalEnd
     serverState.work = Int64(Double(serverState.work) * Double(snapshot.events) / Double(rewinder.present.events + 1))
@@ -23,15 +23,15 @@ extension SavedLab {
     }
 
     var world = snapshot.simulation.world
-    let state = try StateFile.inMemory(serverState, PersistedWorld.capture(of: &world).1)
+    let state = try StateFile.encodeInMemory(serverState, PersistedWorld.capture(of: &world).1)
     var entries = ["disks": state.file]
     for (digest, bytes) in state.blobs { entries["blobs/" + hexText(digest)] = bytes }
-    if Files.exists(folder.progressPath) { entries["desk"] = try rewinder.progress(at: snapshot.now) }
-    if Files.exists(folder.lessonPath) { entries["book"] = withoutFolder(lesson: try Files.read(folder.lessonPath)) }
+    if Files.exists(folder.progressPath) { entries["desk"] = try rewinder.progressFileContent(at: snapshot.now) }
+    if Files.exists(folder.lessonPath) { entries["book"] = removingDirectoryPath(lesson: try Files.read(folder.lessonPath)) }
 
     var storedNames: [String] = []
     if !serverState.hasGap {
-      let journal = try store.journal.bytes(in: 0..<snapshot.journalEnd)
+      let journal = try store.journal.readBytes(in: 0..<snapshot.journalEnd)
       let bodies = BlobStore(folder.bodiesPath)
       _ = try Journal.read(journal, of: folder.journalPath, bodies: bodies, from: serverState.journalStart)
       entries["journal"] = journal
@@ -46,7 +46,7 @@ extension SavedLab {
       [plan.json.count] + entries.values.map(\.count) + storedNames.map { Files.size(of: folder.path + "/" + $0) })
     for name in storedNames { entries[name] = try Files.read(folder.path + "/" + name) }
     let sorted = entries.sorted { $0.key < $1.key }.map { (name: $0.key, bytes: $0.value) }
-    return (SavedLabFile.bytes(of: [(name: "lab.json", bytes: plan.json)] + sorted), snapshot.now)
+    return (SavedLabFile.encodeArchive(of: [(name: "lab.json", bytes: plan.json)] + sorted), snapshot.now)
   }
 
   private static func checkSize(_ entrySizes: [Int]) throws(LabError) {

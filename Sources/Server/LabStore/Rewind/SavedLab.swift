@@ -15,16 +15,16 @@ public struct SavedLab {
 
   /// Parses and validates a saved-lab file's bytes. `source` names the file in errors.
   public init(_ bytes: [UInt8], from source: String) throws(LabError) {
-    let files = try SavedLabFile.entries(in: bytes, from: source)
-    if let stray = files.first(where: { !Self.isKnown($0.name) }) {
-      throw SavedLabFile.damaged(source, "it holds '\(stray.name)'")
+    let files = try SavedLabFile.decodeEntries(in: bytes, from: source)
+    if let stray = files.first(where: { !Self.isKnownEntryName($0.name) }) {
+      throw SavedLabFile.damagedFileError(source, "it holds '\(stray.name)'")
     }
     let json = files.first { $0.name == "lab.json" }?.bytes ?? []
     if let later = (try? JSON.parse(json))?["format"].int, later > LabFormat.current {
       throw .laterFormat(source, Int(later))
     }
-    guard let plan = LabPlan(json: json), files.contains(where: { $0.name == "disks" }), Self.isValid(plan) else {
-      throw SavedLabFile.damaged(source, "its lab.json or its disks are missing or wrong")
+    guard let plan = LabPlan(json: json), files.contains(where: { $0.name == "disks" }), Self.isValidPlan(plan) else {
+      throw SavedLabFile.damagedFileError(source, "its lab.json or its disks are missing or wrong")
     }
     if plan.real != nil { throw .refused("\(source) asks for real containers, which a saved lab cannot have.") }
     self.files = files
@@ -32,14 +32,14 @@ public struct SavedLab {
     self.plan.tlsSecret = LabPlan.newSecret()
   }
 
-  private static func isKnown(_ name: String) -> Bool {
+  private static func isKnownEntryName(_ name: String) -> Bool {
     if ["lab.json", "disks", "start", "journal", "book", "desk"].contains(name) { return true }
     let parts = name.split(separator: "/", omittingEmptySubsequences: false)
     return parts.count == 2 && ["blobs", "bodies"].contains(parts[0]) && parts[1].utf8.count == 64
       && parts[1].utf8.allSatisfy("0123456789abcdef".utf8.contains)
   }
 
-  private static func isValid(_ plan: LabPlan) -> Bool {
+  private static func isValidPlan(_ plan: LabPlan) -> Bool {
     plan.nodes.count <= InputLimits.nodes && Set(plan.nodes.map(\.name)).count == plan.nodes.count
       && plan.nodes.allSatisfy { (try? LabName.validate($0.name, "node")) != nil && IPv4Address($0.address) != nil }
   }
@@ -51,7 +51,7 @@ public struct SavedLab {
     if original == nil { try Files.write([], to: folder.progressPath) }
     for path in [folder.blobsPath, folder.bodiesPath] { try Files.makeFolder(path) }
     for (name, bytes) in files where name != "lab.json" {
-      try Files.write(name == "book" ? Self.withoutFolder(lesson: bytes) : bytes, to: folder.path + "/" + name)
+      try Files.write(name == "book" ? Self.removingDirectoryPath(lesson: bytes) : bytes, to: folder.path + "/" + name)
     }
     for path in [\LabFolder.mountsPath, \.lessonPath] {
       guard let original, Files.exists(original[keyPath: path]) else { continue }
@@ -61,7 +61,7 @@ public struct SavedLab {
   }
 
   /// Returns the lesson record with its path reduced to the file name.
-  static func withoutFolder(lesson: [UInt8]) -> [UInt8] {
+  static func removingDirectoryPath(lesson: [UInt8]) -> [UInt8] {
     let kept = (try? JSON.parse(lesson)) ?? .null
     let name = kept["path"].string?.split(separator: "/").last ?? "lesson"
     return Array((["path": .string(String(name)), "text": kept["text"]] as JSON).text.utf8)

@@ -28,7 +28,7 @@ package enum SavedLabFile {
   private static let signature: [UInt8] = Array(manifestName.utf8) + [0]
   private static let heading: String = "swarmlab save "
   private static let digestLength: Int = 2 * SHA256.size
-  private static let blankManifest: [UInt8] = manifest(digest: String(repeating: "0", count: digestLength))
+  private static let blankManifest: [UInt8] = encodeManifest(digest: String(repeating: "0", count: digestLength))
   /// The manifest's byte range in the file, directly after the first tar header.
   private static let manifestRange: Range<Int> = 512..<512 + blankManifest.count
 
@@ -48,7 +48,7 @@ package enum SavedLabFile {
 
   /// Reads the file at a path, after checking that it is a saved lab within the size limit.
   static func read(_ path: String) throws(LabError) -> [UInt8] {
-    guard try isSavedLab(at: path) else { throw notSaved(path) }
+    guard try isSavedLab(at: path) else { throw notSavedLabError(path) }
     if Files.size(of: path) > byteLimit {
       throw .refused("\(path) is larger than a saved lab may be, \(byteLimit >> 30) GiB.")
     }
@@ -56,50 +56,50 @@ package enum SavedLabFile {
   }
 
   /// Verifies the file and returns the entries after the manifest. `source` names the file in errors.
-  static func entries(in bytes: [UInt8], from source: String) throws(LabError) -> [Entry] {
-    guard bytes.starts(with: signature) else { throw notSaved(source) }
-    guard bytes.count >= manifestRange.upperBound else { throw damaged(source, "it is cut short") }
+  static func decodeEntries(in bytes: [UInt8], from source: String) throws(LabError) -> [Entry] {
+    guard bytes.starts(with: signature) else { throw notSavedLabError(source) }
+    guard bytes.count >= manifestRange.upperBound else { throw damagedFileError(source, "it is cut short") }
     let stored = bytes[manifestRange]
     let lines = String(decoding: stored.prefix { $0 != 0 }, as: UTF8.self).split(separator: "\n")
     let storedFormat = lines.first.flatMap { Int($0.dropFirst(heading.count)) } ?? 0
     if storedFormat != 1 {
-      let expected = manifest(digest: digest(of: bytes))
+      let expected = encodeManifest(digest: computeChecksum(of: bytes))
       // If the digest matches the current format, a higher format number is corruption and not a newer build.
       if storedFormat > format, !stored.suffix(digestLength).elementsEqual(expected.suffix(digestLength)) {
         throw .refused("\(source) was saved by a newer swarmlab (format \(storedFormat)): update this one.")
       }
       guard stored.elementsEqual(expected) else {
-        throw damaged(source, "it is cut short or altered, for its checksum does not match")
+        throw damagedFileError(source, "it is cut short or altered, for its checksum does not match")
       }
     }
-    guard let archive = try? TarArchive(reading: bytes) else { throw damaged(source, "it is cut short or altered") }
+    guard let archive = try? TarArchive(reading: bytes) else { throw damagedFileError(source, "it is cut short or altered") }
     if storedFormat == 1, lines.last.flatMap({ Int($0) }) != archive.items.count {
-      throw damaged(source, "it is cut short or altered")
+      throw damagedFileError(source, "it is cut short or altered")
     }
     return try archive.items.dropFirst().map { item throws(LabError) in
-      guard case .file(let content) = item.kind else { throw damaged(source, "\(item.path) is no file") }
+      guard case .file(let content) = item.kind else { throw damagedFileError(source, "\(item.path) is no file") }
       return (String(item.path.dropFirst()), content)
     }
   }
 
-  static func damaged(_ source: String, _ reason: String) -> LabError {
+  static func damagedFileError(_ source: String, _ reason: String) -> LabError {
     .refused("\(source) is damaged: \(reason). Get it again, as a binary file.".printable)
   }
 
-  private static func notSaved(_ path: String) -> LabError {
+  private static func notSavedLabError(_ path: String) -> LabError {
     .refused("\(path) is no saved lab. `swarmlab save FILE` makes one; if it was compressed since, unpack it first.")
   }
 
   // MARK: Writing
 
   /// Encodes entries in the current format.
-  static func bytes(of entries: [Entry]) -> [UInt8] {
+  static func encodeArchive(of entries: [Entry]) -> [UInt8] {
     var archive = TarArchive()
     for (name, content) in [(manifestName, blankManifest)] + entries {
       archive.add(TarArchive.Item(path: name, kind: .file(content), mode: 0o600))
     }
     var bytes = archive.bytes
-    bytes.replaceSubrange(manifestRange, with: manifest(digest: digest(of: bytes)))
+    bytes.replaceSubrange(manifestRange, with: encodeManifest(digest: computeChecksum(of: bytes)))
     return bytes
   }
 
@@ -137,9 +137,9 @@ package enum SavedLabFile {
 
   // MARK: The checksum
 
-  private static func manifest(digest: String) -> [UInt8] { Array("\(heading)\(format)\nsha256 \(digest)\n".utf8) }
+  private static func encodeManifest(digest: String) -> [UInt8] { Array("\(heading)\(format)\nsha256 \(digest)\n".utf8) }
 
-  private static func digest(of bytes: [UInt8]) -> String {
+  private static func computeChecksum(of bytes: [UInt8]) -> String {
     var hash = SHA256()
     hash.update(bytes[..<manifestRange.lowerBound])
     hash.update(blankManifest)

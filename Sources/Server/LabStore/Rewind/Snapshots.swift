@@ -18,7 +18,7 @@ package struct Snapshot {
 }
 
 /// The snapshots from which rewinds replay the journal. Older ones are thinned out, but the first is always kept.
-struct Snapshots {
+struct SnapshotStore {
   /// The snapshots, oldest first. The list is never empty.
   private(set) var all: [Snapshot]
 
@@ -28,7 +28,7 @@ struct Snapshots {
   init(first: Snapshot) { all = [first] }
 
   /// Returns whether the next snapshot is due. The interval grows with the node count, as a snapshot's cost does.
-  func isDue(in world: World) -> Bool {
+  func isSnapshotDue(in world: World) -> Bool {
     world.handledEvents - all[all.count - 1].events >= max(5_000, 150 * world.plan.nodes.count)
   }
 
@@ -36,10 +36,10 @@ struct Snapshots {
     all.append(snapshot)
     while all.count > 2, all.count > Self.countLimit || all.reduce(0, { $0 + $1.size }) > Self.byteLimit {
       // Remove the snapshot that leaves the smallest gap relative to its age.
-      func gap(_ index: Int) -> Double {
+      func relativeGap(_ index: Int) -> Double {
         Double(all[index + 1].events - all[index - 1].events) / Double(snapshot.events - all[index - 1].events + 1)
       }
-      all.remove(at: (1..<all.count - 1).min { gap($0) < gap($1) } ?? 1)
+      all.remove(at: (1..<all.count - 1).min { relativeGap($0) < relativeGap($1) } ?? 1)
     }
   }
 

@@ -3,9 +3,9 @@ import Timeline
 import World
 
 /// Timeline recording for the dashboard. Nothing is recorded until `fullTimelineFrame` is first called.
-extension ServedWorld {
+extension ServedSimulation {
   /// Returns the full state as of the last frame that was taken, and starts recording if necessary.
-  package func scene() -> TimelineFrame {
+  package func fullTimelineFrame() -> TimelineFrame {
     let recorder = simulation.timeline ?? TimelineRecorder(world)
     simulation.timeline = recorder
     return recorder.fullFrame(at: world.now)

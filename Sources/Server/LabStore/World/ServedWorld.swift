@@ -14,7 +14,7 @@ import Timeline
 import World
 
 /// The result of checking a `chaos` command line against the current world.
-package enum FaultVerdict: Equatable {
+package enum FaultCheckResult: Equatable {
   /// The arguments are not a valid fault in any world.
   case misspoken(String)
   /// The fault is valid but cannot be applied now, for example because its node does not exist.
@@ -34,7 +34,7 @@ package protocol ServedWorldDelegate: AnyObject {
 /// The simulation that a lab's server runs, shared by the server, its storage and the dashboard.
 ///
 /// Nodes are identified by their index in the world. The class is not final, so that tests can fake the simulation.
-package class ServedWorld {
+package class ServedSimulation {
   package final var simulation: Simulation
   package final weak var delegate: (any ServedWorldDelegate)?
   /// The state that has been written to disk already.
@@ -58,7 +58,7 @@ package class ServedWorld {
     whole.engine = plan.catalog.engine
     whole.engine.behavesAsInFormat1 = isFormat1
     if plan.firstFormat < 4 { whole.engine.useMinimalImageFiles() }
-    if plan.isConfined { StudentLimits.limit(&whole.engine) }
+    if plan.isConfined { StudentLimits.applyEngineLimits(&whole.engine) }
     whole.engine.commands = .docker
     whole.engine.real = plan.real?.choice
     // An invariant sweep takes longer in a larger swarm. One per second would double the cost of an idle swarm.
@@ -77,8 +77,8 @@ package class ServedWorld {
 
   /// Applies an input at the current instant.
   package func accept(_ input: JournalInput) {
-    guard let delegate else { return apply(input) }
-    delegate.intercept(input) { self.apply(input) }
+    guard let delegate else { return applyInput(input) }
+    delegate.intercept(input) { self.applyInput(input) }
   }
 
   /// Handles up to `count` due events and returns how many it handled. If that is fewer, the clock has reached `limit`.
@@ -114,10 +114,10 @@ package class ServedWorld {
   package func replayHash() -> UInt64 { world.replayHash }
 
   /// Returns the invariant violations, oldest first. Each is a bug in swarmlab.
-  package func violations() -> [String] { simulation.violations }
+  package func invariantViolations() -> [String] { simulation.violations }
 
   /// Returns one line for each setting that is in use but not modelled.
-  package func unmodelled() -> [String] { world.unmodelled }
+  package func unmodelledSettings() -> [String] { world.unmodelled }
 
   // MARK: Machines
 
@@ -137,7 +137,7 @@ package class ServedWorld {
   }
 
   /// Returns a value that changes whenever a machine is added, removed, or switched on or off.
-  package func machinesMark() -> Int { world.fleetRevision }
+  package func machinesRevision() -> Int { world.fleetRevision }
 
   /// Returns whether a node's engine is running. The laptop's own Docker always counts as running.
   package func isUp(_ node: Int) -> Bool {
@@ -146,10 +146,10 @@ package class ServedWorld {
   }
 
   /// Returns whether a machine is switched on, even if its engine is stopped.
-  package func isOn(_ node: Int) -> Bool { world.isOn(HostID(node)) }
+  package func isPoweredOn(_ node: Int) -> Bool { world.isOn(HostID(node)) }
 
   /// Returns a node's files as its shell sees them.
-  package func files(_ node: Int) -> FileTree { simulation.world.files(of: HostID(node)) }
+  package func nodeFiles(_ node: Int) -> FileTree { simulation.world.files(of: HostID(node)) }
 
   /// Returns the laptop's paths that are bind-mounted into containers on the laptop's own Docker.
   package func mountedPaths() -> [String] { world.hasLaptop ? world[world.laptop].engine.mountedPaths : [] }
@@ -157,7 +157,7 @@ package class ServedWorld {
   // MARK: Faults
 
   /// Predicts the result of a `chaos` command line, without applying it.
-  package func check(fault arguments: [String]) -> FaultVerdict {
+  package func check(fault arguments: [String]) -> FaultCheckResult {
     do throws(FaultParser.ParseError) {
       return .possible(FaultOutcome(of: try FaultParser.parse(arguments, in: world), in: world))
     } catch {
@@ -166,15 +166,15 @@ package class ServedWorld {
   }
 
   /// Returns the active faults as table rows, after a header row.
-  package func faults() -> [[String]] { [FaultParser.listingHeader] + FaultParser.activeFaultRows(of: world) }
+  package func activeFaultRows() -> [[String]] { [FaultParser.listingHeader] + FaultParser.activeFaultRows(of: world) }
 
   // MARK: Published ports
 
   /// Returns a value that changes whenever a node may have opened or closed a port for a container.
-  package func portsMark() -> UInt64 { world.portsRevision }
+  package func publishedPortsRevision() -> UInt64 { world.portsRevision }
 
   /// Starts a scan of the ports that lead to containers. The returned function lists one node's ports.
-  package func surveyPorts() -> (_ node: Int) -> [LabPort] {
+  package func beginPortScan() -> (_ node: Int) -> [LabPort] {
     var survey = OpenPortLister(of: world)
     return { [self] node in
       if node >= world.plan.nodes.count { return [] }
@@ -183,7 +183,7 @@ package class ServedWorld {
   }
 
   /// Returns the name of the service or container behind a port.
-  package func destination(_ port: LabPort) -> String? {
+  package func destinationName(_ port: LabPort) -> String? {
     let address = port.address(in: world)
     return simulation.world.backendName(of: address, over: port.transport, at: HostID(port.node))
   }
@@ -194,10 +194,10 @@ package class ServedWorld {
   // MARK: Persistent state
 
   /// Encodes the persistent state that has changed since the last call of this method or of `encodeFullState`.
-  func stateChanges() -> [[UInt8]] { persisted.encodeChanges(in: &simulation.world) }
+  func encodeStateChanges() -> [[UInt8]] { persisted.encodeChanges(in: &simulation.world) }
 
   /// Encodes all persistent state.
-  func wholeState() -> [[UInt8]] {
+  func encodeFullState() -> [[UInt8]] {
     let (state, bytes) = PersistedWorld.capture(of: &simulation.world)
     persisted = state
     return bytes
@@ -205,15 +205,15 @@ package class ServedWorld {
 
   // MARK: Inputs
 
-  private func apply(_ input: JournalInput) {
+  private func applyInput(_ input: JournalInput) {
     CrashReporter.recordInput(input)
-    for input in Self.inputs(input, in: world) { simulation.accept(input) }
+    for input in Self.simulationInputs(input, in: world) { simulation.accept(input) }
   }
 
   /// Converts a journal input to the world's inputs.
   ///
   /// A fault's targets are resolved against the world at that instant, so a replay resolves the same ones.
-  private static func inputs(_ input: JournalInput, in world: World) -> [Input] {
+  private static func simulationInputs(_ input: JournalInput, in world: World) -> [Input] {
     switch input {
     case .request(let id, let node, let request): [.request(id, node: HostID(node), request)]
     case .bytes(let id, let bytes): [.bytes(id, bytes)]

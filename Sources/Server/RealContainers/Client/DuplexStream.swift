@@ -39,7 +39,7 @@ import NIOPosix
 
   /// Returns the next bytes, or nil at the end of the stream.
   func read() async -> [UInt8]? {
-    try? await channel.eventLoop.flatSubmit { [reader, channel] in reader.value.next(on: channel) }.get()
+    try? await channel.eventLoop.flatSubmit { [reader, channel] in reader.value.readNextChunk(on: channel) }.get()
   }
 
   func write(_ bytes: [UInt8]) { channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil) }
@@ -59,26 +59,26 @@ private final class DuplexReader: ChannelInboundHandler {
   private var hasEnded = false
   private var waiting: EventLoopPromise<[UInt8]?>?
 
-  func next(on channel: any Channel) -> EventLoopFuture<[UInt8]?> {
+  func readNextChunk(on channel: any Channel) -> EventLoopFuture<[UInt8]?> {
     let promise = channel.eventLoop.makePromise(of: [UInt8]?.self)
     waiting = promise
-    serve(channel)
+    fulfillPendingRead(channel)
     return promise.futureResult
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) { bytes += Array(buffer: unwrapInboundIn(data)) }
-  func channelReadComplete(context: ChannelHandlerContext) { serve(context.channel) }
+  func channelReadComplete(context: ChannelHandlerContext) { fulfillPendingRead(context.channel) }
 
   func channelInactive(context: ChannelHandlerContext) {
     hasEnded = true
-    serve(context.channel)
+    fulfillPendingRead(context.channel)
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     if case .inputClosed? = event as? ChannelEvent { channelInactive(context: context) }
   }
 
-  private func serve(_ channel: any Channel) {
+  private func fulfillPendingRead(_ channel: any Channel) {
     guard let promise = waiting else { return }
     if bytes.isEmpty && !hasEnded { return channel.read() }
     let piece = bytes

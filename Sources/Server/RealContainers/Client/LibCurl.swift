@@ -40,23 +40,23 @@ struct LibCurl: Sendable {
     guard let library = dlopen("libcurl.so.4", RTLD_NOW) ?? dlopen("libcurl-gnutls.so.4", RTLD_NOW) else {
       throw missing
     }
-    func find<Function>(_ name: String) throws -> Function {
+    func loadSymbol<Function>(_ name: String) throws -> Function {
       guard let found = dlsym(library, "curl_" + name) else { throw missing }
       return unsafeBitCast(found, to: Function.self)
     }
-    make = try find("easy_init")
-    setWord = try find("easy_setopt")
-    perform = try find("easy_perform")
-    ask = try find("easy_getinfo")
-    free = try find("easy_cleanup")
-    errorText = try find("easy_strerror")
-    append = try find("slist_append")
-    freeList = try find("slist_free_all")
+    make = try loadSymbol("easy_init")
+    setWord = try loadSymbol("easy_setopt")
+    perform = try loadSymbol("easy_perform")
+    ask = try loadSymbol("easy_getinfo")
+    free = try loadSymbol("easy_cleanup")
+    errorText = try loadSymbol("easy_strerror")
+    append = try loadSymbol("slist_append")
+    freeList = try loadSymbol("slist_free_all")
     // Creating the first handle initialises the library, which is not thread-safe.
     free(make())
   }
 
-  private final class Listener {
+  private final class CallbackBox {
     let receive: ([UInt8]) -> Bool
     init(_ hear: @escaping ([UInt8]) -> Bool) { self.receive = hear }
   }
@@ -66,45 +66,45 @@ struct LibCurl: Sendable {
     _ request: EngineRequest, to host: String, timeoutSeconds: Int, head: @escaping (EngineResponse) -> Bool,
     body: @escaping ([UInt8]) -> Bool
   ) throws {
-    let handle = open(host, request.target)
+    let handle = makeEasyHandle(host, request.target)
     var headers = append(0, "Expect:")
     for header in request.headers { headers = append(headers, "\(header.name): \(header.value)") }
     var lines: [UInt8] = []
-    let headListener = Listener { line in
+    let headListener = CallbackBox { line in
       lines += line
       return line.count > 2 || head(EngineResponse(head: lines))
     }
-    let bodyListener = Listener(body)
+    let bodyListener = CallbackBox(body)
     defer {
       withExtendedLifetime((headListener, bodyListener)) { free(handle) }
       freeList(headers)
     }
     let callback: Callback = { bytes, _, count, listener in
-      let listener = Unmanaged<Listener>.fromOpaque(listener).takeUnretainedValue()
+      let listener = Unmanaged<CallbackBox>.fromOpaque(listener).takeUnretainedValue()
       return listener.receive(Array(UnsafeRawBufferPointer(start: bytes, count: count))) ? count : 0
     }
-    for option in [Option.headFunction, .bodyFunction] { set(handle, option, unsafeBitCast(callback, to: Int.self)) }
-    set(handle, .headData, Int(bitPattern: Unmanaged.passUnretained(headListener).toOpaque()))
-    set(handle, .bodyData, Int(bitPattern: Unmanaged.passUnretained(bodyListener).toOpaque()))
-    set(handle, .headers, headers)
-    set(handle, .timeout, timeoutSeconds)
-    set(handle, .method, request.method)
-    if request.method == "HEAD" { set(handle, .noBody, 1) }
+    for option in [Option.headFunction, .bodyFunction] { setOption(handle, option, unsafeBitCast(callback, to: Int.self)) }
+    setOption(handle, .headData, Int(bitPattern: Unmanaged.passUnretained(headListener).toOpaque()))
+    setOption(handle, .bodyData, Int(bitPattern: Unmanaged.passUnretained(bodyListener).toOpaque()))
+    setOption(handle, .headers, headers)
+    setOption(handle, .timeout, timeoutSeconds)
+    setOption(handle, .method, request.method)
+    if request.method == "HEAD" { setOption(handle, .noBody, 1) }
     try request.body.withUnsafeBytes { bytes in
       if ["POST", "PUT"].contains(request.method) {
-        set(handle, .bodySize, bytes.count)
-        set(handle, .body, Int(bitPattern: bytes.baseAddress))
+        setOption(handle, .bodySize, bytes.count)
+        setOption(handle, .body, Int(bitPattern: bytes.baseAddress))
       }
-      try run(handle, host)
+      try performRequest(handle, host)
     }
   }
 
   /// Returns a connected socket. The caller must close it.
   func connect(to host: String) throws -> Int32 {
-    let handle = open(host, "/")
+    let handle = makeEasyHandle(host, "/")
     defer { free(handle) }
-    set(handle, .connectOnly, 1)
-    try run(handle, host)
+    setOption(handle, .connectOnly, 1)
+    try performRequest(handle, host)
     var socket: Int32 = -1
     _ = ask(handle, LibCurl.activeSocket, &socket)
     let own = dup(socket)
@@ -112,19 +112,19 @@ struct LibCurl: Sendable {
     return own
   }
 
-  private func open(_ host: String, _ target: String) -> Handle {
+  private func makeEasyHandle(_ host: String, _ target: String) -> Handle {
     let handle = make()
     let isUnix = host.hasPrefix("unix://")
-    if isUnix { set(handle, .unixSocket, String(host.dropFirst("unix://".count))) }
-    set(handle, .url, "http://\(isUnix ? "docker" : host.dropFirst("tcp://".count))\(target)")
-    set(handle, .proxy, "")
-    set(handle, .noSignal, 1)
-    set(handle, .pathAsIs, 1)
-    set(handle, .connectTimeout, 10)
+    if isUnix { setOption(handle, .unixSocket, String(host.dropFirst("unix://".count))) }
+    setOption(handle, .url, "http://\(isUnix ? "docker" : host.dropFirst("tcp://".count))\(target)")
+    setOption(handle, .proxy, "")
+    setOption(handle, .noSignal, 1)
+    setOption(handle, .pathAsIs, 1)
+    setOption(handle, .connectTimeout, 10)
     return handle
   }
 
-  private func run(_ handle: Handle, _ host: String) throws {
+  private func performRequest(_ handle: Handle, _ host: String) throws {
     let code = perform(handle)
     if code == 0 { return }
     throw RealEngineError(
@@ -132,9 +132,9 @@ struct LibCurl: Sendable {
     )
   }
 
-  private func set(_ handle: Handle, _ option: Option, _ word: Int) { _ = setWord(handle, option.rawValue, word) }
-  private func set(_ handle: Handle, _ option: Option, _ text: String) {
-    text.withCString { set(handle, option, Int(bitPattern: $0)) }
+  private func setOption(_ handle: Handle, _ option: Option, _ word: Int) { _ = setWord(handle, option.rawValue, word) }
+  private func setOption(_ handle: Handle, _ option: Option, _ text: String) {
+    text.withCString { setOption(handle, option, Int(bitPattern: $0)) }
   }
 }
 

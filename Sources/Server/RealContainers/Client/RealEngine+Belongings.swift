@@ -2,50 +2,50 @@ import EngineTypes
 import LabStore
 
 /// The lab's resources on the real engine. They carry the lab's labels, and nothing else is listed, stopped or removed.
-extension RealEngine {
+extension RealEngineClient {
   static let ownerLabel = "swarmlab.owner"
   /// The label with a container's ID in the lab.
   static let containerLabel = "swarmlab.container"
 
-  var labels: JSON { ["swarmlab.lab": .string(lab), RealEngine.ownerLabel: .string(owner)] }
+  var labels: JSON { ["swarmlab.lab": .string(lab), RealEngineClient.ownerLabel: .string(owner)] }
 
   /// Returns the real engine's name for a node's container or volume.
-  func name(_ own: String, on node: String) -> String { "swarmlab-\(lab)-\(owner.prefix(6))-\(node)-\(own)" }
+  func resourceName(_ own: String, on node: String) -> String { "swarmlab-\(lab)-\(owner.prefix(6))-\(node)-\(own)" }
 
   private var filter: String {
-    let filters: JSON = ["label": JSON(texts: ["\(RealEngine.ownerLabel)=\(owner)"])]
+    let filters: JSON = ["label": JSON(texts: ["\(RealEngineClient.ownerLabel)=\(owner)"])]
     return "filters=" + RequestDateRewriter.percentEncoded(filters.text)
   }
 
-  func ownContainers() async throws -> [JSON] { try await call("GET", "/containers/json?all=1&" + filter).array ?? [] }
-  func ownImages() async throws -> [JSON] { try await call("GET", "/images/json?" + filter).array ?? [] }
-  func ownVolumes() async throws -> [String] {
-    try await call("GET", "/volumes?" + filter)["Volumes"].array?.compactMap { $0["Name"].string } ?? []
+  func listLabContainers() async throws -> [JSON] { try await requestJSON("GET", "/containers/json?all=1&" + filter).array ?? [] }
+  func listLabImages() async throws -> [JSON] { try await requestJSON("GET", "/images/json?" + filter).array ?? [] }
+  func listLabVolumes() async throws -> [String] {
+    try await requestJSON("GET", "/volumes?" + filter)["Volumes"].array?.compactMap { $0["Name"].string } ?? []
   }
 
   func remove(containers: [JSON]) async throws {
     // Podman refuses to remove a container whose network another one uses.
     for plugs in [false, true] {
       let group = containers.filter { ($0["Names"][0].string ?? "").hasSuffix("-plug") == plugs }
-      try await callForEach(group, "DELETE", "?force=1&v=1")
+      try await requestForEachContainer(group, "DELETE", "?force=1&v=1")
     }
   }
 
   /// Sends the same request for each container, up to 64 at a time.
-  func callForEach(_ containers: [JSON], _ method: String, _ tail: String) async throws {
+  func requestForEachContainer(_ containers: [JSON], _ method: String, _ tail: String) async throws {
     try await withThrowingTaskGroup(of: Void.self) { group in
       for (count, id) in containers.compactMap({ $0["Id"].string }).enumerated() {
         if count >= 64 { try await group.next() }
-        group.addTask { _ = try await callIgnoringNotFound(method, "/containers/\(id)\(tail)") }
+        group.addTask { _ = try await requestIgnoringNotFound(method, "/containers/\(id)\(tail)") }
       }
       try await group.waitForAll()
     }
   }
 
   /// Checks that the engine responds and that its platform can run this program as the network sidecar.
-  public func check() throws(RealEngineError) {
+  public func checkCompatibility() throws(RealEngineError) {
     try runBlocking {
-      let version = try await call("GET", "/version", timeoutSeconds: 20)
+      let version = try await requestJSON("GET", "/version", timeoutSeconds: 20)
       let platform = "\(version["Os"].string ?? "?")/\(version["Arch"].string ?? "?")"
       if platform == SidecarImage.platform { return }
       throw RealEngineError("the engine at \(settings.host) is for \(platform): name one for \(SidecarImage.platform)")
@@ -57,20 +57,20 @@ extension RealEngine {
     try runBlocking {
       // Retry on conflicts: requests from a killed server may still be in progress.
       for _ in 0..<20 {
-        do { return try await removeAll() } catch let failure as RealEngineError where failure.status == 409 {
+        do { return try await removeLabResourcesOnce() } catch let failure as RealEngineError where failure.status == 409 {
           await sleepFor(milliseconds: 500)
         }
       }
-      try await removeAll()
+      try await removeLabResourcesOnce()
     }
   }
 
-  private func removeAll() async throws {
-    try await remove(containers: ownContainers())
-    for name in try await ownVolumes() { try await callIgnoringNotFound("DELETE", "/volumes/" + name) }
+  private func removeLabResourcesOnce() async throws {
+    try await remove(containers: listLabContainers())
+    for name in try await listLabVolumes() { try await requestIgnoringNotFound("DELETE", "/volumes/" + name) }
     try await removeAliases(andHolds: true)
-    for id in try await ownImages().compactMap({ $0["Id"].string }) {
-      try await callIgnoringNotFound("DELETE", "/images/" + id)
+    for id in try await listLabImages().compactMap({ $0["Id"].string }) {
+      try await requestIgnoringNotFound("DELETE", "/images/" + id)
     }
   }
 }

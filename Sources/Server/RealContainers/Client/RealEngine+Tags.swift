@@ -7,58 +7,58 @@ import SimBase
 /// A *hold* is a tag that pins an image in use, because the containerd store deletes an image with its last tag. An
 /// *alias* is a name from `docker tag` in the lab, added to the real engine during a build or save. A marker tag
 /// records each alias, so that it can be cleaned up after a kill.
-extension RealEngine {
+extension RealEngineClient {
   private static let tagPrefix: String = "swarmlab-held-"
   private var ownRepository: String { Self.tagPrefix + SHA256.hexDigest(owner).prefix(12) }
 
   /// Returns the tags of an image on the real engine, without the tags that any lab added for its own use.
-  static func userNames(of image: JSON) -> [String] {
+  static func userVisibleTags(of image: JSON) -> [String] {
     let all = tags(of: image)
-    return all.filter { name in !name.hasPrefix(tagPrefix) && !all.contains { $0.hasSuffix(":" + marker(of: name)) } }
+    return all.filter { name in !name.hasPrefix(tagPrefix) && !all.contains { $0.hasSuffix(":" + markerTag(of: name)) } }
   }
 
   /// Adds a lab-owned tag to an image so that it is not deleted. Does nothing if the engine has no such image.
-  func hold(_ image: String) async throws {
-    guard let id = try await callIgnoringNotFound("GET", "/images/\(image)/json")?["Id"].string else { return }
-    try await tag(id, as: "\(ownRepository):\(id.suffix(64).prefix(16))")
+  func pinImage(_ image: String) async throws {
+    guard let id = try await requestIgnoringNotFound("GET", "/images/\(image)/json")?["Id"].string else { return }
+    try await tagImage(id, as: "\(ownRepository):\(id.suffix(64).prefix(16))")
   }
 
   /// Adds the tags that the engine lacks. Returns the names that refer to another image there, which are left
   /// unchanged.
   func addAliases(_ idsByName: [String: String]) async throws -> [String] {
-    let images = try await allImages()
+    let images = try await listAllImages()
     var conflicts: [String] = []
     for (name, id) in idsByName.sorted(by: <) {
       if let present = images.first(where: { Self.tags(of: $0).contains(name) }) {
         if present["Id"].string != id { conflicts.append(name) }
       } else if images.contains(where: { $0["Id"].string == id }) {
-        try await hold(id)
-        try await tag(id, as: "\(ownRepository):\(Self.marker(of: name))")
-        try await tag(id, as: name)
+        try await pinImage(id)
+        try await tagImage(id, as: "\(ownRepository):\(Self.markerTag(of: name))")
+        try await tagImage(id, as: name)
       }
     }
     return conflicts
   }
 
   func removeAliases(andHolds: Bool = false) async throws {
-    for names in try await allImages().map(Self.tags) {
-      let aliases = names.filter { names.contains("\(ownRepository):\(Self.marker(of: $0))") }
+    for names in try await listAllImages().map(Self.tags) {
+      let aliases = names.filter { names.contains("\(ownRepository):\(Self.markerTag(of: $0))") }
       let own = names.filter { $0.hasPrefix(ownRepository + (andHolds ? ":" : ":alias-")) }
-      for name in aliases + own { try await callIgnoringNotFound("DELETE", "/images/\(name)?force=1&noprune=1") }
+      for name in aliases + own { try await requestIgnoringNotFound("DELETE", "/images/\(name)?force=1&noprune=1") }
     }
   }
 
-  func allImages() async throws -> [JSON] { try await call("GET", "/images/json", timeoutSeconds: 10).array ?? [] }
+  func listAllImages() async throws -> [JSON] { try await requestJSON("GET", "/images/json", timeoutSeconds: 10).array ?? [] }
 
-  private static func marker(of alias: String) -> String { "alias-" + SHA256.hexDigest(alias).prefix(16) }
+  private static func markerTag(of alias: String) -> String { "alias-" + SHA256.hexDigest(alias).prefix(16) }
 
   /// Returns an image's tags in short form. Podman reports them fully qualified.
   private static func tags(of image: JSON) -> [String] {
     (image["RepoTags"].array ?? []).compactMap { $0.string.flatMap { try? ImageReference($0).familiar } }
   }
 
-  private func tag(_ id: String, as name: String) async throws {
+  private func tagImage(_ id: String, as name: String) async throws {
     let reference = try ImageReference(name)
-    try await call("POST", "/images/\(id)/tag?repo=\(reference.familiarName)&tag=\(reference.tag ?? "latest")")
+    try await requestJSON("POST", "/images/\(id)/tag?repo=\(reference.familiarName)&tag=\(reference.tag ?? "latest")")
   }
 }

@@ -18,27 +18,27 @@ public struct RealEngineError: Error, CustomStringConvertible {
 }
 
 /// One lab's client for the real Docker engine. Requests have no API version, so each engine uses its own.
-public struct RealEngine: Sendable {
-  let settings: RealSettings
+public struct RealEngineClient: Sendable {
+  let settings: RealContainerSettings
   let lab: String
   var owner: String { settings.owner }
 
-  public init(_ settings: RealSettings, lab: String) {
+  public init(_ settings: RealContainerSettings, lab: String) {
     self.settings = settings
     self.lab = lab
   }
 
   /// Sends a request and returns the JSON response. Throws on an error status.
   @discardableResult
-  func call(_ method: String, _ target: String, _ body: JSON = .null, timeoutSeconds: Int = 120) async throws -> JSON {
+  func requestJSON(_ method: String, _ target: String, _ body: JSON = .null, timeoutSeconds: Int = 120) async throws -> JSON {
     let answer = try await send(EngineRequest(method, target, json: body), timeoutSeconds: timeoutSeconds)
     return (try? JSON.parse(answer)) ?? .null
   }
 
   /// Sends a request, and returns nil if the response is 404.
   @discardableResult
-  func callIgnoringNotFound(_ method: String, _ target: String) async throws -> JSON? {
-    do { return try await call(method, target) } catch let failure as RealEngineError where failure.status == 404 {
+  func requestIgnoringNotFound(_ method: String, _ target: String) async throws -> JSON? {
+    do { return try await requestJSON(method, target) } catch let failure as RealEngineError where failure.status == 404 {
       return nil
     }
   }
@@ -54,7 +54,7 @@ public struct RealEngine: Sendable {
 
   @discardableResult
   func send(_ request: EngineRequest, timeoutSeconds: Int = 120) async throws -> [UInt8] {
-    try await onThread {
+    try await runOnNewThread {
       var answer = EngineResponse(status: 502)
       try LibCurl.shared.get().transfer(request, to: settings.host, timeoutSeconds: timeoutSeconds) { head in
         answer = head
@@ -69,10 +69,10 @@ public struct RealEngine: Sendable {
   }
 
   /// Sends an upgrade request and returns the hijacked connection.
-  @RealActor func upgrade(_ request: EngineRequest, to kind: String = "tcp", on loop: any EventLoop) async throws
+  @RealActor func openUpgradedConnection(_ request: EngineRequest, to kind: String = "tcp", on loop: any EventLoop) async throws
     -> DuplexStream
   {
-    let socket = try await onThread { try LibCurl.shared.get().connect(to: settings.host) }
+    let socket = try await runOnNewThread { try LibCurl.shared.get().connect(to: settings.host) }
     let connection = try await DuplexStream(on: loop) { $0.withConnectedSocket(socket) }
     var request = request
     request.headers += [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", kind)]
@@ -112,5 +112,5 @@ extension JSON {
 
 extension LabPlan {
   /// The Docker engine that runs the lab's real containers, or nil if all containers are simulated.
-  public var realEngine: RealEngine? { real.map { RealEngine($0, lab: name) } }
+  public var realEngine: RealEngineClient? { real.map { RealEngineClient($0, lab: name) } }
 }

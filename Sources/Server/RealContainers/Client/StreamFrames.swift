@@ -1,10 +1,10 @@
 /// Docker's framing for several streams on one connection: a stream byte, three zeros, a 4-byte length and the data.
 ///
 /// Source: moby/moby `pkg/stdcopy`.
-struct StreamFrames {
+struct StreamFrameCodec {
   private var held: [UInt8] = []
 
-  static func frame(_ kind: UInt8, _ bytes: [UInt8]) -> [UInt8] {
+  static func encodeFrame(_ kind: UInt8, _ bytes: [UInt8]) -> [UInt8] {
     [kind, 0, 0, 0] + UInt32(bytes.count).bigEndianBytes + bytes
   }
 

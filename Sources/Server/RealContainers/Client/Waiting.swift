@@ -36,7 +36,7 @@ private final class ThreadWork {
 }
 
 /// Runs blocking work on a new thread and returns its result.
-func onThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
+func runOnNewThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
   try await withCheckedThrowingContinuation { caller in
     let box = Unmanaged.passRetained(ThreadWork { caller.resume(with: Result { try work() }) })
     #if canImport(Darwin)

@@ -26,11 +26,11 @@ struct DNSQuery {
   }
 
   /// Encodes the DNS response, or returns nil if the resolver does not respond.
-  func reply(_ answer: DNSLookupResult) -> [UInt8]? {
+  func encodeResponse(_ answer: DNSLookupResult) -> [UInt8]? {
     var (records, code): ([[UInt8]], UInt8) = ([], 0)
     switch answer {
     case .addresses(let addresses): records = question.kind == .a ? addresses.map(\.octets) : []
-    case .names(let names): records = names.map(DNSQuery.labels)
+    case .names(let names): records = names.map(DNSQuery.encodeDomainName)
     case .nothing: break
     case .failure: code = 2
     case .unknown: code = 3
@@ -51,7 +51,7 @@ struct DNSQuery {
     return message
   }
 
-  private static func labels(_ name: String) -> [UInt8] {
+  private static func encodeDomainName(_ name: String) -> [UInt8] {
     name.utf8.split(separator: UInt8(ascii: ".")).flatMap { [UInt8(min($0.count, 63))] + $0.prefix(63) } + [0]
   }
 }

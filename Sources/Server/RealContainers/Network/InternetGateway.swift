@@ -31,7 +31,7 @@ import World
     switch action {
     case .dial(let socket, let target, .tcp) where isExternal(target.ip):
       connections[socket] = .some(nil)
-      Task { await relay(socket, to: target) }
+      Task { await relayConnection(socket, to: target) }
     case .send(let socket, let bytes) where connections[socket] != nil: connections[socket]??.write(bytes)
     case .finish(let socket) where connections[socket] != nil: connections[socket]??.closeWriting()
     case .close(let socket), .reset(let socket):
@@ -49,36 +49,36 @@ import World
       return false
     }
     Task {
-      let answer = try? await onThread { InternetGateway.lookUp(question.name) }
-      router?.handle(.resolved(question, answer ?? .failure))
+      let answer = try? await runOnNewThread { InternetGateway.resolveHostname(question.name) }
+      router?.handleNetworkEvent(.resolved(question, answer ?? .failure))
     }
     return true
   }
 
   func close() { for socket in connections.keys { _ = intercept(.close(socket)) } }
 
-  private func relay(_ socket: SocketNumber, to target: SimSockets.SocketAddress) async {
+  private func relayConnection(_ socket: SocketNumber, to target: SimSockets.SocketAddress) async {
     guard container.plan.leadsOut, !container.node.isCut,
       let address = try? NIOCore.SocketAddress(ipAddress: target.ip.description, port: Int(target.port)),
       let connection = try? await DuplexStream(on: container.runtime.loop, { $0.connect(to: address) })
     else {
       connections[socket] = nil
-      router?.handle(.failed(socket, container.node.isCut ? .noRoute : .refused))
+      router?.handleNetworkEvent(.failed(socket, container.node.isCut ? .noRoute : .refused))
       return
     }
     if connections[socket] == nil { return connection.close() }
     connections[socket] = connection
-    router?.handle(.connected(socket))
+    router?.handleNetworkEvent(.connected(socket))
     while let bytes = await connection.read() {
-      while connections[socket] != nil, container.node.isCut || router?.backlog(of: socket) ?? 0 > 1 << 20 {
+      while connections[socket] != nil, container.node.isCut || router?.unacknowledgedByteCount(of: socket) ?? 0 > 1 << 20 {
         await sleepFor(milliseconds: 10)
       }
-      router?.handle(.received(socket, bytes))
+      router?.handleNetworkEvent(.received(socket, bytes))
     }
-    router?.handle(.finished(socket))
+    router?.handleNetworkEvent(.finished(socket))
   }
 
-  private nonisolated static func lookUp(_ name: String) -> DNSLookupResult {
+  private nonisolated static func resolveHostname(_ name: String) -> DNSLookupResult {
     var hints = addrinfo()
     hints.ai_family = AF_INET
     hints.ai_protocol = Int32(IPPROTO_TCP)

@@ -9,7 +9,7 @@ import SimSockets
   private let connection: DuplexStream
   private let outside: InternetGateway
   private let lost: (String) -> Void
-  private var (streams, frames) = (StreamFrames(), StreamFrames())
+  private var (streams, frames) = (StreamFrameCodec(), StreamFrameCodec())
   private var complaint = ""
   private var request = JSON.null
   private var isClosed = false
@@ -20,7 +20,7 @@ import SimSockets
     self.outside = outside
     lost = { container.report(.failed(run, $0)) }
     router = PacketRouter {
-      connection.write(StreamFrames.frame($0.rawValue, $1))
+      connection.write(StreamFrameCodec.encodeFrame($0.rawValue, $1))
     } order: { order in
       if !outside.intercept(order) { container.report(.talked(run, order)) }
     }
@@ -28,10 +28,10 @@ import SimSockets
   }
 
   /// Sends the container's network configuration, and waits until it has been applied.
-  func setUp(_ plan: RealContainerPlan) async throws {
-    update(plan)
-    while let frames = await read() {
-      guard let answer = frames.first(where: { $0.kind == SidecarFrame.setUp.rawValue }) else { continue }
+  func configureNetwork(_ plan: RealContainerPlan) async throws {
+    updateNetworkConfig(plan)
+    while let frames = await readFrames() {
+      guard let answer = frames.first(where: { $0.kind == SidecarFrameKind.setUp.rawValue }) else { continue }
       if answer.bytes.isEmpty { return }
       complaint = String(decoding: answer.bytes, as: UTF8.self)
       break
@@ -40,7 +40,7 @@ import SimSockets
   }
 
   /// Updates the container's addresses, hosts file and resolver to match the networks that it has in the lab.
-  func update(_ plan: RealContainerPlan) {
+  func updateNetworkConfig(_ plan: RealContainerPlan) {
     let host = plan.container.host.value
     var resolver = "nameserver 127.0.0.11\n"
     if let domains = host.dnsSearch, !domains.isEmpty { resolver += "search \(domains.joined(separator: " "))\n" }
@@ -53,16 +53,16 @@ import SimSockets
     if new == request { return }
     request = new
     router.interfaces = plan.interfaces.map { ($0.address, $0.subnet) }
-    connection.write(StreamFrames.frame(SidecarFrame.setUp.rawValue, Array(request.text.utf8)))
+    connection.write(StreamFrameCodec.encodeFrame(SidecarFrameKind.setUp.rawValue, Array(request.text.utf8)))
   }
 
   /// Starts forwarding the container's packets and DNS queries.
   func startForwarding() {
     Task {
-      while let frames = await read() {
+      while let frames = await readFrames() {
         for (kind, bytes) in frames {
-          if kind == SidecarFrame.packet.rawValue { router.receive(packet: bytes) }
-          if kind == SidecarFrame.name.rawValue { router.receive(question: bytes) }
+          if kind == SidecarFrameKind.packet.rawValue { router.receive(packet: bytes) }
+          if kind == SidecarFrameKind.name.rawValue { router.receive(question: bytes) }
         }
       }
       // Wait first: if the whole engine has gone, the container's own exit gives the better error.
@@ -78,7 +78,7 @@ import SimSockets
   }
 
   /// Delivers an event from the simulated network to the container.
-  func deliver(_ event: NetEvent) { if !outside.intercept(event) { router.handle(event) } }
+  func deliver(_ event: NetEvent) { if !outside.intercept(event) { router.handleNetworkEvent(event) } }
 
   func close() {
     isClosed = true
@@ -86,7 +86,7 @@ import SimSockets
     outside.close()
   }
 
-  private func read() async -> [(kind: UInt8, bytes: [UInt8])]? {
+  private func readFrames() async -> [(kind: UInt8, bytes: [UInt8])]? {
     guard let bytes = await connection.read() else { return nil }
     var output: [UInt8] = []
     for (stream, piece) in streams.decode(bytes) {

@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 /// An IPv4 packet. Source: RFC 791, 792, 768, 9293; the checksum, RFC 1071.
-struct Packet {
+struct IPv4Packet {
   enum Kind: UInt8 {
     case icmp = 1, tcp = 6, udp = 17
   }
@@ -21,7 +21,7 @@ struct Packet {
     let ends = source.octets + target.octets
     var head: [UInt8] = [0x45, 0] + UInt16(20 + body.count).bigEndianBytes
     head += [0, 0, 0x40, 0, 64, kind.rawValue, 0, 0] + ends
-    head.replaceSubrange(10..<12, with: Packet.checksum(head))
+    head.replaceSubrange(10..<12, with: IPv4Packet.checksum(head))
     let pseudo = kind == .icmp ? [] : ends + UInt16(kind.rawValue).bigEndianBytes + UInt16(body.count).bigEndianBytes
     let checksumOffset =
       switch kind {
@@ -30,7 +30,7 @@ struct Packet {
       case .icmp: 2
       }
     var body = body
-    body.replaceSubrange(checksumOffset..<checksumOffset + 2, with: Packet.checksum(pseudo + body))
+    body.replaceSubrange(checksumOffset..<checksumOffset + 2, with: IPv4Packet.checksum(pseudo + body))
     return head + body
   }
 
@@ -50,7 +50,7 @@ struct Packet {
   }
 }
 
-extension Packet {
+extension IPv4Packet {
   /// Parses a packet. Returns nil for an unsupported protocol, a fragment or a truncated packet.
   init?(_ bytes: [UInt8]) {
     guard bytes.count >= 20, bytes[0] >> 4 == 4, bytes.uint16(at: 6) & 0x3FFF == 0, let kind = Kind(rawValue: bytes[9]),
@@ -63,7 +63,7 @@ extension Packet {
 }
 
 /// A TCP segment without its port numbers.
-struct Segment: Equatable {
+struct TCPSegment: Equatable {
   struct Flags: OptionSet {
     let rawValue: UInt8
     static let fin = Flags(rawValue: 1)
@@ -83,7 +83,7 @@ struct Segment: Equatable {
   static let maximumDataSize = 16_000
 
   var bytes: [UInt8] {
-    let options: [UInt8] = flags.contains(.syn) ? [2, 4] + UInt16(Segment.maximumDataSize).bigEndianBytes : []
+    let options: [UInt8] = flags.contains(.syn) ? [2, 4] + UInt16(TCPSegment.maximumDataSize).bigEndianBytes : []
     let size = UInt8(20 + options.count) << 2
     var bytes = number.bigEndianBytes + acknowledged.bigEndianBytes
     for part in [[size, flags.rawValue], window.bigEndianBytes, [0, 0, 0, 0], options, data] { bytes += part }
@@ -91,8 +91,8 @@ struct Segment: Equatable {
   }
 }
 
-extension Segment {
-  init(_ packet: Packet) {
+extension TCPSegment {
+  init(_ packet: IPv4Packet) {
     let body = packet.body
     self.init(
       flags: Flags(rawValue: body[13]), number: body.uint32(at: 4), acknowledged: body.uint32(at: 8),

@@ -7,7 +7,7 @@ import SimSockets
 final class PacketRouter {
   /// The protocol and addresses that identify a connection. `near` is the container's side.
   private struct ConnectionKey: Hashable {
-    var kind: Packet.Kind
+    var kind: IPv4Packet.Kind
     var near: SocketAddress
     var far: SocketAddress
   }
@@ -28,32 +28,32 @@ final class PacketRouter {
 
   /// The container's addresses. The last one has the default route.
   var interfaces: [(address: IPv4Address, subnet: IPv4Subnet)] = []
-  private let toPlug: (SidecarFrame, [UInt8]) -> Void
+  private let toPlug: (SidecarFrameKind, [UInt8]) -> Void
   private let order: (NetAction) -> Void
   private var connections: [SocketNumber: Connection] = [:]
   private var sockets: [ConnectionKey: SocketNumber] = [:]
   private var questions: [DNSLookup: [(asker: [UInt8], query: DNSQuery)]] = [:]
-  private var pings: [Int: Packet] = [:]
+  private var pings: [Int: IPv4Packet] = [:]
   private var (lastSocket, lastPing) = (0, 0)
 
-  init(toPlug: @escaping (SidecarFrame, [UInt8]) -> Void, order: @escaping (NetAction) -> Void) {
+  init(toPlug: @escaping (SidecarFrameKind, [UInt8]) -> Void, order: @escaping (NetAction) -> Void) {
     self.toPlug = toPlug
     self.order = order
   }
 
   /// Returns the number of bytes on a connection that the container has not yet acknowledged.
-  func backlog(of socket: SocketNumber) -> Int { connections[socket]?.tcp?.backlog ?? 0 }
+  func unacknowledgedByteCount(of socket: SocketNumber) -> Int { connections[socket]?.tcp?.backlog ?? 0 }
 
   // MARK: From the container
 
   func receive(question bytes: [UInt8]) {
-    guard let query = DNSQuery(Array(bytes.dropFirst(SidecarFrame.askerSize))) else { return }
-    questions[query.question, default: []].append((Array(bytes[..<SidecarFrame.askerSize]), query))
+    guard let query = DNSQuery(Array(bytes.dropFirst(SidecarFrameKind.askerSize))) else { return }
+    questions[query.question, default: []].append((Array(bytes[..<SidecarFrameKind.askerSize]), query))
     order(.resolve(query.question))
   }
 
   func receive(packet bytes: [UInt8]) {
-    guard let packet = Packet(bytes) else { return }
+    guard let packet = IPv4Packet(bytes) else { return }
     let ends = ConnectionKey(
       kind: packet.kind, near: SocketAddress(packet.source, packet.body.uint16(at: 0)),
       far: SocketAddress(packet.target, packet.body.uint16(at: 2)))
@@ -65,22 +65,22 @@ final class PacketRouter {
       pings[lastPing - PacketRouter.pendingPingLimit] = nil
       order(.echo(lastPing, to: packet.target))
     case .udp:
-      let socket = sockets[ends] ?? dial(ends, by: bytes, nil)
+      let socket = sockets[ends] ?? openOutgoingConnection(ends, by: bytes, nil)
       connections[socket]?.quietTicks = 0
       order(.send(socket, Array(packet.body[8...])))
     case .tcp:
-      let segment = Segment(packet)
+      let segment = TCPSegment(packet)
       if let socket = sockets[ends] {
-        step(socket) { $0.receive(segment) }
+        updateTCPEndpoint(socket) { $0.receive(segment) }
       } else if segment.flags.intersection([.syn, .ack]) == .syn {
-        _ = dial(ends, by: bytes, segment)
+        _ = openOutgoingConnection(ends, by: bytes, segment)
       } else if !segment.flags.contains(.reset) {
-        send(Segment(flags: .reset, number: segment.acknowledged, acknowledged: 0).bytes, on: ends)
+        sendPacketToContainer(TCPSegment(flags: .reset, number: segment.acknowledged, acknowledged: 0).bytes, on: ends)
       }
     }
   }
 
-  private func dial(_ ends: ConnectionKey, by packet: [UInt8], _ syn: Segment?) -> SocketNumber {
+  private func openOutgoingConnection(_ ends: ConnectionKey, by packet: [UInt8], _ syn: TCPSegment?) -> SocketNumber {
     lastSocket += 1
     let socket = SocketNumber.own(lastSocket)
     sockets[ends] = socket
@@ -92,24 +92,24 @@ final class PacketRouter {
 
   // MARK: From the world
 
-  func handle(_ event: NetEvent) {
+  func handleNetworkEvent(_ event: NetEvent) {
     switch event {
     case .resolved(let question, let answer):
       for (asker, query) in questions.removeValue(forKey: question) ?? [] {
-        if let reply = query.reply(answer) { toPlug(.name, asker + reply) }
+        if let reply = query.encodeResponse(answer) { toPlug(.name, asker + reply) }
       }
     case .echoed(let number, let address, _, _):
       guard let ping = pings.removeValue(forKey: number) else { return }
       toPlug(
-        .packet, Packet(kind: .icmp, source: address, target: ping.source, body: [0, 0, 0, 0] + ping.body[4...]).bytes)
-    case .failed(let socket, let failure): fail(socket, failure)
+        .packet, IPv4Packet(kind: .icmp, source: address, target: ping.source, body: [0, 0, 0, 0] + ping.body[4...]).bytes)
+    case .failed(let socket, let failure): reportConnectFailure(socket, failure)
     case .connected(let socket), .received(let socket, _), .finished(let socket), .reset(let socket):
       guard let ends = connections[socket]?.ends else { return }
-      if ends.kind == .tcp { return step(socket) { $0.handle(event) } }
-      if case .reset = event { forget(socket) }
-      guard case .received(_, let bytes) = event, bytes.count <= Packet.mtu - 28 else { return }
+      if ends.kind == .tcp { return updateTCPEndpoint(socket) { $0.handleNetworkEvent(event) } }
+      if case .reset = event { removeConnection(socket) }
+      guard case .received(_, let bytes) = event, bytes.count <= IPv4Packet.mtu - 28 else { return }
       connections[socket]?.quietTicks = 0
-      send(UInt16(8 + bytes.count).bigEndianBytes + [0, 0] + bytes, on: ends)
+      sendPacketToContainer(UInt16(8 + bytes.count).bigEndianBytes + [0, 0] + bytes, on: ends)
     case .started, .due, .input, .inputEnded, .signal, .answered, .accepted: break
     }
   }
@@ -131,50 +131,50 @@ final class PacketRouter {
     if sockets[ends] != nil { return order(.reset(socket)) }
     sockets[ends] = socket
     connections[socket] = Connection(ends: ends, tcp: transport == .udp ? nil : TCPEndpoint(socket, calledBy: nil))
-    step(socket) { _ in }
+    updateTCPEndpoint(socket) { _ in }
   }
 
   /// Reports a failed connection: a TCP reset if it was refused, otherwise an ICMP port or host unreachable.
-  private func fail(_ socket: SocketNumber, _ failure: ConnectFailure) {
+  private func reportConnectFailure(_ socket: SocketNumber, _ failure: ConnectFailure) {
     guard let connection = connections[socket], case let ends = connection.ends else { return }
-    if failure == .refused, ends.kind == .tcp { return step(socket) { $0.handle(.failed(socket, failure)) } }
-    forget(socket)
+    if failure == .refused, ends.kind == .tcp { return updateTCPEndpoint(socket) { $0.handleNetworkEvent(.failed(socket, failure)) } }
+    removeConnection(socket)
     if failure == .timedOut { return }
     let head: [UInt8] = [3, failure == .refused ? 3 : 1, 0, 0, 0, 0, 0, 0]
     toPlug(
-      .packet, Packet(kind: .icmp, source: ends.far.ip, target: ends.near.ip, body: head + connection.opening).bytes)
+      .packet, IPv4Packet(kind: .icmp, source: ends.far.ip, target: ends.near.ip, body: head + connection.opening).bytes)
   }
 
   // MARK: Connections
 
   func tick() {
     for socket in Array(connections.keys) {
-      step(socket) { $0.tick() }
+      updateTCPEndpoint(socket) { $0.retransmitIfStalled() }
       guard connections[socket]?.ends.kind == .udp else { continue }
       connections[socket]?.quietTicks += 1
       if connections[socket]?.quietTicks != PacketRouter.idleTickLimit { continue }
-      forget(socket)
+      removeConnection(socket)
       order(.close(socket))
     }
   }
 
-  private func step(_ socket: SocketNumber, _ change: (inout TCPEndpoint) -> Void) {
+  private func updateTCPEndpoint(_ socket: SocketNumber, _ change: (inout TCPEndpoint) -> Void) {
     // Move the state out of the dictionary, so that mutating it does not copy its buffer.
     guard let ends = connections[socket]?.ends, var tcp = connections[socket]?.tcp.take() else { return }
     change(&tcp)
-    for segment in tcp.segments { send(segment.bytes, on: ends) }
+    for segment in tcp.segments { sendPacketToContainer(segment.bytes, on: ends) }
     tcp.actions.forEach(order)
     tcp.segments = []
     tcp.actions = []
-    if tcp.isOver { forget(socket) } else { connections[socket]?.tcp = tcp }
+    if tcp.isOver { removeConnection(socket) } else { connections[socket]?.tcp = tcp }
   }
 
-  private func forget(_ socket: SocketNumber) {
+  private func removeConnection(_ socket: SocketNumber) {
     if let gone = connections.removeValue(forKey: socket) { sockets[gone.ends] = nil }
   }
 
-  private func send(_ behindPorts: [UInt8], on ends: ConnectionKey) {
+  private func sendPacketToContainer(_ behindPorts: [UInt8], on ends: ConnectionKey) {
     let body = ends.far.port.bigEndianBytes + ends.near.port.bigEndianBytes + behindPorts
-    toPlug(.packet, Packet(kind: ends.kind, source: ends.far.ip, target: ends.near.ip, body: body).bytes)
+    toPlug(.packet, IPv4Packet(kind: ends.kind, source: ends.far.ip, target: ends.near.ip, body: body).bytes)
   }
 }

@@ -10,7 +10,7 @@ import SimBase
 
 /// The image for a lab's network sidecars. It is built from this executable and its libraries, so nothing is pulled.
 @RealActor final class SidecarImage {
-  private let engine: RealEngine
+  private let engine: RealEngineClient
   private let build: String
   private lazy var line = SerialWorkQueue()
   private var known: String?
@@ -40,25 +40,25 @@ import SimBase
   nonisolated static let libraryPath =
     "LD_LIBRARY_PATH=" + libraries.map { $0[..<($0.lastIndex(of: "/") ?? $0.endIndex)] }.joined(separator: ":")
 
-  nonisolated init(_ engine: RealEngine, build: String) {
+  nonisolated init(_ engine: RealEngineClient, build: String) {
     self.engine = engine
     self.build = build
   }
 
   /// Returns the image's ID, creating the image if the engine lacks it, for example after `docker image prune`.
-  func id() async throws -> String {
+  func findOrCreateImageID() async throws -> String {
     try await line.perform { [self] in
-      if let known, try await engine.callIgnoringNotFound("GET", "/images/\(known)/json") != nil { return known }
-      known = try await engine.ownImages().first { $0["Labels"]["swarmlab.build"].string == build }?["Id"].string
-      if known == nil { known = try await make() }
+      if let known, try await engine.requestIgnoringNotFound("GET", "/images/\(known)/json") != nil { return known }
+      known = try await engine.listLabImages().first { $0["Labels"]["swarmlab.build"].string == build }?["Id"].string
+      if known == nil { known = try await createImage() }
       return known ?? ""
     }
   }
 
-  private func make() async throws -> String? {
+  private func createImage() async throws -> String? {
     let labels = engine.labels.adding(["swarmlab.build": .string(build)]).fields ?? []
     let change = "LABEL " + labels.map { "\($0.key)=\($0.value.text)" }.joined(separator: " ")
-    let request = try await onThread {
+    let request = try await runOnNewThread {
       var archive = TarArchive()
       // Docker 20.10, rootless or on vfs, gives the folders that an archive leaves out mode 0600.
       let folders = (SidecarImage.libraries + [SidecarProgram.path]).flatMap { path in
@@ -67,7 +67,7 @@ import SimBase
       for path in Set(folders).sorted() { archive.add(TarArchive.Item(path: path, kind: .directory, mode: 0o755)) }
       for (source, path) in [("/proc/self/exe", SidecarProgram.path)] + SidecarImage.libraries.map({ ($0, $0) }) {
         archive.add(
-          TarArchive.Item(path: String(path.dropFirst()), kind: .file(try SidecarImage.read(source)), mode: 0o755))
+          TarArchive.Item(path: String(path.dropFirst()), kind: .file(try SidecarImage.readFile(source)), mode: 0o755))
       }
       let target = "/images/create?fromSrc=-&changes=" + RequestDateRewriter.percentEncoded(change)
       return EngineRequest("POST", target, archive: archive)
@@ -75,7 +75,7 @@ import SimBase
     return try await engine.sendAwaitingProgress(request)["status"].string
   }
 
-  private nonisolated static func read(_ path: String) throws -> [UInt8] {
+  private nonisolated static func readFile(_ path: String) throws -> [UInt8] {
     guard let file = fopen(path, "r") else { throw RealEngineError("\(path), a part of swarmlab, cannot be read") }
     defer { fclose(file) }
     fseek(file, 0, SEEK_END)

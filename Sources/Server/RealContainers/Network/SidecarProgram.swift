@@ -8,7 +8,7 @@ import SimBase
 #endif
 
 /// The kinds of `StreamFrameCodec` that the lab and a network sidecar exchange.
-enum SidecarFrame: UInt8 {
+enum SidecarFrameKind: UInt8 {
   /// An IP packet.
   case packet
   /// The DNS client's address as a `sockaddr_in`, followed by a DNS message.
@@ -28,7 +28,7 @@ public struct SidecarProgram {
   public static let path = "/swarmlab-plug"
   static let device = "/dev/net/tun"
 
-  private enum Control: UInt {
+  private enum IoctlRequest: UInt {
     case addRoute = 0x890B, removeRoute = 0x890C, flags = 0x8914, address = 0x8916, mask = 0x891C, size = 0x8922
     case attach = 0x4004_54CA
   }
@@ -39,8 +39,8 @@ public struct SidecarProgram {
   /// Relays traffic until stdin is closed.
   public static func run() -> Never {
     var plug = SidecarProgram()
-    _ = withAddress(socketAddress(0x7F00_000B, port: 53)) { bind(plug.names, $0, $1) }
-    var frames = StreamFrames()
+    _ = withSocketAddress(encodeSocketAddress(0x7F00_000B, port: 53)) { bind(plug.names, $0, $1) }
+    var frames = StreamFrameCodec()
     var buffer = [UInt8](repeating: 0, count: 1 << 16)
     while true {
       // Handle stdin last, since a frame on it may close devices.
@@ -49,7 +49,7 @@ public struct SidecarProgram {
       poll(&waits, nfds_t(waits.count), -1)
       for wait in waits where wait.revents != 0 {
         var asker = sockaddr()
-        var size = socklen_t(SidecarFrame.askerSize)
+        var size = socklen_t(SidecarFrameKind.askerSize)
         let count =
           wait.fd == plug.names
           ? recvfrom(wait.fd, &buffer, 1 << 16, 0, &asker, &size) : read(wait.fd, &buffer, 1 << 16)
@@ -57,41 +57,41 @@ public struct SidecarProgram {
         let bytes = Array(buffer[..<max(0, count)])
         switch wait.fd {
         case 0:
-          for frame in frames.decode(bytes) { plug.handleFrame(frame.bytes, as: SidecarFrame(rawValue: frame.kind)) }
-        case plug.names: writeFrame(.name, native(asker) + bytes)
+          for frame in frames.decode(bytes) { plug.handleFrame(frame.bytes, as: SidecarFrameKind(rawValue: frame.kind)) }
+        case plug.names: writeFrame(.name, nativeBytes(asker) + bytes)
         default: writeFrame(.packet, bytes)
         }
       }
     }
   }
 
-  private mutating func handleFrame(_ bytes: [UInt8], as kind: SidecarFrame?) {
+  private mutating func handleFrame(_ bytes: [UInt8], as kind: SidecarFrameKind?) {
     switch kind {
     case .packet: if let device = devices[bytes.uint32(at: 16)] { write(device.file, bytes, bytes.count) }
     case .name:
-      let message = Array(bytes[SidecarFrame.askerSize...])
-      _ = withAddress(bytes) { sendto(names, message, message.count, 0, $0, $1) }
+      let message = Array(bytes[SidecarFrameKind.askerSize...])
+      _ = withSocketAddress(bytes) { sendto(names, message, message.count, 0, $0, $1) }
     case .setUp:
       do {
-        try setUp(JSON.parse(bytes))
+        try applyNetworkConfig(JSON.parse(bytes))
         writeFrame(.setUp, [])
       } catch { writeFrame(.setUp, Array("\(error)".utf8)) }
     case nil: break
     }
   }
 
-  private mutating func setUp(_ request: JSON) throws {
+  private mutating func applyNetworkConfig(_ request: JSON) throws {
     let wanted = (request["addresses"].array ?? []).compactMap { $0.string.flatMap(IPv4Subnet.parse) }
     for (address, device) in devices where !wanted.contains(where: { $0.address.raw == address }) {
       close(device.file)
       devices[address] = nil
     }
-    for (address, subnet) in wanted where devices[address.raw] == nil { try add(address, in: subnet) }
+    for (address, subnet) in wanted where devices[address.raw] == nil { try createTUNDevice(address, in: subnet) }
     // An `rtentry` for a default route that is up and has no gateway. The device name follows at byte 88.
-    let route = padded(padded([], to: 8) + (0..<3).flatMap { _ in socketAddress(0) } + native(UInt16(1)), to: 88)
-    _ = try? control(.removeRoute, route)
+    let route = zeroPadded(zeroPadded([], to: 8) + (0..<3).flatMap { _ in encodeSocketAddress(0) } + nativeBytes(UInt16(1)), to: 88)
+    _ = try? performIoctl(.removeRoute, route)
     if request["leadsOut"] == true, let last = wanted.last, let name = devices[last.address.raw]?.name {
-      _ = try name.withUnsafeBytes { try control(.addRoute, route + native($0.baseAddress)) }
+      _ = try name.withUnsafeBytes { try performIoctl(.addRoute, route + nativeBytes($0.baseAddress)) }
     }
     for field in request["files"].fields ?? [] {
       guard let file = fopen(field.key, "w") else { throw RealEngineError("\(field.key) cannot be written") }
@@ -100,20 +100,20 @@ public struct SidecarProgram {
     }
   }
 
-  private mutating func add(_ address: IPv4Address, in subnet: IPv4Subnet) throws {
+  private mutating func createTUNDevice(_ address: IPv4Address, in subnet: IPv4Subnet) throws {
     let file = open(SidecarProgram.device, O_RDWR)
     let barePackets: UInt16 = 0x1001
-    let name = Array(try control(.attach, padded(Array("eth%d".utf8), to: 16) + native(barePackets), on: file)[..<16])
+    let name = Array(try performIoctl(.attach, zeroPadded(Array("eth%d".utf8), to: 16) + nativeBytes(barePackets), on: file)[..<16])
     devices[address.raw] = (file, name)
-    try control(.address, name + socketAddress(address.raw))
-    try control(.mask, name + socketAddress(~UInt32(subnet.count - 1)))
-    try control(.size, name + native(Int32(Packet.mtu)))
-    try control(.flags, name + native(UInt16(1)))
+    try performIoctl(.address, name + encodeSocketAddress(address.raw))
+    try performIoctl(.mask, name + encodeSocketAddress(~UInt32(subnet.count - 1)))
+    try performIoctl(.size, name + nativeBytes(Int32(IPv4Packet.mtu)))
+    try performIoctl(.flags, name + nativeBytes(UInt16(1)))
   }
 
   @discardableResult
-  private func control(_ control: Control, _ request: [UInt8], on file: Int32? = nil) throws -> [UInt8] {
-    var request = padded(request, to: 128)
+  private func performIoctl(_ control: IoctlRequest, _ request: [UInt8], on file: Int32? = nil) throws -> [UInt8] {
+    var request = zeroPadded(request, to: 128)
     let outcome = request.withUnsafeMutableBytes { $0.baseAddress.map { ioctl(file ?? names, control.rawValue, $0) } }
     if outcome != 0 {
       throw RealEngineError("\(SidecarProgram.device), \(control): \(String(cString: strerror(errno)))")
@@ -122,19 +122,19 @@ public struct SidecarProgram {
   }
 }
 
-private func writeFrame(_ kind: SidecarFrame, _ bytes: [UInt8]) {
-  let frame = StreamFrames.frame(kind.rawValue, bytes)
+private func writeFrame(_ kind: SidecarFrameKind, _ bytes: [UInt8]) {
+  let frame = StreamFrameCodec.encodeFrame(kind.rawValue, bytes)
   if write(1, frame, frame.count) != frame.count { exit(1) }
 }
 
-private func native<Value>(_ value: Value) -> [UInt8] { withUnsafeBytes(of: value) { Array($0) } }
-private func padded(_ bytes: [UInt8], to size: Int) -> [UInt8] { bytes + repeatElement(0, count: size - bytes.count) }
+private func nativeBytes<Value>(_ value: Value) -> [UInt8] { withUnsafeBytes(of: value) { Array($0) } }
+private func zeroPadded(_ bytes: [UInt8], to size: Int) -> [UInt8] { bytes + repeatElement(0, count: size - bytes.count) }
 
-private func socketAddress(_ address: UInt32, port: UInt16 = 0) -> [UInt8] {
-  padded(native(UInt16(AF_INET)) + port.bigEndianBytes + address.bigEndianBytes, to: SidecarFrame.askerSize)
+private func encodeSocketAddress(_ address: UInt32, port: UInt16 = 0) -> [UInt8] {
+  zeroPadded(nativeBytes(UInt16(AF_INET)) + port.bigEndianBytes + address.bigEndianBytes, to: SidecarFrameKind.askerSize)
 }
 
-private func withAddress<Value>(_ bytes: [UInt8], _ body: (UnsafePointer<sockaddr>, socklen_t) -> Value) -> Value {
+private func withSocketAddress<Value>(_ bytes: [UInt8], _ body: (UnsafePointer<sockaddr>, socklen_t) -> Value) -> Value {
   var address = bytes.withUnsafeBytes { $0.loadUnaligned(as: sockaddr.self) }
-  return body(&address, socklen_t(SidecarFrame.askerSize))
+  return body(&address, socklen_t(SidecarFrameKind.askerSize))
 }

@@ -17,7 +17,7 @@ struct TCPEndpoint {
   }
 
   /// The segments to send to the container, which `PacketRouter` drains.
-  var segments: [Segment] = []
+  var segments: [TCPSegment] = []
   var actions: [NetAction] = []
 
   private let socket: SocketNumber
@@ -38,66 +38,66 @@ struct TCPEndpoint {
   var backlog: Int { waiting.count }
 
   /// Creates the peer for a container's outgoing `syn`. If `syn` is nil, starts an incoming connection instead.
-  init(_ socket: SocketNumber, calledBy syn: Segment?) {
+  init(_ socket: SocketNumber, calledBy syn: TCPSegment?) {
     self.socket = socket
     phase = syn == nil ? .calling : .asked
     if let syn {
       expected = syn.number &+ 1
       window = Int(syn.window)
     } else {
-      post(.syn, at: 0)
+      enqueueSegment(.syn, at: 0)
     }
   }
 
-  mutating func handle(_ event: NetEvent) {
+  mutating func handleNetworkEvent(_ event: NetEvent) {
     switch event {
     case .connected:
       phase = .open
-      post([.syn, .ack], at: 0)
+      enqueueSegment([.syn, .ack], at: 0)
     case .received(_, let bytes):
       waiting += bytes
       if waiting.count > TCPEndpoint.bufferLimit {
         actions.append(.reset(socket))
-        handle(.reset(socket))
+        handleNetworkEvent(.reset(socket))
       }
     case .finished: isFinishing = true
     case .reset, .failed:
-      post([.reset, .ack])
+      enqueueSegment([.reset, .ack])
       phase = .over
     default: break
     }
-    send(upTo: window)
+    sendBufferedData(upTo: window)
   }
 
-  mutating func receive(_ segment: Segment) {
-    if segment.flags.contains(.reset) { return end(.reset(socket)) }
+  mutating func receive(_ segment: TCPSegment) {
+    if segment.flags.contains(.reset) { return endConnection(.reset(socket)) }
     switch phase {
     case .asked, .over: return
     case .calling:
       // The container still has an earlier connection on these ports, so reset that.
-      guard segment.flags.contains([.syn, .ack]) else { return post(.reset, at: segment.acknowledged) }
+      guard segment.flags.contains([.syn, .ack]) else { return enqueueSegment(.reset, at: segment.acknowledged) }
       phase = .open
       expected = segment.number &+ 1
       window = Int(segment.window)
-      post(.ack)
+      enqueueSegment(.ack)
       actions.append(.send(socket, []))
     case .open:
       if segment.flags.contains(.ack) { receiveAcknowledgement(segment) }
       receiveData(segment)
-      if hasFinished && hasHeardFinish { end(.close(socket)) }
+      if hasFinished && hasHeardFinish { endConnection(.close(socket)) }
     }
-    send(upTo: window)
+    sendBufferedData(upTo: window)
   }
 
-  mutating func tick() {
+  mutating func retransmitIfStalled() {
     defer { hasMoved = false }
     if hasMoved { return }
-    if phase == .calling { post(.syn, at: 0) }
+    if phase == .calling { enqueueSegment(.syn, at: 0) }
     sent = 0
-    send(upTo: max(window, 1))
+    sendBufferedData(upTo: max(window, 1))
   }
 
-  private mutating func receiveAcknowledgement(_ segment: Segment) {
+  private mutating func receiveAcknowledgement(_ segment: TCPSegment) {
     let count = Int(segment.acknowledged &- first)
     guard count <= waiting.count + (isFinishing ? 1 : 0) else { return }
     if count > waiting.count {
@@ -111,9 +111,9 @@ struct TCPEndpoint {
     window = Int(segment.window)
   }
 
-  private mutating func receiveData(_ segment: Segment) {
+  private mutating func receiveData(_ segment: TCPSegment) {
     let known = Int(expected &- segment.number)
-    guard known <= segment.data.count else { return post(.ack) }
+    guard known <= segment.data.count else { return enqueueSegment(.ack) }
     if known < segment.data.count { actions.append(.send(socket, Array(segment.data[known...]))) }
     expected &+= UInt32(segment.data.count - known)
     if segment.flags.contains(.fin) {
@@ -121,26 +121,26 @@ struct TCPEndpoint {
       hasHeardFinish = true
       actions.append(.finish(socket))
     }
-    if expected != segment.number { post(.ack) }
+    if expected != segment.number { enqueueSegment(.ack) }
   }
 
-  private mutating func send(upTo room: Int) {
+  private mutating func sendBufferedData(upTo room: Int) {
     guard phase == .open else { return }
-    while case let count = min(min(waiting.count, room) - sent, Segment.maximumDataSize), count > 0 {
-      post([.ack, .push], Array(waiting.dropFirst(sent).prefix(count)))
+    while case let count = min(min(waiting.count, room) - sent, TCPSegment.maximumDataSize), count > 0 {
+      enqueueSegment([.ack, .push], Array(waiting.dropFirst(sent).prefix(count)))
       sent += count
     }
     if isFinishing, sent == waiting.count {
-      post([.fin, .ack])
+      enqueueSegment([.fin, .ack])
       sent += 1
     }
   }
 
-  private mutating func post(_ flags: Segment.Flags, at number: UInt32? = nil, _ data: [UInt8] = []) {
-    segments.append(Segment(flags: flags, number: number ?? first &+ UInt32(sent), acknowledged: expected, data: data))
+  private mutating func enqueueSegment(_ flags: TCPSegment.Flags, at number: UInt32? = nil, _ data: [UInt8] = []) {
+    segments.append(TCPSegment(flags: flags, number: number ?? first &+ UInt32(sent), acknowledged: expected, data: data))
   }
 
-  private mutating func end(_ action: NetAction) {
+  private mutating func endConnection(_ action: NetAction) {
     phase = .over
     actions.append(action)
   }
