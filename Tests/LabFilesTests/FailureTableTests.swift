@@ -105,7 +105,7 @@ import Testing
       ```
       """
     let document = try LabDocument(text)
-    return LabRunner(document, file: "fault", on: try InProcessBackend(document, seed: 7)).run()
+    return LabRunner(document, file: "fault", on: try InProcessBackend(document, seed: 7)).runToEnd()
   }
 
   @Test("each fault has the same effects and timing as on a real swarm", arguments: rows) func breaks(row: Row) throws {

@@ -22,7 +22,7 @@ import Testing
 
   private static func run(_ path: String, seed: UInt64) throws -> LabReport {
     let document = try LabDocument(String(contentsOfFile: "\(root)/\(path)", encoding: .utf8))
-    return LabRunner(document, file: path, on: try InProcessBackend(document, seed: seed)).run()
+    return LabRunner(document, file: path, on: try InProcessBackend(document, seed: seed)).runToEnd()
   }
 
   @Test("every command of a real swarm's transcript prints what it printed there", arguments: transcripts)
@@ -67,7 +67,7 @@ import Testing
       $ old=$(docker swarm ca); docker swarm ca --rotate --quiet; test "$old" != "$(docker swarm ca)"
       ```
       """)
-    let report = LabRunner(document, file: "ca.lab.md", on: try InProcessBackend(document, seed: 7)).run()
+    let report = LabRunner(document, file: "ca.lab.md", on: try InProcessBackend(document, seed: 7)).runToEnd()
     #expect(report.steps.map(\.actual) == [[]])
   }
 }

@@ -50,7 +50,7 @@ import Testing
   @Test(
     "a lab's machines can be given as a count, a list of names or a formed swarm",
     arguments: [
-      ("nodes: 1", LabNodes.count(1)), ("nodes: {managers: 3, workers: 2}", .formed(managers: 3, workers: 2)),
+      ("nodes: 1", LabNodes.numberedNodes(1)), ("nodes: {managers: 3, workers: 2}", .formed(managers: 3, workers: 2)),
       ("nodes:\n  managers: 1\n  workers: 4", .formed(managers: 1, workers: 4)),
       ("nodes:\n  a: 10.0.0.1\n  b:", .bare([LabNode(name: "a", address: "10.0.0.1"), LabNode(name: "b")])),
       ("nodes:\n  - a\n  - b=10.0.0.2", .bare([LabNode(name: "a"), LabNode(name: "b", address: "10.0.0.2")])),
@@ -75,7 +75,7 @@ import Testing
       ("> docker swarm init", .laptop, "docker swarm init"),
     ])
   func prompts(line: String, place: LabLocation, script: String) throws {
-    let prompt = try #require(Prompt(line))
+    let prompt = try #require(PromptLine(line))
     #expect(prompt.place == place)
     #expect(prompt.command == script)
   }
@@ -87,7 +87,7 @@ import Testing
       "# docker ps",
       "[\"A=1\"] {\"b\":\"2\"} 1", "web.1 nginx@sha256:abc running",
     ])
-  func noPrompt(line: String) { #expect(Prompt(line) == nil) }
+  func noPrompt(line: String) { #expect(PromptLine(line) == nil) }
 
   private func commands(_ console: String) throws -> [LabCommand] {
     try LabDocument("```console\n\(console)\n```\n").commands
@@ -140,8 +140,8 @@ import Testing
         + "```solution up\n$ a\n```\n"
         + "```wrong up\n$ b\n```\n```yaml\n$ no\n```\n````console\n$ cat f\n```\n````\n")
     #expect(lab.items.count == 6)
-    #expect(lab.items[0] == .file(LabFile(line: 1, place: .laptop, path: "a/b.yml", text: "x: 1\n")))
-    #expect(lab.items[1] == .file(LabFile(line: 4, place: .node("node1"), path: "/etc/c", text: "")))
+    #expect(lab.items[0] == .file(LabFileBlock(line: 1, place: .laptop, path: "a/b.yml", text: "x: 1\n")))
+    #expect(lab.items[1] == .file(LabFileBlock(line: 4, place: .node("node1"), path: "/etc/c", text: "")))
     let check = try #require(lab.checks.first)
     #expect(check.line == 6)
     #expect(check.goals.map(\.message) == ["Get up."])

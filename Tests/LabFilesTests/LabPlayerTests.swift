@@ -23,7 +23,7 @@ import Testing
       """)
     var (input, shown) = (lines[...], [String]())
     let runner = LabRunner(document, file: "a.lab.md", on: try InProcessBackend(document, seed: 1))
-    var player = LabPlayer(try LabPlayback { runner }, show: { shown.append($0) }, listen: { input.popFirst() })
+    var player = LineModeLabPlayer(try LabPlayback { runner }, show: { shown.append($0) }, listen: { input.popFirst() })
     try player.play()
     return shown.filter { !$0.hasPrefix("Your turn") }
   }

@@ -32,11 +32,11 @@ import Testing
     /// All output written before the scripted key presses ran out.
     var written = ""
     var notes: [String] = []
-    var ending: LabPresenter.Ending?
+    var ending: LabPresenter.ExitReason?
 
     /// The screen lines below the legend.
     var screen: [String] {
-      let bytes = Screen.text(
+      let bytes = TerminalEmulator.finalText(
         of: Array(written.replacing("\u{1B}[J", with: "\u{1B}[K").replacing("\n", with: "\r\n").utf8))
       let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map { $0.trimmed() }
       return Array(lines.drop { $0 != LabPresenter.legend.last }.dropFirst())
@@ -53,7 +53,7 @@ import Testing
     }
     var (show, input, isOver) = (Show(), Array(keys.utf8)[...], false)
     performance.showNotes = { show.notes += $0 }
-    if let step { performance.skip(to: try document.section(step)) }
+    if let step { performance.skip(to: try document.findSection(step)) }
     func read(waits: Bool) -> UInt8? {
       isOver = waits && input.isEmpty
       return input.popFirst()

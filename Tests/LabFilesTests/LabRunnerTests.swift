@@ -10,7 +10,7 @@ import Testing
 @Suite struct LabRunnerTests {
   private func run(_ console: String, on host: ScriptedBackend, before: String = "") throws -> LabReport {
     let document = try LabDocument("\(before)```console\n\(console)\n```\n")
-    return LabRunner(document, file: "x.lab.md", on: host).run()
+    return LabRunner(document, file: "x.lab.md", on: host).runToEnd()
   }
 
   private func actual(_ console: String, on host: ScriptedBackend) throws -> [[String]] {
@@ -164,9 +164,9 @@ import Testing
     let text = "# T\n```console\n$ docker ps\nold\nolder\n$ echo kept...\nkept...\n```\nend\n"
     let document = try LabDocument(text)
     let runner = LabRunner(document, file: "x", on: ScriptedBackend(nodes: []) { _, call in call.print("new\n") })
-    let report = runner.run()
+    let report = runner.runToEnd()
     #expect(
-      try document.blessed(with: report.steps).text
+      try document.replacingExpectedOutput(with: report.steps).text
         == "# T\n```console\n$ docker ps\nnew\n$ echo kept...\nkept...\n```\nend\n")
   }
 }

@@ -15,8 +15,8 @@ import Testing
     }
   }
 
-  private func trial(_ text: String, seeds: [UInt64] = [1]) throws -> LabTrial {
-    try LabTrial.run(try LabDocument(text), file: "x.lab.md", seeds: seeds, makeBackend: LabTrialTests.host)
+  private func trial(_ text: String, seeds: [UInt64] = [1]) throws -> LabTestResult {
+    try LabTestResult.testLab(try LabDocument(text), file: "x.lab.md", seeds: seeds, makeBackend: LabTrialTests.host)
   }
 
   private let lab = """
@@ -129,7 +129,7 @@ import Testing
         + "$ docker get\n7\nelse: Or seven.\n```\n"
     )
     let runner = LabRunner(document, file: "x", on: LabTrialTests.host(1))
-    let finding = runner.evaluate(try #require(document.checks.first))
+    let finding = runner.evaluateCheck(try #require(document.checks.first))
     #expect(finding.goals == 3)
     #expect(finding.text == "two: Five, please.\ntwo: Or seven.")
   }
@@ -140,7 +140,7 @@ import Testing
     let host = ScriptedBackend(nodes: []) { _, call in call.print(ids.removeFirst() + "\n") }
     let document = try LabDocument("```check a\n$ docker get\njigr3jrh19vidpiylgiu2pxs7\nelse: No.\n```\n")
     let runner = LabRunner(document, file: "x", on: host)
-    for check in document.checks + document.checks { #expect(runner.evaluate(check).isPassed) }
+    for check in document.checks + document.checks { #expect(runner.evaluateCheck(check).isPassed) }
   }
 
   @Test(

@@ -31,7 +31,7 @@ struct RecordedBodiesTests {
     let document = try LabDocument(Self.file("scenario.md"))
     let catalog = try PersonaCatalog([PersonaFile(name: "images.yml", text: Self.file("images.yml"))])
     let lab = try InProcessBackend(document, seed: 7, catalog: catalog)
-    let report = LabRunner(document, file: "scenario.md", on: lab).run()
+    let report = LabRunner(document, file: "scenario.md", on: lab).runToEnd()
     #expect(report.isPassed, "\(report.text)")
     var asked = 0
     for line in try Self.file("bodies.jsonl").split(separator: "\n") {

@@ -16,7 +16,7 @@ import World
     let report = storm.run { harmed in for number in 0..<2 { harmed.lab.applyFault(.kill(HostID(number))) } }
     #expect(!report.isClean && report.labFile.contains("\nUNMET "))
     let document = try LabDocument(report.labFile)
-    let run = LabRunner(document, file: "storm-3.lab.md", on: try InProcessBackend(document, seed: 1)).run()
+    let run = LabRunner(document, file: "storm-3.lab.md", on: try InProcessBackend(document, seed: 1)).runToEnd()
     #expect(report.labFile.contains("$ swarmlab chaos storm --seed 3 --only 2,5 "))
     #expect(run.isPassed && run.steps.map(\.actual) == [["clean"]], "\(run.text)")
   }

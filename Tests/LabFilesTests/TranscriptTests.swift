@@ -23,7 +23,7 @@ import Testing
   /// Changes generated names as another swarm would, by rotating letters and digits five places and keeping fixed
   /// parts.
   static func renamed(_ text: String) -> String {
-    GeneratedIDScanner.pieces(of: text).map { piece in
+    GeneratedIDScanner.splitIntoPieces(of: text).map { piece in
       switch piece {
       case .text(let text): text
       case .variable(let name):
@@ -88,15 +88,15 @@ import Testing
     let runner = LabRunner(document, file: name, on: host)
     for command in document.commands {
       expected = command.expected
-      let step = try #require(runner.step())
+      let step = try #require(runner.runNextCommand())
       #expect(step.verdict == .passed, "\(step.text)")
       #expect(step.line == command.line)
     }
-    #expect(runner.step() == nil)
+    #expect(runner.runNextCommand() == nil)
     // The commands that ran spoke the other swarm's names.
-    let original = document.commands.flatMap { GeneratedIDScanner.pieces(of: $0.script) }
+    let original = document.commands.flatMap { GeneratedIDScanner.splitIntoPieces(of: $0.script) }
     for call in host.calls {
-      for piece in call.words.flatMap(GeneratedIDScanner.pieces) {
+      for piece in call.words.flatMap(GeneratedIDScanner.splitIntoPieces) {
         if case .variable = piece { #expect(!original.contains(piece), "\(call.words)") }
       }
     }
@@ -117,7 +117,7 @@ import Testing
     let runner = LabRunner(document, file: "01.md", on: host)
     for command in document.commands {
       expected = command.expected
-      _ = runner.step()
+      _ = runner.runNextCommand()
     }
     let failures = runner.report.failures
     #expect(failures.count == 1)
@@ -139,7 +139,7 @@ import Testing
       }
       return call.print("")
     }
-    _ = LabRunner(document, file: "04.md", on: host).run()
+    _ = LabRunner(document, file: "04.md", on: host).runToEnd()
     #expect(seen.count == 2)
     #expect(seen.first?.includes("      replicas: 2\n") == true)
     #expect(seen.last?.includes("      replicas: 4\n") == true)
@@ -150,7 +150,7 @@ import Testing
   func secretInput() throws {
     let document = try TranscriptTests.document("08-secrets-configs")
     let host = ScriptedBackend(nodes: ["node1", "node2"])
-    _ = LabRunner(document, file: "08.md", on: host).run()
+    _ = LabRunner(document, file: "08.md", on: host).runToEnd()
     let inputs = host.calls.filter { $0.words.last == "-" }.map(\.input)
     #expect(inputs == ["s3cret", "other", "again", "listen 80"])
   }

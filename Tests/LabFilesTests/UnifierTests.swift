@@ -10,7 +10,7 @@ private final class Unification {
     unifier.matches(expected: expected, actual: actual, isUnordered: isUnordered)
   }
 
-  func substituted(_ text: String) -> String { unifier.substituted(text) }
+  func substituted(_ text: String) -> String { unifier.substitutingBoundIDs(text) }
 }
 
 @Suite struct UnifierTests {
@@ -41,7 +41,7 @@ private final class Unification {
 
   @Test("randomly generated names are recognised, and nothing else is", arguments: variables)
   func finds(line: String, found: [String]) {
-    let names = GeneratedIDScanner.pieces(of: line).compactMap {
+    let names = GeneratedIDScanner.splitIntoPieces(of: line).compactMap {
       if case .variable(let name) = $0 { name } else { nil }
     }
     #expect(names == found)

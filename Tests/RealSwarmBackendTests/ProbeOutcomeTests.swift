@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct ProbeOutcomeTests {
   private func trial(port: UInt16, loss: ProbeOutcome?) -> ProbeTrial {
-    ProbeTrial(probe: Probe(port: port, rate: 10, timeout: .seconds(1), service: "web"), loss: loss)
+    ProbeTrial(probe: AvailabilityProbe(port: port, rate: 10, timeout: .seconds(1), service: "web"), loss: loss)
   }
 
   @Test(

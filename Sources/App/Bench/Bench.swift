@@ -19,28 +19,28 @@ import World
 /// - `swarmlab-bench storm FROM TO`: run storms, and print the reports of those that fail;
 /// - `swarmlab-bench fuzz SEED FROM TO FILE`, `fuzz-samples`: see `scripts/fuzz`;
 /// - `swarmlab-bench shrink SEED`: the report of the smallest part of a storm that still fails.
-@main struct Bench {
+@main struct BenchmarkTool {
   static func main() {
     var arguments = Array(CommandLine.arguments.dropFirst())
     do {
       switch arguments.first {
-      case "history": try history(UInt64(arguments.dropFirst().first ?? "") ?? 50)
-      case "events": try events(UInt64(arguments.dropFirst().first ?? "") ?? 1)
+      case "history": try printHistoryHashes(UInt64(arguments.dropFirst().first ?? "") ?? 50)
+      case "events": try printHistoryEvents(UInt64(arguments.dropFirst().first ?? "") ?? 1)
       case "storm":
         let from = UInt64(arguments.dropFirst().first ?? "") ?? 1
-        try storms(from...max(from, UInt64(arguments.dropFirst(2).first ?? "") ?? from))
+        try runStorms(from...max(from, UInt64(arguments.dropFirst(2).first ?? "") ?? from))
       case "fuzz-samples": try Fuzzer(seed: 1).checkSamples()
       case "fuzz" where arguments.count == 5:
         let numbers = arguments[1...3].map { Int($0) ?? 0 }
-        try Fuzzer(seed: UInt64(numbers[0])).run(numbers[1]..<numbers[2], notingIn: arguments[4])
-      case "shrink": try shrink(UInt64(arguments.dropFirst().first ?? "") ?? 1)
+        try Fuzzer(seed: UInt64(numbers[0])).runCases(numbers[1]..<numbers[2], notingIn: arguments[4])
+      case "shrink": try printShrunkStorm(UInt64(arguments.dropFirst().first ?? "") ?? 1)
       default:
         var file: String?
         if let place = arguments.firstIndex(of: "--write"), place + 1 < arguments.count {
           file = arguments[place + 1]
           arguments.removeSubrange(place...place + 1)
         }
-        try BenchmarkTable.measure(only: arguments, writingTo: file)
+        try BenchmarkTable.runBenchmarks(only: arguments, writingTo: file)
       }
     } catch {
       print("swarmlab-bench: \(error)")
@@ -48,19 +48,19 @@ import World
     }
   }
 
-  private static func history(_ count: UInt64) throws {
+  private static func printHistoryHashes(_ count: UInt64) throws {
     for seed in 1...max(1, count) {
       let world = try DeterminismScenario.run(seed: seed).world
       print("\(seed) \(world.traceHex) \(world.handledEvents)")
     }
   }
 
-  private static func events(_ seed: UInt64) throws {
+  private static func printHistoryEvents(_ seed: UInt64) throws {
     let lab = try DeterminismScenario.run(seed: seed, recorder: TraceRecorder())
     for line in lab.recorder?.lines ?? [] { print(line) }
   }
 
-  private static func shrink(_ seed: UInt64) throws {
+  private static func printShrunkStorm(_ seed: UInt64) throws {
     guard let plan = try Storm.shrink(StormPlan(seed: seed)) else {
       return print("the storm of seed \(seed) is clean")
     }
@@ -68,12 +68,12 @@ import World
     print(storm.run())
   }
 
-  private static func storms(_ seeds: ClosedRange<UInt64>) throws {
+  private static func runStorms(_ seeds: ClosedRange<UInt64>) throws {
     var failures: [UInt64] = []
     var events = UInt64(0)
     var recovery = Duration.zero
     var seconds = Int64(0)
-    let took = try Clock.time {
+    let took = try BenchmarkClock.time {
       for seed in seeds {
         var storm = try Storm(StormPlan(seed: seed))
         let report = storm.run()

@@ -4,18 +4,18 @@ import SimBase
 /// Runs the benchmarks and writes their result tables. All figures of a table come from one run on one machine.
 enum BenchmarkTable {
   /// A benchmark: its command-line name, its row in the result table, and the closure that measures it.
-  struct Row {
+  struct Benchmark {
     /// The name that selects the benchmark on the command line.
     let key: String
     /// The description shown in the table.
     let what: String
-    let unit: Unit
+    let unit: MeasurementUnit
     /// How the benchmark's CPU instructions are counted.
-    var counting: Counting = .none
+    var counting: InstructionCounting = .none
     let measure: () throws -> Double
   }
 
-  enum Counting {
+  enum InstructionCounting {
     case none
     /// The mean instructions per `BenchmarkClock.time` section, divided by the operations in a section.
     case timedSections(per: Double)
@@ -24,23 +24,23 @@ enum BenchmarkTable {
   }
 
   /// The unit in which a measurement is formatted.
-  enum Unit {
+  enum MeasurementUnit {
     case seconds, bytes, times, perSecond
 
-    func text(_ value: Double) -> String {
+    func formatValue(_ value: Double) -> String {
       switch self {
       case .seconds:
-        if value < 0.001 { return "\(rounded(value * 1e6)) µs" }
-        return value < 1 ? "\(rounded(value * 1e3)) ms" : "\(rounded(value)) s"
+        if value < 0.001 { return "\(formatRounded(value * 1e6)) µs" }
+        return value < 1 ? "\(formatRounded(value * 1e3)) ms" : "\(formatRounded(value)) s"
       case .bytes:
-        if value > 1e6 { return "\(rounded(value / 1_048_576)) MiB" }
-        return value < 10_000 ? "\(Int(value)) B" : "\(rounded(value / 1_024)) KiB"
-      case .times: return "\(rounded(value))×"
-      case .perSecond: return "\(rounded(value)) a second"
+        if value > 1e6 { return "\(formatRounded(value / 1_048_576)) MiB" }
+        return value < 10_000 ? "\(Int(value)) B" : "\(formatRounded(value / 1_024)) KiB"
+      case .times: return "\(formatRounded(value))×"
+      case .perSecond: return "\(formatRounded(value)) a second"
       }
     }
 
-    private func rounded(_ value: Double) -> String {
+    private func formatRounded(_ value: Double) -> String {
       if value >= 100 { return String(Int(value.rounded())) }
       let tenths = Int((value * 10).rounded())
       return "\(tenths / 10).\(tenths % 10)"
@@ -48,34 +48,34 @@ enum BenchmarkTable {
   }
 
   /// Runs the benchmarks selected by key or table name, each in its own process so that heaps do not interfere.
-  static func measure(only keys: [String], writingTo file: String?) throws {
+  static func runBenchmarks(only keys: [String], writingTo file: String?) throws {
     let tables = [("simulation", Benchmarks.simulation), ("served", Benchmarks.served)]
     if keys.count == 1, let row = tables.flatMap(\.1).first(where: { $0.key == keys[0] }) {
-      let figure = row.unit.text(try row.measure())
-      return print("\(Clock.sections) \(figure)")
+      let figure = row.unit.formatValue(try row.measure())
+      return print("\(BenchmarkClock.sections) \(figure)")
     }
     for (name, rows) in tables {
       let chosen = rows.filter { keys.isEmpty || keys.contains(name) || keys.contains($0.key) }
       let lines = try chosen.map { row in
-        let line = try line(of: row, hasInstructions: name == "simulation")
+        let line = try measureTableRow(of: row, hasInstructions: name == "simulation")
         print(line)
         return line
       }
-      if let file, chosen.count == rows.count { try write(lines, as: name, to: file) }
+      if let file, chosen.count == rows.count { try replaceTableRows(lines, as: name, to: file) }
     }
   }
 
-  private static func line(of row: Row, hasInstructions: Bool) throws -> String {
+  private static func measureTableRow(of row: Benchmark, hasInstructions: Bool) throws -> String {
     let own = "'\(CommandLine.arguments[0])' \(row.key)"
-    guard let words = try ShellCommand.firstLine(of: own)?.split(separator: " ", maxSplits: 1), words.count == 2 else {
+    guard let words = try ShellCommandRunner.firstOutputLine(of: own)?.split(separator: " ", maxSplits: 1), words.count == 2 else {
       throw BenchError(description: "the row '\(row.key)' could not be measured")
     }
     let count: Double? =
       switch row.counting {
       case .none: nil
       case .timedSections(let per):
-        try instructions("'--toggle-collect=*swarmlab_timed*' \(own)") / per / (Double(words[0]) ?? 1)
-      case .command(let words, let per): try instructions("\(Benchmarks.swarmlab) \(words)") / per
+        try countInstructions("'--toggle-collect=*swarmlab_timed*' \(own)") / per / (Double(words[0]) ?? 1)
+      case .command(let words, let per): try countInstructions("\(Benchmarks.swarmlab) \(words)") / per
       }
     let cell = count.map { count -> String in
       if count < 1e6 { return "\(Int(count / 1e3)) k" }
@@ -85,14 +85,14 @@ enum BenchmarkTable {
     return "| \(row.what) | \(words[1]) |" + (hasInstructions ? " \(cell ?? "") |" : "")
   }
 
-  private static func instructions(_ command: String) throws -> Double {
-    try Benchmarks.figure(
+  private static func countInstructions(_ command: String) throws -> Double {
+    try Benchmarks.readMeasurement(
       printedBy:
         "valgrind --tool=callgrind --callgrind-out-file=/dev/null \(command) 2>&1 | sed -n 's/.*Collected : //p'")
   }
 
   /// Replaces the rows of the table that follows the mark `<!-- NAME -->`.
-  private static func write(_ rows: [String], as name: String, to path: String) throws {
+  private static func replaceTableRows(_ rows: [String], as name: String, to path: String) throws {
     var lines = String(decoding: try Files.read(path), as: UTF8.self).split(
       separator: "\n", omittingEmptySubsequences: false
     ).map(String.init)

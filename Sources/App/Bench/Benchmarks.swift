@@ -19,20 +19,20 @@ import World
 
 /// The benchmarks: one for each row of the result tables.
 enum Benchmarks {
-  static var simulation: [BenchmarkTable.Row] {
+  static var simulation: [BenchmarkTable.Benchmark] {
     func timed(_ key: String, _ what: String, per: Double = 1, _ measure: @escaping () throws -> Double)
-      -> BenchmarkTable.Row
+      -> BenchmarkTable.Benchmark
     {
-      BenchmarkTable.Row(key: key, what: what, unit: .seconds, counting: .timedSections(per: per)) {
+      BenchmarkTable.Benchmark(key: key, what: what, unit: .seconds, counting: .timedSections(per: per)) {
         try measure() / per
       }
     }
     func ready(_ managers: Int, _ workers: Int) throws -> Double {
-      try Clock.time { _ = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil) }.wall
+      try BenchmarkClock.time { _ = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil) }.wall
     }
-    func command(_ key: String, _ what: String, _ words: String, per: Double = 1) -> BenchmarkTable.Row {
-      BenchmarkTable.Row(key: key, what: what, unit: .seconds, counting: .command(words, per: per)) {
-        try Clock.time { try figure(printedBy: "\(swarmlab) \(words) >/dev/null && echo 0") }.wall / per
+    func command(_ key: String, _ what: String, _ words: String, per: Double = 1) -> BenchmarkTable.Benchmark {
+      BenchmarkTable.Benchmark(key: key, what: what, unit: .seconds, counting: .command(words, per: per)) {
+        try BenchmarkClock.time { try readMeasurement(printedBy: "\(swarmlab) \(words) >/dev/null && echo 0") }.wall / per
       }
     }
     let failing =
@@ -50,13 +50,13 @@ enum Benchmarks {
       timed("ready1000", "the same, 1,000 nodes") { try ready(3, 997) },
       timed("replicas", "200 replicas until Running, 1 + 3 nodes") { try replicas },
       timed("scheduler", "the scheduler alone, 1,000 nodes and 10,000 tasks: decide and commit") { try scheduler },
-      timed("idle", "an hour of an idle 4-node swarm") { try idle(.hours(1), managers: 1, workers: 3) },
-      timed("idle1000", "a minute of 1,000 idle nodes") { try idle(.minutes(1), managers: 3, workers: 997) },
+      timed("idle", "an hour of an idle 4-node swarm") { try measureIdleSwarm(.hours(1), managers: 1, workers: 3) },
+      timed("idle1000", "a minute of 1,000 idle nodes") { try measureIdleSwarm(.minutes(1), managers: 3, workers: 997) },
       timed("failover", "leader failover, 3 managers") { try failover },
-      timed("tasks200", "GET /tasks, 200 tasks") { try listTasks(200) },
+      timed("tasks200", "GET /tasks, 200 tasks") { try measureTaskListing(200) },
       timed("create", "POST /services/create, 1 + 3 nodes") { try creation },
-      timed("mesh4", "a request to nginx through the routing mesh, 4 nodes", per: 2_000) { try requests(workers: 3) },
-      timed("mesh100", "the same, 100 nodes with a task each", per: 2_000) { try requests(workers: 99) },
+      timed("mesh4", "a request to nginx through the routing mesh, 4 nodes", per: 2_000) { try measureMeshRequests(workers: 3) },
+      timed("mesh100", "the same, 100 nodes with a task each", per: 2_000) { try measureMeshRequests(workers: 99) },
       timed("storm6", "a storm over 3 + 3 nodes, all invariants on", per: 3) { try storms },
       timed("checkpoint", "writing down a change, 1 + 3 nodes with 100 tasks") { try checkpoint },
       .init(key: "snapshots", what: "slow-down by a snapshot a virtual second, 1,000 nodes", unit: .times) {
@@ -67,10 +67,10 @@ enum Benchmarks {
     ]
   }
 
-  static var served: [BenchmarkTable.Row] {
+  static var served: [BenchmarkTable.Benchmark] {
     [("commands", "10,000 commands"), ("week", "a virtual week"), ("polls", "50,000 polls")].map { key, age in
-      BenchmarkTable.Row(key: key, what: "`up` after a kill, \(age) old", unit: .seconds) {
-        try figure(of: "resume.py", key)
+      BenchmarkTable.Benchmark(key: key, what: "`up` after a kill, \(age) old", unit: .seconds) {
+        try readMeasurement(of: "resume.py", key)
       }
     } + traffic + page
   }
@@ -82,15 +82,15 @@ enum Benchmarks {
         separator: "/") + "/swarmlab'"
   }
 
-  private static func best(of runs: Int, _ body: () throws -> Void) throws -> Double {
+  private static func fastestWallTime(of runs: Int, _ body: () throws -> Void) throws -> Double {
     var least = Double.infinity
-    for _ in 0..<runs { least = min(least, try Clock.time(body).wall) }
+    for _ in 0..<runs { least = min(least, try BenchmarkClock.time(body).wall) }
     return least
   }
 
   private static func median(_ values: [Double]) -> Double { values.sorted()[values.count / 2] }
 
-  private static func service(_ name: String, replicas: Int) -> JSON {
+  private static func makeServiceSpec(_ name: String, replicas: Int) -> JSON {
     [
       "Name": .string(name), "TaskTemplate": ["ContainerSpec": ["Image": "nginx"]],
       "Mode": ["Replicated": ["Replicas": .int(Int64(replicas))]],
@@ -98,9 +98,9 @@ enum Benchmarks {
   }
 
   /// Returns a swarm running the given number of replicas of one service.
-  private static func running(_ replicas: Int, workers: Int) throws -> Simulation {
+  private static func makeSwarmWithReplicas(_ replicas: Int, workers: Int) throws -> Simulation {
     var lab = try Simulation.makeSwarm(managers: 1, workers: workers, seed: 1, checker: nil)
-    _ = try lab.sendJSONRequest("POST", "/services/create", service("web", replicas: replicas), at: HostID(0))
+    _ = try lab.sendJSONRequest("POST", "/services/create", makeServiceSpec("web", replicas: replicas), at: HostID(0))
     var runs = false
     while !runs {
       lab.advance(by: .milliseconds(100))
@@ -113,11 +113,11 @@ enum Benchmarks {
 
   private static var memoryPerWorker: Double {
     get throws {
-      let before = Clock.resident ?? 0
+      let before = BenchmarkClock.resident ?? 0
       let small = try Simulation.makeSwarm(managers: 1, workers: 10, seed: 1, checker: nil)
-      let middle = Clock.resident ?? 0
+      let middle = BenchmarkClock.resident ?? 0
       let large = try Simulation.makeSwarm(managers: 1, workers: 1_010, seed: 1, checker: nil)
-      let after = Clock.resident ?? 0
+      let after = BenchmarkClock.resident ?? 0
       precondition(small.now < large.now + .seconds(3_600))
       return Double((after - middle) - (middle - before)) / 1_000
     }
@@ -125,11 +125,11 @@ enum Benchmarks {
 
   private static var memoryPerTask: Double {
     get throws {
-      let before = Clock.resident ?? 0
-      let empty = try running(1, workers: 20)
-      let middle = Clock.resident ?? 0
-      let full = try running(2_001, workers: 20)
-      let after = Clock.resident ?? 0
+      let before = BenchmarkClock.resident ?? 0
+      let empty = try makeSwarmWithReplicas(1, workers: 20)
+      let middle = BenchmarkClock.resident ?? 0
+      let full = try makeSwarmWithReplicas(2_001, workers: 20)
+      let after = BenchmarkClock.resident ?? 0
       precondition(empty.now < full.now + .seconds(3_600))
       return Double((after - middle) - (middle - before)) / 2_000
     }
@@ -138,9 +138,9 @@ enum Benchmarks {
   private static var replicas: Double {
     get throws {
       let idle = try Simulation.makeSwarm(managers: 1, workers: 3, seed: 1, checker: nil)
-      return try best(of: 3) {
+      return try fastestWallTime(of: 3) {
         var lab = idle
-        _ = try lab.sendJSONRequest("POST", "/services/create", service("web", replicas: 200), at: HostID(0))
+        _ = try lab.sendJSONRequest("POST", "/services/create", makeServiceSpec("web", replicas: 200), at: HostID(0))
         var count = 0
         while count < 200 {
           lab.advance(by: .milliseconds(100))
@@ -153,7 +153,7 @@ enum Benchmarks {
   private static var scheduler: Double {
     get throws {
       var bench = SchedulerBenchmark(nodes: 1_000, tasks: 10_000, perService: 1_000)
-      let took = try Clock.time {
+      let took = try BenchmarkClock.time {
         _ = bench.runSchedulingPass()
         return bench.commitDecisions()
       }
@@ -162,15 +162,15 @@ enum Benchmarks {
     }
   }
 
-  private static func idle(_ duration: Duration, managers: Int, workers: Int) throws -> Double {
+  private static func measureIdleSwarm(_ duration: Duration, managers: Int, workers: Int) throws -> Double {
     var lab = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil)
-    return try Clock.time { lab.advance(by: duration) }.wall
+    return try BenchmarkClock.time { lab.advance(by: duration) }.wall
   }
 
   private static var failover: Double {
     get throws {
       let healthy = try Simulation.makeSwarm(managers: 3, workers: 0, seed: 3, checker: nil)
-      return try best(of: 5) {
+      return try fastestWallTime(of: 5) {
         var lab = healthy
         lab.applyFault(.kill(HostID(0)))
         guard lab.advance(upTo: .seconds(60), until: { world in (1...2).contains { world[HostID($0)].isLeading } })
@@ -181,11 +181,11 @@ enum Benchmarks {
     }
   }
 
-  private static func listTasks(_ count: Int) throws -> Double {
-    var lab = try running(count, workers: 3)
+  private static func measureTaskListing(_ count: Int) throws -> Double {
+    var lab = try makeSwarmWithReplicas(count, workers: 3)
     return try median(
       (0..<50).map { _ in
-        try Clock.time { _ = try lab.send(Simulation.makeRequest("GET", "/tasks"), to: HostID(0)) }.wall
+        try BenchmarkClock.time { _ = try lab.send(Simulation.makeRequest("GET", "/tasks"), to: HostID(0)) }.wall
       })
   }
 
@@ -194,8 +194,8 @@ enum Benchmarks {
       var lab = try Simulation.makeSwarm(managers: 1, workers: 3, seed: 1, checker: nil)
       return try median(
         (0..<50).map { number in
-          try Clock.time {
-            _ = try lab.sendJSONRequest("POST", "/services/create", service("web\(number)", replicas: 1), at: HostID(0))
+          try BenchmarkClock.time {
+            _ = try lab.sendJSONRequest("POST", "/services/create", makeServiceSpec("web\(number)", replicas: 1), at: HostID(0))
           }.wall
         })
     }
@@ -203,7 +203,7 @@ enum Benchmarks {
 
   private static var storms: Double {
     get throws {
-      try Clock.time {
+      try BenchmarkClock.time {
         for seed in UInt64(1)...3 {
           var storm = try Storm(StormPlan(seed: seed))
           _ = storm.run()
@@ -216,10 +216,10 @@ enum Benchmarks {
     get throws {
       let start = try Simulation.makeSwarm(managers: 3, workers: 997, seed: 1, checker: nil)
       var plain = start
-      let without = try Clock.time { for _ in 0..<30 { plain.advance(by: .seconds(1)) } }.wall
+      let without = try BenchmarkClock.time { for _ in 0..<30 { plain.advance(by: .seconds(1)) } }.wall
       var persisted: [Simulation] = []
       var snapped = start
-      let with = try Clock.time {
+      let with = try BenchmarkClock.time {
         for _ in 0..<30 {
           persisted.append(snapped)
           snapped.advance(by: .seconds(1))
@@ -233,25 +233,25 @@ enum Benchmarks {
   /// The median seconds to compute and encode the changes to the nodes' disks after creating one more service.
   private static var checkpoint: Double {
     get throws {
-      var lab = try running(100, workers: 3)
+      var lab = try makeSwarmWithReplicas(100, workers: 3)
       var persisted = PersistedWorld(nodes: lab.world.hosts.count)
       _ = lab.encodeDiskChanges(since: &persisted)
       return try median(
         (0..<50).map { number in
-          _ = try lab.sendJSONRequest("POST", "/services/create", service("more\(number)", replicas: 1), at: HostID(0))
-          return try Clock.time { _ = lab.encodeDiskChanges(since: &persisted) }.wall
+          _ = try lab.sendJSONRequest("POST", "/services/create", makeServiceSpec("more\(number)", replicas: 1), at: HostID(0))
+          return try BenchmarkClock.time { _ = lab.encodeDiskChanges(since: &persisted) }.wall
         })
     }
   }
 
   /// Runs a script that measures a lab server from outside, and returns the number that it prints.
-  static func figure(of script: String, _ words: String) throws -> Double {
-    try figure(printedBy: "python3 Tests/Clients/\(script) \(swarmlab) \(words)")
+  static func readMeasurement(of script: String, _ words: String) throws -> Double {
+    try readMeasurement(printedBy: "python3 Tests/Clients/\(script) \(swarmlab) \(words)")
   }
 
   /// Runs a command and returns the number that it prints.
-  static func figure(printedBy command: String) throws -> Double {
-    guard let figure = try ShellCommand.firstLine(of: command).flatMap({ Double($0) }) else {
+  static func readMeasurement(printedBy command: String) throws -> Double {
+    guard let figure = try ShellCommandRunner.firstOutputLine(of: command).flatMap({ Double($0) }) else {
       throw BenchError(description: "`\(command)` gave no figure")
     }
     return figure

@@ -7,13 +7,13 @@
 #endif
 
 /// Measures this process's wall time, CPU time and memory.
-enum Clock {
+enum BenchmarkClock {
   /// Monotonic time in seconds.
-  static var wall: Double { read(CLOCK_MONOTONIC) }
+  static var wall: Double { readClockSeconds(CLOCK_MONOTONIC) }
   /// The CPU time that this process has used, in seconds.
-  static var cpu: Double { read(CLOCK_PROCESS_CPUTIME_ID) }
+  static var cpu: Double { readClockSeconds(CLOCK_PROCESS_CPUTIME_ID) }
 
-  private static func read(_ clock: clockid_t) -> Double {
+  private static func readClockSeconds(_ clock: clockid_t) -> Double {
     var time = timespec()
     clock_gettime(clock, &time)
     return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
@@ -35,12 +35,12 @@ enum Clock {
   /// Runs `body` and returns its result with the wall and CPU seconds that it took.
   static func time<Result>(_ body: () throws -> Result) throws -> (result: Result, wall: Double, cpu: Double) {
     sections += 1
-    let wall = Clock.wall
-    let cpu = Clock.cpu
+    let wall = BenchmarkClock.wall
+    let cpu = BenchmarkClock.cpu
     var result: Result?
     try timed { result = try body() }
     guard let result else { preconditionFailure("the work did not run") }
-    return (result, Clock.wall - wall, Clock.cpu - cpu)
+    return (result, BenchmarkClock.wall - wall, BenchmarkClock.cpu - cpu)
   }
 }
 

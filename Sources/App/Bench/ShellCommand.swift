@@ -7,9 +7,9 @@ import OSSupport
 #endif
 
 /// Runs shell commands for the benchmarks that measure a separate process.
-enum ShellCommand {
+enum ShellCommandRunner {
   /// The first line that a command prints; nil if it fails.
-  static func firstLine(of command: String) throws -> String? {
+  static func firstOutputLine(of command: String) throws -> String? {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(reading) }
     let child = try ChildProcess.start("/bin/sh", ["sh", "-c", command], files: [nil, writing, 2])

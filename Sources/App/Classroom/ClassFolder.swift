@@ -38,7 +38,7 @@ package struct ClassFolder: Sendable {
   /// Restores damaged files from their copies and upgrades them to the current format. Returns notices for the teacher.
   /// The caller must hold the class's lock.
   package func repair(_ record: ClassRecord) throws(LabError) -> [String] {
-    let files = [recordFile] + record.students.map { StudentResults.file(of: labFolder(of: $0.number)) }
+    let files = [recordFile] + record.students.map { StudentResults.resultsFile(of: labFolder(of: $0.number)) }
     var damagedPaths: [String] = []
     for file in files { if let path = try file.read().damagedPath { damagedPaths.append(path) } }
     try record.write(to: self)

@@ -131,9 +131,9 @@ final class StudentLab {
   private static func createLab(_ folder: LabFolder, for lesson: ClassLesson, notice: String? = nil) throws {
     var plan = lesson.plan
     plan.name = folder.name
-    try lesson.lesson.startAfresh(in: folder, plan: plan) {
+    try lesson.lesson.recreateLab(in: folder, plan: plan) {
       try StudentResults.update(of: folder) { results in
-        results.begin(lesson.lesson)
+        results.beginLesson(lesson.lesson)
         if let notice { results.add(notice: notice) }
       }
     }

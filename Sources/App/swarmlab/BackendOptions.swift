@@ -20,7 +20,7 @@ struct BackendOptions: ParsableArguments {
   }
 
   /// Reads the `--backend` file and returns a runner for its engines. Returns nil if the option is not given.
-  func realSwarm() throws -> RealSwarmRunner? {
+  func makeRealSwarmRunner() throws -> RealSwarmRunner? {
     guard let backend else { return nil }
     do {
       return RealSwarmRunner(try BackendFile(UserFile(path: backend).readYAML(), path: backend), isConfirmed: yes)
@@ -43,22 +43,22 @@ final class RealSwarmRunner {
 
   /// Connects to the engines without changing them, to run checks.
   func connect(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
-    try finish()
+    try cleanUpLastRun()
     return try RealSwarmBackend(file, for: document.nodes, hasDaemonFlags: !document.daemons.isEmpty, seed: seed)
   }
 
   /// Connects to the engines, and brings them into the state in which the lab file begins.
-  func prepare(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
-    try prepare(connect(for: document, seed: seed), managers: document.nodes.managers)
+  func prepareBackend(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
+    try confirmAndPrepare(connect(for: document, seed: seed), managers: document.nodes.managers)
   }
 
   /// Connects to the engines, and forms a swarm of these nodes.
-  func prepare(_ nodes: LabNodes, seed: UInt64) throws -> RealSwarmBackend {
-    try finish()
-    return try prepare(RealSwarmBackend(file, for: nodes, hasDaemonFlags: false, seed: seed), managers: nodes.managers)
+  func prepareBackend(_ nodes: LabNodes, seed: UInt64) throws -> RealSwarmBackend {
+    try cleanUpLastRun()
+    return try confirmAndPrepare(RealSwarmBackend(file, for: nodes, hasDaemonFlags: false, seed: seed), managers: nodes.managers)
   }
 
-  private func prepare(_ backend: RealSwarmBackend, managers: Int) throws -> RealSwarmBackend {
+  private func confirmAndPrepare(_ backend: RealSwarmBackend, managers: Int) throws -> RealSwarmBackend {
     if !isConfirmed, let concern = backend.confirmationReason?.printable {
       guard Terminal.isInteractive else {
         throw LabError.refused("\(concern). Add --yes to run the lab there anyway.")
@@ -68,8 +68,8 @@ final class RealSwarmRunner {
       if !isConfirmed { throw LabError.refused("nothing was run.") }
     }
     cleanUpOnInterrupt(backend)
-    do { try backend.prepare(managers: managers) } catch {
-      try finish()
+    do { try backend.prepareSwarm(managers: managers) } catch {
+      try cleanUpLastRun()
       throw error
     }
     return backend
@@ -82,7 +82,7 @@ final class RealSwarmRunner {
   }
 
   /// Cleans up after the last run. Throws if something could not be removed, or if the user interrupted the run.
-  func finish() throws {
+  func cleanUpLastRun() throws {
     guard let backend = last.take() else { return }
     backend.close()
     if !backend.leftovers.isEmpty {

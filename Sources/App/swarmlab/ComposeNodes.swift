@@ -6,7 +6,7 @@ import OSSupport
 import SimBase
 
 /// The nodes that a Compose file defines as `docker:dind` services.
-struct ComposeNodes {
+struct ComposeDindNodes {
   /// Each node's name and dockerd flags, in the order of the file.
   let nodes: [(name: String, daemon: DaemonFlags)]
   /// The names of the services that are not nodes.
@@ -20,23 +20,23 @@ struct ComposeNodes {
     do { services = try ComposeCommandLine.loadServices(of: path, project: "lab", in: host) } catch {
       throw LabError.refused("\(error.message)\nCorrect that in \(path); docker compose says the same.")
     }
-    let engines = services.filter { Self.isNode($0.value["image"].string ?? "") }
+    let engines = services.filter { Self.isDindImage($0.value["image"].string ?? "") }
     if engines.isEmpty {
       throw LabError.refused("\(path) has no service of image docker:dind: there is no node in it.")
     }
     others = services.map(\.key).filter { name in !engines.contains { $0.key == name } }
     nodes = try engines.map { service in
       let name = service.value["container_name"].string ?? service.key
-      return (name, try Self.flags(service.value["command"].array?.compactMap(\.string) ?? [], of: name))
+      return (name, try Self.parseDaemonFlags(service.value["command"].array?.compactMap(\.string) ?? [], of: name))
     }
   }
 
-  private static func flags(_ words: [String], of name: String) throws -> DaemonFlags {
+  private static func parseDaemonFlags(_ words: [String], of name: String) throws -> DaemonFlags {
     do { return try DaemonFlags(words) } catch { throw LabError.refused("service \(name): \(error.text)") }
   }
 
   /// Whether an image is `docker:dind` or one of its versions, such as `docker:28-dind` or `docker:28.5.2-dind-rootless`.
-  private static func isNode(_ image: String) -> Bool {
+  private static func isDindImage(_ image: String) -> Bool {
     var name = image
     for prefix in ["docker.io/", "library/"] where name.hasPrefix(prefix) { name.removeFirst(prefix.count) }
     return name.hasPrefix("docker:") && name.dropFirst(7).split(separator: "-").contains("dind")

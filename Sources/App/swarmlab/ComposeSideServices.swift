@@ -6,7 +6,7 @@ import OSSupport
 
 /// The services of a Compose file that are not nodes, such as a registry. They run on the laptop's Docker engine, and nodes
 /// reach them by name.
-struct ComposeSideServices {
+struct ComposeNonNodeServices {
   let file: String
   let services: [String]
 
@@ -15,7 +15,7 @@ struct ComposeSideServices {
     if services.isEmpty { return }
     let host = try folder.laptopHost()
     let words = ["-p", folder.name.lowercased(), "-f", file, "up", "-d", "--no-deps"] + services
-    let status = ComposeCommandLine.run(words, as: .plugin, in: BuiltInDocker.terminal(at: host))
+    let status = ComposeCommandLine.run(words, as: .plugin, in: BuiltInDocker.makeTerminalHost(at: host))
     if status != 0 {
       throw LabError.refused("\(services.joined(separator: ", ")) could not be started. The nodes are running.")
     }

@@ -31,13 +31,13 @@ struct ImageOptions: ParsableArguments {
   var areGiven: Bool { personas != nil || strictImages || !outsideServer.isEmpty }
 
   /// Loads the simulated image descriptions for a new lab, from `--personas` or `$SWARMLAB_PERSONAS`.
-  func catalog() throws -> PersonaCatalog { try catalog(strict: strictImages, besides: nil) }
+  func loadPersonaCatalog() throws -> PersonaCatalog { try loadPersonaCatalog(strict: strictImages, besides: nil) }
 
   /// Loads the simulated image descriptions that these options name, plus those at `own`, a path from a lab file.
-  func catalog(strict: Bool, besides own: String?) throws -> PersonaCatalog {
-    let paths = [own, personas ?? Terminal.environment("SWARMLAB_PERSONAS")].compactMap { $0 }.filter { !$0.isEmpty }
+  func loadPersonaCatalog(strict: Bool, besides own: String?) throws -> PersonaCatalog {
+    let paths = [own, personas ?? Terminal.environmentVariable("SWARMLAB_PERSONAS")].compactMap { $0 }.filter { !$0.isEmpty }
     var files: [PersonaFile] = []
-    for path in paths { files += try ImageOptions.files(at: path) }
+    for path in paths { files += try ImageOptions.readPersonaFiles(at: path) }
     var catalog: PersonaCatalog
     do throws(YAMLFileError) { catalog = try PersonaCatalog(files, isStrict: strict || strictImages) } catch {
       throw LabError.refused(error.description)
@@ -46,7 +46,7 @@ struct ImageOptions: ParsableArguments {
     return catalog
   }
 
-  private static func files(at path: String) throws -> [PersonaFile] {
+  private static func readPersonaFiles(at path: String) throws -> [PersonaFile] {
     var paths = [path]
     if Files.isFolder(path) {
       paths = Files.names(in: path).sorted().filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }

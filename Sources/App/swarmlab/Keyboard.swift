@@ -5,7 +5,7 @@
 #endif
 
 /// Reads this process's terminal key by key without echo, and restores its settings however the process ends.
-enum Keyboard {
+enum RawKeyboardInput {
   // Signal handlers can use only globals. Both are set before a handler is installed.
   nonisolated(unsafe) private static var originalSettings = termios()
   nonisolated(unsafe) private static var rawSettings = termios()
@@ -24,8 +24,8 @@ enum Keyboard {
       $0[Int(VMIN)] = 1
       $0[Int(VTIME)] = 0
     }
-    for number in fatalSignals { signal(number) { Keyboard.restoreAndRaise(at: $0) } }
-    signal(SIGCONT) { _ in Keyboard.enterRawMode() }
+    for number in fatalSignals { signal(number) { RawKeyboardInput.restoreAndRaise(at: $0) } }
+    signal(SIGCONT) { _ in RawKeyboardInput.enterRawMode() }
     enterRawMode()
     defer {
       tcsetattr(0, TCSANOW, &originalSettings)
@@ -54,7 +54,7 @@ enum Keyboard {
   }
 
   private static func enterRawMode() {
-    signal(SIGTSTP) { Keyboard.restoreAndRaise(at: $0) }
+    signal(SIGTSTP) { RawKeyboardInput.restoreAndRaise(at: $0) }
     tcsetattr(0, TCSANOW, &rawSettings)
   }
 

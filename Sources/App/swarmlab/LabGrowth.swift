@@ -7,7 +7,7 @@ import SimBase
 
 /// Adds nodes to a running lab, as for `up --workers 5` when it has three. Each new node is a container on the laptop's Docker
 /// engine, and joins the swarm through the Engine API.
-struct LabGrowth {
+struct LabNodeAdder {
   private let folder: LabFolder
   private let laptop: BlockingClient
   private let status: JSON
@@ -18,7 +18,7 @@ struct LabGrowth {
 
   init(_ folder: LabFolder) throws {
     self.folder = folder
-    laptop = try BlockingClient(host: folder.laptopHost(), observer: PausedClockNotice.observer(of: folder))
+    laptop = try BlockingClient(host: folder.laptopHost(), observer: PausedClockNotice.makeWaitObserver(of: folder))
     let control = try ControlClient(folder)
     status = try control.get("/status")
     let faults = try control.get("/chaos")["rows"].array ?? []
@@ -36,20 +36,20 @@ struct LabGrowth {
   /// Adds nodes until the lab has this many managers and workers, and returns the names of those that joined.
   ///
   /// A machine that an interrupted run left outside the swarm joins too. A new one that cannot join is removed again.
-  func grow(managers: Int, workers: Int) throws -> [String] {
+  func addMissingNodes(managers: Int, workers: Int) throws -> [String] {
     let planned = Set(try folder.readPlan().nodes.map(\.name))
     let existing = Set(nodes.compactMap { $0["name"].string })
     let responsive = Set(responsive)
     let missing = try LabPlan.defaultNodeNames(managers: managers, workers: workers).filter { name in
       if !existing.contains(name) { return true }
       if planned.contains(name) { return false }
-      if responsive.contains(name) { return try swarmInfo(of: name)["LocalNodeState"].string == "inactive" }
+      if responsive.contains(name) { return try fetchSwarmInfo(of: name)["LocalNodeState"].string == "inactive" }
       Terminal.writeError("\(name) exists but is stopped or frozen, and stays as it is.")
       return false
     }
     if missing.isEmpty { return [] }
     try PausedClockNotice.refuseIfPaused(folder, "nodes cannot join")
-    let (manager, tokens) = try workingManager()
+    let (manager, tokens) = try findManagerWithQuorum()
     var lastAddress = nodes.compactMap { $0["address"].string.flatMap { IPv4Address($0)?.raw } }.max() ?? 0
     for name in missing {
       if Interrupt.isRaised {
@@ -58,7 +58,7 @@ struct LabGrowth {
       let isNew = !existing.contains(name)
       if isNew {
         lastAddress += 1
-        try create(name, at: IPv4Address(raw: lastAddress).description)
+        try createNodeContainer(name, at: IPv4Address(raw: lastAddress).description)
       }
       let address = nodes.first { $0["name"].string == name }?["address"] ?? .string("\(IPv4Address(raw: lastAddress))")
       let request: JSON = [
@@ -66,8 +66,8 @@ struct LabGrowth {
         "JoinToken": tokens[name.hasPrefix("manager") ? "Manager" : "Worker"],
       ]
       do {
-        if isNew { try start(name) }
-        _ = try sendRequest(client(of: name), "POST", "/v1.51/swarm/join", request)
+        if isNew { try startNodeContainer(name) }
+        _ = try sendRequest(makeEngineClient(of: name), "POST", "/v1.51/swarm/join", request)
       } catch {
         // Ctrl+C only ends the wait for the response: the join itself continues.
         if Interrupt.isRaised {
@@ -83,9 +83,9 @@ struct LabGrowth {
   }
 
   /// The address and join tokens of a manager that has a quorum.
-  private func workingManager() throws -> (address: JSON, tokens: JSON) {
+  private func findManagerWithQuorum() throws -> (address: JSON, tokens: JSON) {
     for name in responsive {
-      guard let swarm = try? sendRequest(client(of: name), "GET", "/v1.51/swarm"), let info = try? swarmInfo(of: name),
+      guard let swarm = try? sendRequest(makeEngineClient(of: name), "GET", "/v1.51/swarm"), let info = try? fetchSwarmInfo(of: name),
         let own = info["RemoteManagers"].array?.first(where: { $0["NodeID"] == info["NodeID"] })
       else { continue }
       return (own["Addr"], swarm["JoinTokens"])
@@ -94,15 +94,15 @@ struct LabGrowth {
       "no node was added: no manager has a quorum. `\(Terminal.program) chaos ls` shows the faults to heal first.")
   }
 
-  private func client(of name: String) throws -> BlockingClient {
-    try BlockingClient(host: folder.sockets.dockerHost(name), observer: PausedClockNotice.observer(of: folder))
+  private func makeEngineClient(of name: String) throws -> BlockingClient {
+    try BlockingClient(host: folder.sockets.dockerHost(name), observer: PausedClockNotice.makeWaitObserver(of: folder))
   }
 
-  private func swarmInfo(of name: String) throws -> JSON {
-    try sendRequest(client(of: name), "GET", "/v1.51/info")["Swarm"]
+  private func fetchSwarmInfo(of name: String) throws -> JSON {
+    try sendRequest(makeEngineClient(of: name), "GET", "/v1.51/info")["Swarm"]
   }
 
-  private func create(_ name: String, at address: String) throws {
+  private func createNodeContainer(_ name: String, at address: String) throws {
     // An interrupted run may have created the container without starting it.
     let left = try? sendRequest(laptop, "GET", "/v1.51/containers/\(name)/json")
     if left?["Config"]["Image"].string == "docker:dind", left?["State"]["Status"].string == "created" { return }
@@ -115,11 +115,11 @@ struct LabGrowth {
       ])
   }
 
-  private func start(_ name: String) throws {
+  private func startNodeContainer(_ name: String) throws {
     _ = try sendRequest(laptop, "POST", "/v1.51/containers/\(name)/start")
     // Its socket listens a moment after its engine is up.
     for _ in 0..<1_500 {
-      if (try? sendRequest(client(of: name), "GET", "/_ping")) != nil { return }
+      if (try? sendRequest(makeEngineClient(of: name), "GET", "/_ping")) != nil { return }
       laptop.sleep(.milliseconds(20))
     }
   }

@@ -4,24 +4,24 @@ import LabClient
 import LabStore
 import OSSupport
 
-extension LabOption {
+extension LabNameOption {
   /// Returns the lab's folder, whether or not the lab exists.
-  func folder() throws -> LabFolder {
+  func labFolder() throws -> LabFolder {
     try LabName.validate(name, "lab")
     return try LabFolders.current().lab(name)
   }
 
   /// Returns the lab's folder, and throws if the lab does not exist.
-  func existing() throws -> LabFolder {
+  func existingLabFolder() throws -> LabFolder {
     try LabName.validate(name, "lab")
     return try LabFolders.current().existingLab(name)
   }
 
   /// Returns the folder of a running lab. Creates an empty lab if none has this name.
-  func runningOrNew() throws -> LabFolder {
-    let folder = try folder()
+  func findOrCreateRunningLab() throws -> LabFolder {
+    let folder = try labFolder()
     if !folder.exists {
-      try Up.parse(["--name", name, "--empty"]).start { _, _, _ in
+      try LabUpCommand.parse(["--name", name, "--empty"]).startLab { _, _, _ in
         Terminal.writeError(
           "Made lab \(name), with only the laptop. `\(Terminal.program) down\(nameArgument)` removes it.")
       }
@@ -31,8 +31,8 @@ extension LabOption {
   }
 
   /// Connects to the lab's control socket, and throws if the lab is not running.
-  func client() throws -> ControlClient {
-    let folder = try existing()
-    return try ControlClient(folder, observer: PausedClockNotice.observer(of: folder))
+  func makeControlClient() throws -> ControlClient {
+    let folder = try existingLabFolder()
+    return try ControlClient(folder, observer: PausedClockNotice.makeWaitObserver(of: folder))
   }
 }

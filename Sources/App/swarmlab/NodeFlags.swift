@@ -4,12 +4,12 @@ import Simulation
 import World
 
 /// Parses `up --dockerd 'NODES=FLAGS'`, which gives dockerd flags to some nodes. `NODES` is a name or a pattern (`worker*`).
-enum NodeFlags {
+enum DockerdOptionParser {
   /// Returns a node's own flags, followed by those of each option that matches its name.
-  static func flags(of node: String, added options: [String], to own: DaemonFlags) throws -> DaemonFlags {
+  static func daemonFlags(of node: String, added options: [String], to own: DaemonFlags) throws -> DaemonFlags {
     var words = own.arguments
     for option in options {
-      let (pattern, flags) = try split(option)
+      let (pattern, flags) = try splitPatternAndFlags(option)
       if FaultParser.matches(pattern, node) { words += DaemonFlags.splitArguments(flags) }
     }
     do { return try DaemonFlags(words) } catch {
@@ -18,9 +18,9 @@ enum NodeFlags {
   }
 
   /// Throws if an option matches no node.
-  static func check(_ options: [String], name names: [String]) throws {
+  static func validateNodePatterns(_ options: [String], name names: [String]) throws {
     for option in options {
-      let pattern = try split(option).pattern
+      let pattern = try splitPatternAndFlags(option).pattern
       if !names.contains(where: { FaultParser.matches(pattern, $0) }) {
         throw LabError.malformed(
           "--dockerd \(option): no node is called '\(pattern)'. The nodes are \(names.prefix(12).joined(separator: ", "))."
@@ -29,7 +29,7 @@ enum NodeFlags {
     }
   }
 
-  private static func split(_ option: String) throws -> (pattern: String, flags: String) {
+  private static func splitPatternAndFlags(_ option: String) throws -> (pattern: String, flags: String) {
     guard let equals = option.firstIndex(of: "="), equals != option.startIndex else {
       throw LabError.malformed("--dockerd \(option): write it as 'worker1=--label disk=ssd'.")
     }

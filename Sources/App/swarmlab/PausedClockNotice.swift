@@ -26,12 +26,12 @@ final class PausedClockNotice {
   static var isPrinted: Bool { printed.load(ordering: .relaxed) }
 
   /// Returns a callback that prints the notice when a client of this lab is blocked by the paused clock.
-  static func observer(of folder: LabFolder) -> WaitObserver { PausedClockNotice { folder }.observe }
+  static func makeWaitObserver(of folder: LabFolder) -> WaitObserver { PausedClockNotice { folder }.printIfBlockedByPause }
 
   /// Returns a callback that prints the notice when a client of this `DOCKER_HOST` is blocked by a paused clock. The
   /// callback prints nothing if the host is not a lab's node.
-  static func observer(ofHost host: String) -> WaitObserver {
-    PausedClockNotice { try? LabFolders.current().lab(serving: host) }.observe
+  static func makeWaitObserver(ofHost host: String) -> WaitObserver {
+    PausedClockNotice { try? LabFolders.current().lab(serving: host) }.printIfBlockedByPause
   }
 
   /// Prints the notice before a session whose commands may wait, if the clock is paused now.
@@ -46,17 +46,17 @@ final class PausedClockNotice {
     }
   }
 
-  private static func isPaused(_ folder: LabFolder) -> Bool { clock(of: folder)["paused"].bool == true }
+  private static func isPaused(_ folder: LabFolder) -> Bool { fetchClockStatus(of: folder)["paused"].bool == true }
 
   /// Returns the `clock resume` command line for a lab, with `--name` unless that lab is the default.
   private static func resumeCommand(for folder: LabFolder) -> String {
-    let isImplied = folder.name == LabName.standard && Terminal.environment("SWARMLAB_LAB") == nil
+    let isImplied = folder.name == LabName.standard && Terminal.environmentVariable("SWARMLAB_LAB") == nil
     return "\(Terminal.program) clock resume" + (isImplied ? "" : " --name \(folder.name)")
   }
 
-  private func observe(_ wait: ClientWaitReason) {
+  private func printIfBlockedByPause(_ wait: ClientWaitReason) {
     guard !Self.isPrinted, let folder = observedLab() else { return }
-    let clock = Self.clock(of: folder)
+    let clock = Self.fetchClockStatus(of: folder)
     guard clock["paused"].bool == true, clock["advancingTo"].isNull else { return }
     // The server of an earlier build does not count its waiting requests.
     if case .response(let isPending) = wait, clock["waitingRequests"].int == 0 || !isPending() { return }
@@ -70,7 +70,7 @@ final class PausedClockNotice {
     return found
   }
 
-  private static func clock(of folder: LabFolder) -> JSON { (try? ControlClient(folder).get("/clock")) ?? .null }
+  private static func fetchClockStatus(of folder: LabFolder) -> JSON { (try? ControlClient(folder).get("/clock")) ?? .null }
 
   private static func printOnce(for folder: LabFolder) {
     if printed.exchange(true, ordering: .relaxed) { return }

@@ -25,23 +25,23 @@ enum ProgramAlias: String, CaseIterable {
   /// Runs the program with these arguments, and returns its exit status.
   func run(_ words: [String], calledAs name: String) throws -> ExitCode {
     switch self {
-    case .docker: BuiltInDocker.run(words, at: try Docker.host(of: nil, for: words))
+    case .docker: BuiltInDocker.run(words, at: try BuiltInDockerCommand.resolveDockerHost(of: nil, for: words))
     case .dockerd: ExitCode(DaemonProcess.run(words))
     case .dockerCompose:
       ExitCode(
         ComposeCommandLine.run(
-          words, as: .standalone, in: BuiltInDocker.terminal(at: try Docker.host(of: nil, for: words))))
-    case .dockerMachine: try BuiltInMachine.run(words, calledAs: name)
+          words, as: .standalone, in: BuiltInDocker.makeTerminalHost(at: try BuiltInDockerCommand.resolveDockerHost(of: nil, for: words))))
+    case .dockerMachine: try BuiltInDockerMachine.run(words, calledAs: name)
     }
   }
 }
 
 /// The built-in docker-machine in the user's terminal. It manages the machines of the shell's lab, or of the default lab.
-enum BuiltInMachine {
+enum BuiltInDockerMachine {
   static func run(_ words: [String], calledAs name: String) throws -> ExitCode {
-    let lab = try LabOption.parse([])
+    let lab = try LabNameOption.parse([])
     let creates = words.contains("create") && !words.contains { ["help", "--help", "-h"].contains($0) }
-    let folder = try creates ? lab.runningOrNew() : lab.existing()
+    let folder = try creates ? lab.findOrCreateRunningLab() : lab.existingLabFolder()
     Interrupt.watch()
     let control = try ControlClient(folder)
     let status = MachineCommandLine.run(

@@ -7,7 +7,7 @@ enum QuickBuild {
   #endif
 
   /// In a debug build, prints a hint to use the optimised build. Long-running commands call this once.
-  static func suggestOptimising() {
+  static func suggestOptimisedBuild() {
     guard isThisBuild else { return }
     Terminal.writeError(
       "swarmlab: this is the quick build. `make build` makes one that runs this several times faster.")

@@ -8,8 +8,8 @@ import RealContainers
 import SimBase
 
 /// The options that choose which containers run on a real Docker engine, and on which engine.
-struct RealOptions: ParsableArguments {
-  enum Containers: String, ExpressibleByArgument, CaseIterable {
+struct RealContainerOptions: ParsableArguments {
+  enum ContainerMode: String, ExpressibleByArgument, CaseIterable {
     case simulated, real, mixed
   }
 
@@ -17,7 +17,7 @@ struct RealOptions: ParsableArguments {
     help: ArgumentHelp(
       "Where containers run. `real` runs all of them on your own Docker engine. `mixed` runs only those of --real-image, and "
         + "those with the label \(RealContainerSelector.label)=true.", valueName: "kind"))
-  var containers: Containers?
+  var containers: ContainerMode?
   @Option(
     help: ArgumentHelp(
       "Run the containers of this repository on the real engine, such as redis or \"me/*\". Can be repeated.",
@@ -53,10 +53,10 @@ struct RealOptions: ParsableArguments {
   }
 
   /// Returns the settings for the lab in this folder; nil without real containers. An existing lab keeps its engine.
-  func settings(for folder: LabFolder) throws -> RealContainerSettings? {
+  func makeRealEngineSettings(for folder: LabFolder) throws -> RealContainerSettings? {
     guard areWanted else { return nil }
     let kept = (try? folder.readPlan())?.real
-    let host = try host(engine ?? kept?.host ?? defaultEngine)
+    let host = try resolveEngineHost(engine ?? kept?.host ?? defaultEngine)
     if folder.folders.isLabHost(host) {
       throw LabError.refused(
         "\(host) is a node of a lab, not a real engine: unset DOCKER_HOST, or name one with --engine.")
@@ -73,12 +73,12 @@ struct RealOptions: ParsableArguments {
   }
 
   private var defaultEngine: String {
-    let variables = ["DOCKER_HOST", "DOCKER_CONTEXT"].map { Terminal.environment($0) }
+    let variables = ["DOCKER_HOST", "DOCKER_CONTEXT"].map { Terminal.environmentVariable($0) }
     let choices = variables + [DockerContext.currentName]
     return choices.compactMap(\.self).first { !$0.isEmpty } ?? "default"
   }
 
-  private func host(_ text: String) throws -> String {
+  private func resolveEngineHost(_ text: String) throws -> String {
     if text.hasPrefix("/") { return "unix://" + text }
     let host = DockerContext(named: text)?.host ?? text
     guard host.hasPrefix("unix:///") || host.hasPrefix("tcp://") else {

@@ -8,17 +8,17 @@ enum ShellDialect: String, CaseIterable, ExpressibleByArgument {
   /// The calling shell's syntax. `$SHELL` would be wrong for an sh script of a user who logs in with fish.
   static var ofCaller: ShellDialect { CurrentProcess.parentName == "fish" ? .fish : .sh }
 
-  func set(_ name: String, to value: String) -> String {
+  func exportStatement(_ name: String, to value: String) -> String {
     let special = self == .fish ? #"\"$"# : #"\"$`"#
     let text = value.unicodeScalars.map { special.unicodeScalars.contains($0) ? "\\\($0)" : "\($0)" }.joined()
     return self == .fish ? "set -gx \(name) \"\(text)\";" : "export \(name)=\"\(text)\""
   }
 
-  func unset(_ names: [String]) -> String {
+  func unsetStatement(_ names: [String]) -> String {
     // In fish it is an error to erase what is not set.
     self == .fish ? names.map { "set -eg \($0); " }.joined() + "true;" : "unset " + names.joined(separator: " ")
   }
 
   /// Returns the shell line that evaluates a command's output.
-  func evaluating(_ command: String) -> String { self == .fish ? "\(command) | source" : "eval \"$(\(command))\"" }
+  func evalStatement(_ command: String) -> String { self == .fish ? "\(command) | source" : "eval \"$(\(command))\"" }
 }

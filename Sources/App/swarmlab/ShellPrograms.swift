@@ -8,13 +8,13 @@ import OSSupport
 #endif
 
 /// Creates the links to built-in programs in the folder that `swarmlab shell` adds to the PATH.
-enum ShellPrograms {
+enum ShellPathLinks {
   /// The folder of this binary. It comes last in the PATH, so that `swarmlab` is found after `down` has removed the lab's links.
   static let ownFolder: String = Files.parentFolder(of: Terminal.executable)
 
   /// Links the built-in docker and docker-compose into the lab's folder if the user lacks them. docker-machine is always linked,
   /// because the real one would create machines outside the lab.
-  static func link(in folder: LabFolder) throws {
+  static func createLinks(in folder: LabFolder) throws {
     let bin = folder.shellPath + "/bin"
     try Files.makeFolder(bin)
     for program in ["docker", "docker-compose", "docker-machine"] {
@@ -29,7 +29,7 @@ enum ShellPrograms {
     }
     if Terminal.hasProgram("docker"), !Terminal.hasDockerPlugin("compose") {
       // The user's docker has no Compose plugin, so a wrapper sends only `docker compose` to the built-in one.
-      let real = Terminal.path(of: "docker") ?? "docker"
+      let real = Terminal.executablePath(of: "docker") ?? "docker"
       let script = """
         #!/bin/sh
         if [ "$1" = compose ]; then shift; exec \(Terminal.executable.shellQuoted) docker compose "$@"; fi

@@ -4,7 +4,7 @@ import SimBase
 /// The arguments and variables that start the user's shell with a prompt that names the lab and the node.
 ///
 /// The user's own start-up file may set `DOCKER_HOST` or `PATH`, so the lab sets both after that file has run.
-struct ShellStartup {
+struct ShellLaunchSettings {
   private(set) var arguments: [String] = []
   private(set) var variables: [(String, String)] = []
 
@@ -15,19 +15,19 @@ struct ShellStartup {
 
   init(of shell: String, label: String, host: String, in folder: String) throws {
     let bin = (folder + "/bin").shellQuoted
-    let stray = ShellStartup.conflictingVariables.joined(separator: " ")
-    let last = ShellPrograms.ownFolder.shellQuoted
+    let stray = ShellLaunchSettings.conflictingVariables.joined(separator: " ")
+    let last = ShellPathLinks.ownFolder.shellQuoted
     let overrides = "export PATH=\(bin):\"$PATH\":\(last) DOCKER_HOST=\(host.shellQuoted)\nunset \(stray)\n"
     switch shell.split(separator: "/").last {
     case "bash":
-      try ShellStartup.write(
+      try ShellLaunchSettings.writeStartupFile(
         "[ -r ~/.bashrc ] && . ~/.bashrc\nPS1=\"(\(label)) $PS1\"\n" + overrides, "bashrc", in: folder)
       arguments = ["--rcfile", folder + "/bashrc", "-i"]
     case "zsh":
-      let own = Terminal.environment("ZDOTDIR") ?? Terminal.environment("HOME") ?? "/"
+      let own = Terminal.environmentVariable("ZDOTDIR") ?? Terminal.environmentVariable("HOME") ?? "/"
       let text =
         "ZDOTDIR=\(own.shellQuoted)\n[ -r \"$ZDOTDIR/.zshrc\" ] && . \"$ZDOTDIR/.zshrc\"\nPROMPT=\"(\(label)) $PROMPT\"\n"
-      try ShellStartup.write(text + overrides, ".zshrc", in: folder + "/zsh")
+      try ShellLaunchSettings.writeStartupFile(text + overrides, ".zshrc", in: folder + "/zsh")
       variables = [("ZDOTDIR", folder + "/zsh")]
     case "fish":
       arguments = [
@@ -39,7 +39,7 @@ struct ShellStartup {
     }
   }
 
-  private static func write(_ text: String, _ name: String, in folder: String) throws {
+  private static func writeStartupFile(_ text: String, _ name: String, in folder: String) throws {
     try Files.makeFolder(folder)
     try Files.write(Array(text.utf8), to: "\(folder)/\(name)")
   }

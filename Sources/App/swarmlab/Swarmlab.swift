@@ -9,7 +9,7 @@ import SimBase
 
 /// The root command. It lists the subcommands, each of which has its own file.
 @main
-struct Swarmlab: ParsableCommand {
+struct SwarmlabCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "swarmlab",
     abstract: "Simulate a Docker Swarm cluster on your laptop, without Docker.",
@@ -23,21 +23,21 @@ struct Swarmlab: ParsableCommand {
         docker node ls
       """,
     version: BuildInfo.version + (QuickBuild.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
-    subcommands: [Serve.self, TerminalsVerb.self, Renew.self, ShardVerb.self, Manual.self],
+    subcommands: [ServeLabCommand.self, ServeTerminalsCommand.self, RecreateLabCommand.self, ExperimentShardCommand.self, ManPageCommand.self],
     groupedSubcommands: [
       CommandGroup(
-        name: "Labs", subcommands: [Up.self, Down.self, Stop.self, List.self, Status.self, Ports.self]),
+        name: "Labs", subcommands: [LabUpCommand.self, LabDownCommand.self, StopLabCommand.self, ListLabsCommand.self, LabStatusCommand.self, ListPortsCommand.self]),
       CommandGroup(
-        name: "Nodes", subcommands: [ShellVerb.self, Env.self, ContextVerb.self, Exec.self, Docker.self, Dockerd.self]),
-      CommandGroup(name: "Copies", subcommands: [Fork.self, Diff.self, Save.self]),
-      CommandGroup(name: "Dashboard", subcommands: [Dashboard.self, Report.self]),
-      CommandGroup(name: "Lab files", subcommands: [LabVerb.self]),
-      CommandGroup(name: "Teaching", subcommands: [ClassVerb.self]),
+        name: "Nodes", subcommands: [OpenShellCommand.self, ShellEnvCommand.self, CreateNodeContextCommand.self, NodeExecCommand.self, BuiltInDockerCommand.self, DockerdCommand.self]),
+      CommandGroup(name: "Copies", subcommands: [ForkLabCommand.self, DiffLabsCommand.self, SaveLabCommand.self]),
+      CommandGroup(name: "Dashboard", subcommands: [DashboardCommand.self, HistoryReportCommand.self]),
+      CommandGroup(name: "Lab files", subcommands: [LabFilesCommand.self]),
+      CommandGroup(name: "Teaching", subcommands: [ClassroomCommand.self]),
       CommandGroup(
         name: "Time and faults",
         subcommands: [
-          ExperimentVerb.self, WaitVerb.self, ClockVerb.self, Chaos.self, LoadVerb.self, ExplainVerb.self, Trace.self,
-          ReplayVerb.self,
+          RunExperimentCommand.self, VirtualTimeWaitCommand.self, ClockCommand.self, ChaosWithStormCommand.self, LoadTestCommand.self, ExplainCommand.self, TraceHashCommand.self,
+          ReplayJournalCommand.self,
         ]),
     ])
 
@@ -51,15 +51,15 @@ struct Swarmlab: ParsableCommand {
       if CommandLine.arguments.first == SidecarProgram.path { SidecarProgram.run() }
       if CommandLine.arguments.first == DaemonSimulationServer.programName { try DaemonSimulationServer.run() }
       // dockerd parses its own arguments, including `--help` and `--version`.
-      if words.first == Dockerd._commandName { throw ExitCode(DaemonProcess.run(Array(words.dropFirst()))) }
-      if let docker = Docker.splitCommandLine(CommandLine.arguments) {
-        throw BuiltInDocker.run(docker.arguments, at: try Docker.host(of: docker.lab, for: docker.arguments))
+      if words.first == DockerdCommand._commandName { throw ExitCode(DaemonProcess.run(Array(words.dropFirst()))) }
+      if let docker = BuiltInDockerCommand.splitCommandLine(CommandLine.arguments) {
+        throw BuiltInDocker.run(docker.arguments, at: try BuiltInDockerCommand.resolveDockerHost(of: docker.lab, for: docker.arguments))
       }
-      var command = try parseVerbs(words)
-      if let verb = command as? any ControlVerb { try run(verb) } else { try command.run() }
-      try Terminal.checkOutput()
+      var command = try parseCommandLine(words)
+      if let verb = command as? any ClusterControlSubcommand { try runControlCommand(verb) } else { try command.run() }
+      try Terminal.throwIfOutputFailed()
     } catch let code as ExitCode {
-      do { try Terminal.checkOutput() } catch {
+      do { try Terminal.throwIfOutputFailed() } catch {
         Terminal.writeError("swarmlab: \(error)")
         if code.isSuccess { exit(withError: ExitCode.failure) }
       }
@@ -75,17 +75,17 @@ struct Swarmlab: ParsableCommand {
     }
   }
 
-  private static func run(_ verb: any ControlVerb) throws {
-    let client = try verb.lab.client()
+  private static func runControlCommand(_ verb: any ClusterControlSubcommand) throws {
+    let client = try verb.lab.makeControlClient()
     if case .wait = verb.command {
-      try PausedClockNotice.refuseIfPaused(verb.lab.existing(), "the wait would never end")
+      try PausedClockNotice.refuseIfPaused(verb.lab.existingLabFolder(), "the wait would never end")
     }
-    if case .clock(.advance(let duration)) = verb.command, duration >= .hours(24) { QuickBuild.suggestOptimising() }
-    Terminal.writeWithReadableTimes(try verb.text(of: client.perform(verb.command, for: TerminalHost(variables: [:]))))
+    if case .clock(.advance(let duration)) = verb.command, duration >= .hours(24) { QuickBuild.suggestOptimisedBuild() }
+    Terminal.writeWithReadableTimes(try verb.outputText(of: client.perform(verb.command, for: TerminalHost(variables: [:]))))
   }
 }
 
 /// The `chaos` command with `storm` added, which needs no running lab.
-private struct Chaos: ParsableCommand {
-  static let configuration: CommandConfiguration = ChaosVerb.configuration(adding: [StormVerb.self])
+private struct ChaosWithStormCommand: ParsableCommand {
+  static let configuration: CommandConfiguration = ChaosCommand.makeConfiguration(adding: [ChaosStormCommand.self])
 }

@@ -11,10 +11,10 @@ extension Terminal {
   ///
   /// Scripts get the exact instant, which `clock rewind --to` and `fork --at` take back.
   static func writeWithReadableTimes(_ text: String) {
-    write(isatty(STDOUT_FILENO) == 1 ? readableTimes(in: text) : text)
+    write(isatty(STDOUT_FILENO) == 1 ? formatVirtualTimes(in: text) : text)
   }
 
-  static func readableTimes(in text: String) -> String {
+  static func formatVirtualTimes(in text: String) -> String {
     text.replacing(/\b(\d+)\.(\d{3})\d{6} s\b/.wordBoundaryKind(.simple)) { match in
       (Duration.seconds(Int64(match.1) ?? 0) + .milliseconds(Int64(match.2) ?? 0)).description
     }

@@ -12,21 +12,21 @@ import SimBase
 /// Output and environment helpers for the commands.
 enum Terminal {
   /// Prints a line on standard output.
-  static func printLine(_ text: String) { put(text + "\n", 1) }
+  static func printLine(_ text: String) { writeToDescriptor(text + "\n", 1) }
   /// Prints text on standard output without adding a line break.
-  static func write(_ text: String) { put(text, 1) }
+  static func write(_ text: String) { writeToDescriptor(text, 1) }
   /// Prints a line on standard error.
-  static func writeError(_ text: String) { put(text + "\n", 2) }
+  static func writeError(_ text: String) { writeToDescriptor(text + "\n", 2) }
 
   /// Shows a progress line that the next one overwrites. Prints nothing unless standard error is a terminal.
   static func showProgress(_ text: String) {
-    if isatty(2) == 1 { put("\r\u{1B}[2K\(text)", 2) }
+    if isatty(2) == 1 { writeToDescriptor("\r\u{1B}[2K\(text)", 2) }
   }
 
-  private static func put(_ text: String, _ file: Int32) { put(Array(text.utf8), file) }
+  private static func writeToDescriptor(_ text: String, _ file: Int32) { writeToDescriptor(Array(text.utf8), file) }
 
   /// Writes all bytes to a file descriptor, and remembers a failure of standard output other than a closed pipe.
-  static func put(_ bytes: [UInt8], _ file: Int32) {
+  static func writeToDescriptor(_ bytes: [UInt8], _ file: Int32) {
     if Files.writeAll(file, bytes) { return }
     let code = errno
     if file == STDOUT_FILENO, code != EPIPE { outputFailure.withLockedValue { $0 = code } }
@@ -36,7 +36,7 @@ enum Terminal {
   private static let outputFailure: NIOLockedValueBox<Int32?> = NIOLockedValueBox(nil)
 
   /// Throws, once, if some of the standard output could not be written.
-  static func checkOutput() throws(LabError) {
+  static func throwIfOutputFailed() throws(LabError) {
     guard let code = outputFailure.withLockedValue({ $0.take() }) else { return }
     throw .refused("cannot write the standard output: \(LabError.systemMessage(of: code)).")
   }
@@ -63,19 +63,19 @@ enum Terminal {
   static var isInteractive: Bool { isatty(0) == 1 && isatty(1) == 1 }
 
   /// Whether a program of this name is on the PATH.
-  static func hasProgram(_ name: String) -> Bool { path(of: name) != nil }
+  static func hasProgram(_ name: String) -> Bool { executablePath(of: name) != nil }
 
   /// Finds a program on the PATH, skipping links to this binary.
-  static func path(of name: String) -> String? {
-    guard let path = environment("PATH") else { return nil }
+  static func executablePath(of name: String) -> String? {
+    guard let path = environmentVariable("PATH") else { return nil }
     return path.split(separator: ":").map { "\($0)/\(name)" }.first {
-      access($0, X_OK) == 0 && resolved($0) != executable
+      access($0, X_OK) == 0 && resolvingSymlinks($0) != executable
     }
   }
 
   /// Returns whether a Docker CLI plugin of this name, such as `compose`, is installed on the user's machine.
   static func hasDockerPlugin(_ name: String) -> Bool {
-    let own = environment("DOCKER_CONFIG") ?? (environment("HOME") ?? "") + "/.docker"
+    let own = environmentVariable("DOCKER_CONFIG") ?? (environmentVariable("HOME") ?? "") + "/.docker"
     let folders = [
       own + "/cli-plugins", "/usr/local/lib/docker/cli-plugins",
       "/usr/local/libexec/docker/cli-plugins", "/usr/lib/docker/cli-plugins", "/usr/libexec/docker/cli-plugins",
@@ -84,21 +84,21 @@ enum Terminal {
   }
 
   /// The path of this binary.
-  static let executable: String = resolved(CurrentProcess.executable)
+  static let executable: String = resolvingSymlinks(CurrentProcess.executable)
 
   /// Returns a path with its symbolic links resolved, or unchanged if it does not exist.
-  static func resolved(_ path: String) -> String {
+  static func resolvingSymlinks(_ path: String) -> String {
     guard let found = realpath(path, nil) else { return path }
     defer { free(found) }
     return String(cString: found)
   }
 
-  static func environment(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
+  static func environmentVariable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 
   /// The name by which the user called swarmlab, for use in suggested commands.
   static var program: String {
     let called = CommandLine.arguments.first ?? "swarmlab"
-    if let wrapper = environment("SWARMLAB_CALLED_AS") { return wrapper }
+    if let wrapper = environmentVariable("SWARMLAB_CALLED_AS") { return wrapper }
     return called.hasSuffix("/swarmlab") && !hasProgram("swarmlab") ? called : "swarmlab"
   }
 }

@@ -20,13 +20,13 @@ final class TerminalHost: CLIHost {
   /// Creates a host with this process's environment, overridden by `variables`. A nil value unsets a variable.
   init(variables: [String: String?]) { self.variables = variables }
 
-  func write(_ bytes: [UInt8], to stream: CLIStream) { Terminal.put(bytes, TerminalHost.file(stream)) }
+  func write(_ bytes: [UInt8], to stream: CLIStream) { Terminal.writeToDescriptor(bytes, TerminalHost.fileDescriptor(stream)) }
 
   func readInput() -> [UInt8]? {
     (try? Files.readSome(0, retryOnInterrupt: false)).flatMap { $0.isEmpty ? nil : $0 }
   }
 
-  func isTerminal(_ stream: CLIStream) -> Bool { isatty(TerminalHost.file(stream)) == 1 }
+  func isTerminal(_ stream: CLIStream) -> Bool { isatty(TerminalHost.fileDescriptor(stream)) == 1 }
 
   var terminalSize: (columns: Int, rows: Int)? {
     var size = winsize()
@@ -41,13 +41,13 @@ final class TerminalHost: CLIHost {
       if let bytes = substitutes[path] { return bytes }
       return try Files.read(path)
     } catch {
-      throw HostFileError(reason: TerminalHost.reason(error))
+      throw HostFileError(reason: TerminalHost.errorMessage(error))
     }
   }
 
   func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
     do { try Files.makeFolder(Files.parentFolder(of: path), mode: 0o777) } catch {
-      throw HostFileError(reason: TerminalHost.reason(error))
+      throw HostFileError(reason: TerminalHost.errorMessage(error))
     }
     do { try OutputFile(path: path).write(bytes) } catch { throw HostFileError(reason: error.reason) }
   }
@@ -58,7 +58,7 @@ final class TerminalHost: CLIHost {
   }
 
   func makeFolder(_ path: String) throws(HostFileError) {
-    do { try Files.makeFolder(path) } catch { throw HostFileError(reason: TerminalHost.reason(error)) }
+    do { try Files.makeFolder(path) } catch { throw HostFileError(reason: TerminalHost.errorMessage(error)) }
   }
 
   func fileMode(_ path: String) -> UInt16? {
@@ -80,7 +80,7 @@ final class TerminalHost: CLIHost {
 
   func listDirectory(_ folder: String) -> [String] { Files.allNames(in: folder).sorted() }
 
-  func resolvingSymlinks(_ path: String) -> String { Terminal.resolved(path) }
+  func resolvingSymlinks(_ path: String) -> String { Terminal.resolvingSymlinks(path) }
 
   func linkTarget(_ path: String) -> String? {
     var buffer = [CChar](repeating: 0, count: 4_096)
@@ -90,7 +90,7 @@ final class TerminalHost: CLIHost {
 
   func environmentVariable(_ name: String) -> String? {
     if let value = variables[name] { return value }
-    return Terminal.environment(name)
+    return Terminal.environmentVariable(name)
   }
 
   var workingDirectory: String {
@@ -100,7 +100,7 @@ final class TerminalHost: CLIHost {
   }
 
   func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
-    try BlockingClient(host: host ?? Self.defaultHost, observer: host.map(PausedClockNotice.observer(ofHost:)))
+    try BlockingClient(host: host ?? Self.defaultHost, observer: host.map(PausedClockNotice.makeWaitObserver(ofHost:)))
   }
 
   func makeEngineClient(
@@ -108,20 +108,20 @@ final class TerminalHost: CLIHost {
   ) throws(EngineUnreachableError) -> any EngineClient {
     try BlockingClient(
       host: host ?? Self.defaultHost, credentials: credentials, verifying: verifying,
-      observer: host.map(PausedClockNotice.observer(ofHost:)))
+      observer: host.map(PausedClockNotice.makeWaitObserver(ofHost:)))
   }
 
   func relayTerminal(with stream: any EngineStream) { TerminalBridge.relay(stream) }
 
   func remove(_ path: String) throws(HostFileError) {
-    do { try Files.remove(path) } catch { throw HostFileError(reason: TerminalHost.reason(error)) }
+    do { try Files.remove(path) } catch { throw HostFileError(reason: TerminalHost.errorMessage(error)) }
   }
 
   var isInterrupted: Bool { Interrupt.isRaised }
 
   var hasPrintedNotice: Bool { PausedClockNotice.isPrinted }
 
-  private static func file(_ stream: CLIStream) -> Int32 {
+  private static func fileDescriptor(_ stream: CLIStream) -> Int32 {
     switch stream {
     case .input: 0
     case .output: 1
@@ -129,7 +129,7 @@ final class TerminalHost: CLIHost {
     }
   }
 
-  private static func reason(_ error: LabError) -> String {
+  private static func errorMessage(_ error: LabError) -> String {
     if case .system(_, _, let code) = error { return LabError.systemMessage(of: code) }
     return "\(error)"
   }

@@ -26,7 +26,7 @@ struct UserFile {
   }
 
   /// Overwrites the content in place, so that the file keeps its mode, its owner and all links to it.
-  func rewrite(_ bytes: [UInt8]) throws {
+  func overwriteInPlace(_ bytes: [UInt8]) throws {
     let file = open(path, O_WRONLY | O_CLOEXEC)
     if file < 0 { throw LabError.system(doing: "write", path, errno) }
     defer { close(file) }

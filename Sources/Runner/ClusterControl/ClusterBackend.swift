@@ -73,14 +73,14 @@ package struct RunSummary: Sendable, Equatable {
   /// Invariants that did not hold: bugs of the simulator.
   package var violations: [String] = []
   /// The commands that the backend does not support and has skipped, oldest first.
-  package var skips: [Skip] = []
+  package var skips: [SkippedCommand] = []
 
   package init(seed: UInt64, traceHash: String? = nil) {
     self.seed = seed
     self.traceHash = traceHash
   }
 
-  package struct Skip: Sendable, Equatable {
+  package struct SkippedCommand: Sendable, Equatable {
     package let reason: String
     /// Whether the skipped command would have changed the cluster, so that later commands may depend on it.
     package let changesCluster: Bool
@@ -99,7 +99,7 @@ package enum ControlCommand: Equatable {
   /// Lists the active faults.
   case listFaults
   /// Shows or changes the cluster's clock.
-  case clock(Clock)
+  case clock(ClockOperation)
   case wait(Duration)
   /// Runs a network tool such as `curl`, `ping` or `load`, which writes to the calling program's streams.
   case tool([String], at: LabLocation)
@@ -110,18 +110,18 @@ package enum ControlCommand: Equatable {
   /// Explains the state of a service, task or node.
   case explain(String)
 
-  package enum Rewind: Equatable {
+  package enum RewindTarget: Equatable {
     case by(Duration)
     case to(Instant)
     case lastCommand, undo
   }
 
-  package enum Clock: Equatable {
+  package enum ClockOperation: Equatable {
     case status, pause, resume
     case speed(Double)
     case advance(Duration)
     case step(Int64)
-    case rewind(Rewind)
+    case rewind(RewindTarget)
   }
 
   var isReadOnly: Bool {
@@ -134,7 +134,7 @@ package enum ControlCommand: Equatable {
 
 extension CLIHost {
   /// Writes a tool's output file. On failure, prints the reason to standard error and returns false.
-  package func save(_ bytes: [UInt8], to path: String) -> Bool {
+  package func saveOutputFile(_ bytes: [UInt8], to path: String) -> Bool {
     do { try writeFile(path, bytes) } catch {
       write(Array("cannot write \(path): \(error.reason)\n".utf8), to: .error)
       return false

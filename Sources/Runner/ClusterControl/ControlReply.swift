@@ -76,7 +76,7 @@ package struct RewindResult {
 /// The result of `swarmlab explain`: a subject's state, its causes, and a remedy.
 package struct ExplanationReply {
   /// One command of a remedy.
-  struct Step {
+  struct RemedyCommandLine {
     /// The node on which the command runs; nil for a `swarmlab` subcommand.
     let node: String?
     let arguments: [String]
@@ -86,7 +86,7 @@ package struct ExplanationReply {
   let causes: [String]
   /// A sentence that says whether waiting or the remedy helps.
   let outlook: String
-  let steps: [Step]
+  let steps: [RemedyCommandLine]
   /// The whole explanation, which `explain --json` prints.
   let json: JSON
 
@@ -95,7 +95,7 @@ package struct ExplanationReply {
     state = json["state"].string ?? ""
     causes = json["causes"].strings
     outlook = json["outlook"].string ?? ""
-    steps = (json["steps"].array ?? []).map { Step(node: $0["node"].string, arguments: $0["words"].strings) }
+    steps = (json["steps"].array ?? []).map { RemedyCommandLine(node: $0["node"].string, arguments: $0["words"].strings) }
     self.json = json
   }
 }

@@ -20,7 +20,7 @@ package protocol SchedulerClock: AnyObject {
 /// longest among those that can, so with a deterministic clock the order is deterministic, and tasks need no locks. The
 /// thread that makes the scheduler is its first task.
 package final class CooperativeScheduler {
-  private struct Waiting {
+  private struct WaitingTask {
     let resume: BinarySemaphore
     var alarm: Instant?
     var timeout: Instant?
@@ -30,20 +30,20 @@ package final class CooperativeScheduler {
   /// Signalled by other threads when a task may be able to continue. A real-time clock blocks on it while idle.
   package let wakeup: BinarySemaphore = BinarySemaphore()
   private unowned let clock: any SchedulerClock
-  private var queue: [Waiting] = []
+  private var queue: [WaitingTask] = []
 
   package init(_ clock: any SchedulerClock) { self.clock = clock }
 
   /// Starts a task, which runs once the current task waits.
-  package func start(_ body: @escaping () -> Void) {
+  package func startTask(_ body: @escaping () -> Void) {
     let resume = BinarySemaphore()
-    queue.append(Waiting(resume: resume) { true })
+    queue.append(WaitingTask(resume: resume) { true })
     var body: (() -> Void)? = body
     startThread { [self] in
       resume.wait()
       // Release the closure's captures while this task is still the running one.
       body.take()?()
-      next().signal()
+      dequeueRunnableTask().signal()
     }
   }
 
@@ -55,14 +55,14 @@ package final class CooperativeScheduler {
   ) -> Bool {
     if condition() { return true }
     let own = BinarySemaphore()
-    queue.append(Waiting(resume: own, alarm: alarm, timeout: duration.map { clock.elapsed + $0 }, condition: condition))
-    next().signal()
+    queue.append(WaitingTask(resume: own, alarm: alarm, timeout: duration.map { clock.elapsed + $0 }, condition: condition))
+    dequeueRunnableTask().signal()
     own.wait()
     return condition()
   }
 
   /// Runs a blocking call on its own thread while other tasks run. The call must not touch state shared with them.
-  package func offload<Result: Sendable>(_ call: @escaping () -> Result) -> Result {
+  package func runBlockingCall<Result: Sendable>(_ call: @escaping () -> Result) -> Result {
     let result = NIOLockedValueBox<Result?>(nil)
     startThread { [wakeup] in
       let value = call()
@@ -75,7 +75,7 @@ package final class CooperativeScheduler {
     }
   }
 
-  private func next() -> BinarySemaphore {
+  private func dequeueRunnableTask() -> BinarySemaphore {
     while true {
       let alarm = queue.compactMap(\.alarm).min()
       let timeout = queue.compactMap(\.timeout).min()

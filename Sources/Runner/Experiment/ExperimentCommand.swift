@@ -6,7 +6,7 @@ import LabFiles
 import SimBase
 
 /// The options and logic of `swarmlab experiment`, shared by the terminal, lab files and the dashboard.
-package struct ExperimentCommand: ParsableArguments {
+package struct ExperimentRunOptions: ParsableArguments {
   @OptionGroup package var options: ExperimentOptions
   @ArgumentParser.Option(parsing: .unconditional, help: "The number of seeds. (default: 10, or 1 with --backend)")
   var seeds: Int?
@@ -28,8 +28,8 @@ package struct ExperimentCommand: ParsableArguments {
 
   package func validate() throws {
     do {
-      _ = try ExperimentOptions.checked(seeds, "--seeds", in: ExperimentSpec.seedCounts)
-      _ = try ExperimentOptions.checked(jobs, "--jobs", in: 1...1_024)
+      _ = try ExperimentOptions.validateRange(seeds, "--seeds", in: ExperimentSpec.seedCounts)
+      _ = try ExperimentOptions.validateRange(jobs, "--jobs", in: 1...1_024)
     } catch { throw ValidationError(error.reason) }
   }
 
@@ -37,7 +37,7 @@ package struct ExperimentCommand: ParsableArguments {
   ///
   /// `opening` maps a scenario's title and a seed to the command that opens that run as a lab, or to "" for none.
   package func runAndReport(
-    in host: any CLIHost, reading input: InputReader, isReal: Bool = false, opening: (String, UInt64) -> String,
+    in host: any CLIHost, reading input: ExperimentInputReader, isReal: Bool = false, opening: (String, UInt64) -> String,
     run: ([ExperimentPlan], _ seeds: [UInt64]) throws -> [SeedResult]
   ) throws -> Int32 {
     let files = [(junit, \ExperimentReport.junit), (csv, \.csv), (html, \.html)].compactMap { path, text in
@@ -47,7 +47,7 @@ package struct ExperimentCommand: ParsableArguments {
     {
       throw ExperimentError.badInput("\(path) cannot be written: name a file in a folder that exists.")
     }
-    let plans = try options.plans(input, isReal: isReal)
+    let plans = try options.makePlans(input, isReal: isReal)
     let count = seeds ?? plans[0].design.seeds ?? (isReal ? 1 : 10)
     let report = ExperimentReport(
       plans: plans, results: try run(plans, (0..<count).map { UInt64(seed) + UInt64($0) }), command: opening)

@@ -17,29 +17,29 @@ extension InProcessBackend {
       do { return .fault(try simulation.injectFault(words)) } catch { throw error.labError }
     case .listFaults:
       return .faultTable([FaultParser.listingHeader] + FaultParser.activeFaultRows(of: simulation.world))
-    case .clock(let change): return .clock(try set(change, for: program))
+    case .clock(let change): return .clock(try applyClockOperation(change, for: program))
     case .wait(let duration):
       if isPaused { throw .refused(ClockLimits.waitWhilePaused) }
-      program.sleep(try checked(duration))
+      program.sleep(try validateAdvanceDuration(duration))
       return .done
-    case .experiment(let words): return .exitCode(try SeedRunner.run(words, atPrompt: program))
-    case .storm(let words): return .exitCode(try StormCommand.run(words, atPrompt: program))
+    case .experiment(let words): return .exitCode(try ParallelSeedRunner.runExperimentCommand(words, atPrompt: program))
+    case .storm(let words): return .exitCode(try ChaosStormOptions.runStormCommand(words, atPrompt: program))
     case .explain(let name):
       do { return .explanation(ExplanationReply(try Explanation(of: name, in: simulation).json)) } catch {
         throw .refused(error.message)
       }
-    case .tool(let words, let place): return .exitCode(Int(run(words, at: place, for: program)))
+    case .tool(let words, let place): return .exitCode(Int(runNetworkTool(words, at: place, for: program)))
     }
   }
 
-  private func set(_ change: ControlCommand.Clock, for program: any BlockingWaiter) throws(LabError) -> ClockStatus {
+  private func applyClockOperation(_ change: ControlCommand.ClockOperation, for program: any BlockingWaiter) throws(LabError) -> ClockStatus {
     switch change {
     case .status: break
     case .pause, .resume: isPaused = change == .pause
     case .speed(let factor): speed = factor
     case .advance(let duration):
       if jumpTarget != nil { throw .refused("the clock is advancing already") }
-      jumpTarget = now + (try checked(duration))
+      jumpTarget = now + (try validateAdvanceDuration(duration))
       program.sleep(duration)
       jumpTarget = nil
     case .rewind:
@@ -51,12 +51,12 @@ extension InProcessBackend {
     return ClockStatus(now: now.description, date: date.rfc3339, speed: speed, isPaused: isPaused)
   }
 
-  private func checked(_ duration: Duration) throws(LabError) -> Duration {
+  private func validateAdvanceDuration(_ duration: Duration) throws(LabError) -> Duration {
     if now + duration > .zero + InputLimits.virtualTime { throw .malformed(ClockLimits.tooFar) }
     return duration
   }
 
-  private func run(_ words: [String], at place: LabLocation, for program: any CLIHost & BlockingWaiter) -> Int32 {
+  private func runNetworkTool(_ words: [String], at place: LabLocation, for program: any CLIHost & BlockingWaiter) -> Int32 {
     let host = place == .laptop ? nil : simulation.world.host(named: place.name)
     let id = simulation.startCommand(words, at: host.map(Origin.node) ?? .outside)
     defer { simulation.closeRequest(id) }
@@ -65,7 +65,7 @@ extension InProcessBackend {
       let hasEnded = simulation.hasEnded(id)
       let report = exchange(&simulation[response: id].report, with: CommandReport())
       for (stream, bytes) in report.output { program.write(bytes, to: stream == .output ? .output : .error) }
-      for (path, bytes) in report.saved where !program.save(bytes, to: path) { return 1 }
+      for (path, bytes) in report.saved where !program.saveOutputFile(bytes, to: path) { return 1 }
       if hasEnded { return report.status ?? 1 }
     }
     return 130

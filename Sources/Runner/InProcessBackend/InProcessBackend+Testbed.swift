@@ -10,7 +10,7 @@ import SwarmNode
 import SwarmStore
 import World
 
-extension InProcessBackend: Testbed {
+extension InProcessBackend: ExperimentBackend {
   /// Creates the swarm of an experiment. Invariants are not checked, since the user's stack is what is being tested.
   package convenience init(_ plan: ExperimentPlan, seed: UInt64, recorder: TraceRecorder? = nil) throws(SwarmSetupError)
   {
@@ -24,24 +24,24 @@ extension InProcessBackend: Testbed {
 
   package var unmodelled: [String] { simulation.world.unmodelled }
 
-  package func causes(of service: String) -> [String] { Explanation.causes(of: service, in: simulation.world) }
+  package func missingReplicaCauses(of service: String) -> [String] { Explanation.causes(of: service, in: simulation.world) }
 
   package var haveFaultsHadEffect: Bool {
     simulation.world.effectiveFaults > 0
       || simulation.world.faults.active.contains { simulation.world.effect(of: $0).isAny }
   }
 
-  package func inject(_ order: FaultParser.TimedFault) {
+  package func injectFault(_ order: FaultParser.TimedFault) {
     simulation.accept(.fault(order.fault, for: order.duration, selectors: order.selectors))
   }
 
-  package func checkpoint() -> (() -> Void)? { { [self, simulation] in reset(to: simulation) } }
+  package func makeRestorePoint() -> (() -> Void)? { { [self, simulation] in reset(to: simulation) } }
 
-  package func census(of services: [String], from observer: HostID) -> Census {
-    simulation.world.census(of: services, from: observer)
+  package func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts {
+    simulation.world.countReplicas(of: services, from: observer)
   }
 
-  package func startProbe(_ probe: Probe, at entry: HostID) -> any RunningProbe {
+  package func startProbe(_ probe: AvailabilityProbe, at entry: HostID) -> any RunningProbe {
     let url =
       "\(probe.onlyConnects == true ? "tcp" : "http")://\(simulation.world.plan.nodes[entry.index].ip):\(probe.port)\(probe.path)"
     let words =
@@ -76,11 +76,11 @@ private final class SimulatedProbe: RunningProbe {
 }
 
 extension World {
-  fileprivate func census(of services: [String], from observer: HostID) -> Census {
+  fileprivate func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts {
     func works(_ host: HostID, for other: HostID) -> Bool {
       self[host].isUp && !isFrozen(host) && canReach(other, host)
     }
-    var census = Census(services: services.count)
+    var census = ReplicaCounts(services: services.count)
     for host in hosts where works(host, for: observer) {
       self[host].engine.forEachRunningTask { service, readiness in
         guard let index = services.firstIndex(of: service) else { return }

@@ -6,10 +6,10 @@ import OSSupport
 import SimBase
 
 /// Simulates an experiment's seeds on several threads. A seed's result depends on nothing but the seed.
-package enum SeedRunner {
+package enum ParallelSeedRunner {
   /// Simulates the plans for every seed on up to `jobs` threads, and returns the results in the order of `seeds`.
   /// `progress` is called after each run, on any of the threads.
-  package static func run(
+  package static func runPlans(
     _ plans: [ExperimentPlan], seeds: [UInt64], jobs: Int?, progress: @escaping @Sendable () -> Void = {}
   ) -> [SeedResult] {
     let state = NIOLockedValueBox((unclaimed: seeds[...], results: [UInt64: SeedResult]()))
@@ -36,10 +36,10 @@ package enum SeedRunner {
     var result = SeedResult()
     for plan in plans {
       do {
-        result.runs += try plan.run(seed: seed, prepare: { try InProcessBackend(plan, seed: seed) }, done: progress)
+        result.runs += try plan.runAllScenarios(seed: seed, prepare: { try InProcessBackend(plan, seed: seed) }, done: progress)
       } catch {
         result.runs += plan.scenarios.map { _ in
-          RunResult(seed: seed, undecided: "the swarm could not be formed: \(error)")
+          ScenarioResult(seed: seed, undecided: "the swarm could not be formed: \(error)")
         }
       }
     }
@@ -47,31 +47,31 @@ package enum SeedRunner {
   }
 
   /// Runs `swarmlab experiment` at a lab's prompt, with that prompt's files. It uses separate swarms and no lab time.
-  package static func run(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int {
+  package static func runExperimentCommand(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int {
     do {
-      let command = try PromptExperiment.parse(words).command
-      let code = try command.runAndReport(in: host, reading: InputReader(host), opening: { _, _ in "" }) {
+      let command = try PromptExperimentCommand.parse(words).command
+      let code = try command.runAndReport(in: host, reading: ExperimentInputReader(host), opening: { _, _ in "" }) {
         plans, seeds in
         if seeds.count * plans.flatMap(\.scenarios).count > 1_000 {
           throw ExperimentError.badInput(
             "at a lab's prompt an experiment has 1000 runs at most; type it in your own terminal.")
         }
-        return run(plans, seeds: seeds, jobs: 1)
+        return runPlans(plans, seeds: seeds, jobs: 1)
       }
       return Int(code)
     } catch let error as ExperimentError { throw error.labError } catch {
-      let code = PromptExperiment.exitCode(for: error)
+      let code = PromptExperimentCommand.exitCode(for: error)
       host.write(
-        Array((PromptExperiment.fullMessage(for: error, columns: 80) + "\n").utf8),
+        Array((PromptExperimentCommand.fullMessage(for: error, columns: 80) + "\n").utf8),
         to: code.isSuccess ? .output : .error)
       return Int(code.rawValue)
     }
   }
 }
 
-private struct PromptExperiment: ParsableCommand {
+private struct PromptExperimentCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "experiment", _superCommandName: "swarmlab")
 
-  @OptionGroup var command: ExperimentCommand
+  @OptionGroup var command: ExperimentRunOptions
 }

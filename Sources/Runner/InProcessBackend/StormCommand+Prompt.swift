@@ -2,9 +2,9 @@ import ArgumentParser
 import DockerCLI
 import OSSupport
 
-extension StormCommand {
+extension ChaosStormOptions {
   /// Runs `swarmlab chaos storm` at a lab's prompt. It uses separate swarms and no lab time.
-  package static func run(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int {
+  package static func runStormCommand(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int {
     do {
       let command = try parse(words)
       if command.count > 10 {

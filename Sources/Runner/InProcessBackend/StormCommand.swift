@@ -4,7 +4,7 @@ import SimBase
 import Simulation
 
 /// The options and logic of `swarmlab chaos storm`.
-package struct StormCommand: ParsableArguments {
+package struct ChaosStormOptions: ParsableArguments {
   @Option(parsing: .unconditional, help: "The seed of the first storm. Each further storm uses the next seed.")
   var seed: UInt64 = 1
   @Option(parsing: .unconditional, help: "The number of storms.") var count: UInt64 = 1
@@ -14,13 +14,13 @@ package struct StormCommand: ParsableArguments {
   var only: String?
   @Flag(
     help: ArgumentHelp("Override the seed's choice of fault types: all types, or only node and network failures."))
-  var breadth: Breadth?
+  var breadth: FaultTypeRange?
   @Flag(help: "Print every step, also for a storm that passes.") var verbose = false
   @Flag(inversion: .prefixedNo, help: "Reduce a failing storm to the fewest steps that still fail.") var shrink =
     true
 
   /// Whether a storm uses all fault types, or only node and network failures.
-  enum Breadth: EnumerableFlag {
+  enum FaultTypeRange: EnumerableFlag {
     case wide
     case narrow
   }
@@ -63,7 +63,7 @@ package struct StormCommand: ParsableArguments {
       say(report.summary)
       if !report.isClean {
         failed += 1
-        if shrink && only == nil, let smaller = try smallest(plan) {
+        if shrink && only == nil, let smaller = try shrinkFailingPlan(plan) {
           say("smaller: \(smaller.command)")
           report = try runStorm(smaller)
         }
@@ -84,7 +84,7 @@ package struct StormCommand: ParsableArguments {
     } catch { throw ValidationError("the swarm could not be formed: \(error.reason)") }
   }
 
-  private func smallest(_ plan: StormPlan) throws -> StormPlan? {
+  private func shrinkFailingPlan(_ plan: StormPlan) throws -> StormPlan? {
     do throws(SwarmSetupError) { return try Storm.shrink(plan) } catch { return nil }
   }
 }

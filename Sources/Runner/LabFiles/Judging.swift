@@ -3,10 +3,10 @@ import SimBase
 
 extension OutputMatcher {
   /// Compares a command's output with the lab file's expected output. A nil `status` means that the command timed out.
-  mutating func compare(_ command: LabCommand, of file: String, printing output: [UInt8], status: Int?) -> LabStep {
-    var step = LabStep(
-      file: file, line: command.line, place: command.place, script: substituted(command.script),
-      expected: command.expected.map(substituted), actual: Self.lines(output, status), status: status, verdict: .failed)
+  mutating func compare(_ command: LabCommand, of file: String, printing output: [UInt8], status: Int?) -> LabCommandResult {
+    var step = LabCommandResult(
+      file: file, line: command.line, place: command.place, script: substitutingBoundIDs(command.script),
+      expected: command.expected.map(substitutingBoundIDs), actual: Self.splitOutputLines(output, status), status: status, verdict: .failed)
     let actual = command.expected.contains(where: Self.isOptionalLine) ? step.actual : step.actualWithoutOptionalLines
     // The output of a `swarmlab` command is compared only if the lab file shows some.
     let counts = !command.isSwarmlabCommand || !OutputMatcher.normalize(command.expected).isEmpty
@@ -17,7 +17,7 @@ extension OutputMatcher {
   }
 
   /// Splits output into lines, and appends `[exit N]` for a nonzero status. A timeout gives only `[no answer]`.
-  private static func lines(_ output: [UInt8], _ status: Int?) -> [String] {
+  private static func splitOutputLines(_ output: [UInt8], _ status: Int?) -> [String] {
     guard let status else { return ["[no answer]"] }
     var lines = output.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
       // A progress line ends with an extra carriage return: `\r\r\n`.
@@ -30,17 +30,17 @@ extension OutputMatcher {
   /// Returns whether a line is `swarmlab clock` status or a `load` outage. Such lines are compared only if the
   /// expected output contains a line of this kind.
   fileprivate static func isOptionalLine(_ line: String) -> Bool {
-    ClockVerb.lineLabels.contains { line.hasPrefix($0.trimmed() + "  ") }
+    ClockCommand.lineLabels.contains { line.hasPrefix($0.trimmed() + "  ") }
       || line.hasPrefix("outage ") && line.hasSuffix(" s")
   }
 
   /// Returns the IDs, tokens and randomly generated names in a text.
-  package static func variables(in text: String) -> [String] {
-    GeneratedIDScanner.pieces(of: text).compactMap { if case .variable(let name) = $0 { name } else { nil } }
+  package static func generatedIDs(in text: String) -> [String] {
+    GeneratedIDScanner.splitIntoPieces(of: text).compactMap { if case .variable(let name) = $0 { name } else { nil } }
   }
 }
 
-extension LabStep {
+extension LabCommandResult {
   var actualWithoutOptionalLines: [String] { actual.filter { !OutputMatcher.isOptionalLine($0) } }
 }
 
@@ -54,5 +54,5 @@ extension LabCommand {
   package var isEndless: Bool { lastLine == "[no answer]" }
 
   /// Returns whether the exit status is acceptable: success, or the failure that the lab file shows.
-  package func ends(with status: Int?) -> Bool { status == 0 || isEndless || status.map { "[exit \($0)]" } == lastLine }
+  package func acceptsExit(with status: Int?) -> Bool { status == 0 || isEndless || status.map { "[exit \($0)]" } == lastLine }
 }

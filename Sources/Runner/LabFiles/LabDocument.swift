@@ -29,19 +29,19 @@ public struct LabDocument: Sendable, Equatable {
   /// The `##` sections, in file order.
   public var sections: [LabSection] = []
   /// The presenter's notes, in file order.
-  public var notes: [LabNote] = []
+  public var notes: [PresenterNote] = []
 
   /// The exercise checks of the lab file, in file order.
   public var checks: [LabCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }
 
   /// Returns the solution of a check, or nil if the lab file has none.
-  public func solution(of check: LabCheck) -> LabScript? {
+  public func solution(of check: LabCheck) -> LabSolution? {
     for case .solution(let script) in items where script.name == check.name { return script }
     return nil
   }
 
   /// Returns the deliberately wrong solutions of a check, after which the check must still fail.
-  public func wrongSolutions(of check: LabCheck) -> [LabScript] {
+  public func wrongSolutions(of check: LabCheck) -> [LabSolution] {
     items.compactMap { if case .wrong(let script) = $0, script.name == check.name { script } else { nil } }
   }
 
@@ -74,7 +74,7 @@ public enum LabNodes: Sendable, Equatable {
   }
 
   /// Returns `count` nodes without a swarm, named `node1`, `node2`, …, at 10.99.0.11 and up.
-  public static func count(_ count: Int) -> LabNodes {
+  public static func numberedNodes(_ count: Int) -> LabNodes {
     .bare((0..<count).map { LabNode(name: "node\($0 + 1)", address: LabNode.defaultAddress($0)) })
   }
 }
@@ -100,13 +100,13 @@ public enum LabItem: Sendable, Equatable {
   /// A command with its expected output.
   case command(LabCommand)
   /// A file to write, at a path on the laptop or at `node:path`.
-  case file(LabFile)
+  case file(LabFileBlock)
   /// An exercise's check: conditions that the cluster's state must meet.
   case check(LabCheck)
   /// Commands that reach a check's goals.
-  case solution(LabScript)
+  case solution(LabSolution)
   /// A wrong solution: commands after which a check must still fail.
-  case wrong(LabScript)
+  case wrong(LabSolution)
 }
 
 /// A command in a lab file, with its expected output.
@@ -127,8 +127,8 @@ public struct LabCommand: Sendable, Equatable {
   public var isRequired: Bool
 
   /// Returns the script without a trailing `# always` or `# any order` comment, which only `lab test` reads.
-  package static func withoutRemark(_ script: String) -> String {
-    guard ["always", "any order"].contains(Prompt.trailingComment(script)), let mark = script.lastIndex(of: "#") else {
+  package static func removingTestDirective(_ script: String) -> String {
+    guard ["always", "any order"].contains(PromptLine.trailingComment(script)), let mark = script.lastIndex(of: "#") else {
       return script
     }
     let plain = script[..<mark].trimmed()
@@ -137,7 +137,7 @@ public struct LabCommand: Sendable, Equatable {
 }
 
 /// A `file` code block, which writes a file when the lab runs.
-public struct LabFile: Sendable, Equatable {
+public struct LabFileBlock: Sendable, Equatable {
   /// The 1-based line of the opening fence.
   public var line: Int
   /// The machine on which the file is written.
@@ -149,7 +149,7 @@ public struct LabFile: Sendable, Equatable {
 }
 
 /// A `note` code block, which is shown to the presenter and not to the audience.
-public struct LabNote: Sendable, Equatable {
+public struct PresenterNote: Sendable, Equatable {
   /// The 1-based line of the opening fence.
   public var line: Int
   /// The note's text.
@@ -163,11 +163,11 @@ public struct LabCheck: Sendable, Equatable {
   /// The name that links the check to its solutions.
   public var name: String
   /// The goals that must all be met, in order; never empty.
-  public var goals: [LabGoal]
+  public var goals: [LabCheckGoal]
 }
 
 /// One goal of a check.
-public struct LabGoal: Sendable, Equatable {
+public struct LabCheckGoal: Sendable, Equatable {
   /// A read-only command, with the output that it must print.
   public var command: LabCommand
   /// The hint that a student sees while the goal is not met: the text after `else:`.
@@ -175,7 +175,7 @@ public struct LabGoal: Sendable, Equatable {
 }
 
 /// The commands of a correct or wrong solution. Their output is not compared.
-public struct LabScript: Sendable, Equatable {
+public struct LabSolution: Sendable, Equatable {
   /// The 1-based line of the opening fence.
   public var line: Int
   /// The name of the check that the solution belongs to.

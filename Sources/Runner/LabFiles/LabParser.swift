@@ -16,7 +16,7 @@ struct LabParser {
 
   static func parse(_ text: DecodedTextFile) throws(LabFileError) -> LabDocument {
     var parser = LabParser(text)
-    try parser.readAll()
+    try parser.parseDocument()
     return parser.document
   }
 
@@ -25,13 +25,13 @@ struct LabParser {
     document = LabDocument(title: "", nodes: .bare([]), items: [], source: text)
   }
 
-  private mutating func readAll() throws(LabFileError) {
+  private mutating func parseDocument() throws(LabFileError) {
     let hasFrontMatter = lines.first == "---"
     if hasFrontMatter { try readFrontMatter() }
     while at < lines.count {
       let line = lines[at]
-      if let fence = openingFence(line) {
-        try readFence(fence)
+      if let fence = parseOpeningFence(line) {
+        try readCodeBlock(fence)
         continue
       }
       if document.title.isEmpty, line.hasPrefix("# ") { document.title = line.dropFirst(2).trimmed() }
@@ -40,16 +40,16 @@ struct LabParser {
           LabSection(title: line.dropFirst(3).trimmed(), line: at + 1, firstItem: document.items.count))
       }
       if !hasFrontMatter, line.hasPrefix("nodes:") {
-        document.nodes = try nodes(line.dropFirst(6).trimmed(), line: at + 1)
+        document.nodes = try parseNodes(line.dropFirst(6).trimmed(), line: at + 1)
       }
       at += 1
       document.prose.append(at)
     }
-    try checkNames()
+    try validateCheckNames()
   }
 
   /// Verifies that check names are unique, and that every solution names an existing check.
-  private func checkNames() throws(LabFileError) {
+  private func validateCheckNames() throws(LabFileError) {
     var names: [String] = []
     for check in document.checks {
       if names.contains(check.name) { throw LabFileError(line: check.line, "there are two checks named \(check.name)") }
@@ -79,14 +79,14 @@ struct LabParser {
       let line = lines[at]
       at += 1
       if line.trimmed().isEmpty || line.hasPrefix("#") { continue }
-      guard let (key, value) = pair(line) else { throw LabFileError(line: number, "not a `key: value`: \(line)") }
+      guard let (key, value) = parseKeyValue(line) else { throw LabFileError(line: number, "not a `key: value`: \(line)") }
       var inner: [(key: String, value: String)] = []
       if value.isEmpty {
         while at < lines.count, lines[at].hasPrefix(" ") || lines[at].hasPrefix("- ") {
           let entry = lines[at].trimmed()
           if entry.hasPrefix("- ") {
-            inner.append((unquoted(entry.dropFirst(2).trimmed()), ""))
-          } else if let pair = pair(entry) {
+            inner.append((removingQuotes(entry.dropFirst(2).trimmed()), ""))
+          } else if let pair = parseKeyValue(entry) {
             inner.append(pair)
           } else {
             throw LabFileError(line: at + 1, "not a `key: value`: \(entry)")
@@ -97,12 +97,12 @@ struct LabParser {
       // A setting without a value is ignored.
       if value.isEmpty, inner.isEmpty, Self.settings.contains(key) { continue }
       switch key {
-      case "title": document.title = unquoted(value)
+      case "title": document.title = removingQuotes(value)
       case "seed":
         guard let seed = UInt64(value) else { throw LabFileError(line: number, "seed is not a number: \(value)") }
         document.seed = seed
       case "nodes":
-        document.nodes = inner.isEmpty ? try nodes(value, line: number) : try nodes(inner, line: number)
+        document.nodes = inner.isEmpty ? try parseNodes(value, line: number) : try parseNodes(inner, line: number)
       case "images":
         guard value == "strict" || value == "lenient" else {
           throw LabFileError(line: number, "images is strict or lenient: \(value)")
@@ -113,7 +113,7 @@ struct LabParser {
           throw LabFileError(line: number, "exercises is independent or cumulative: \(value)")
         }
         document.hasIndependentExercises = value == "independent"
-      case "personas": document.personas = unquoted(value)
+      case "personas": document.personas = removingQuotes(value)
       case "dockerd":
         for (name, flags) in inner {
           do { document.daemons[name] = try DaemonFlags(DaemonFlags.splitArguments(flags)) } catch {
@@ -132,39 +132,39 @@ struct LabParser {
   }
 
   /// Parses `key: value`. A quoted key may contain colons.
-  private func pair(_ line: String) -> (key: String, value: String)? {
+  private func parseKeyValue(_ line: String) -> (key: String, value: String)? {
     if let quote = line.first, quote == "\"" || quote == "'", let end = line.dropFirst().firstIndex(of: quote) {
       let rest = line[line.index(after: end)...]
       guard rest.hasPrefix(":") else { return nil }
-      return (String(line[line.index(after: line.startIndex)..<end]), scalar(rest.dropFirst().trimmed()))
+      return (String(line[line.index(after: line.startIndex)..<end]), parseScalar(rest.dropFirst().trimmed()))
     }
     guard let colon = line.firstIndex(of: ":") else { return nil }
-    return (line[..<colon].trimmed(), scalar(line[line.index(after: colon)...].trimmed()))
+    return (line[..<colon].trimmed(), parseScalar(line[line.index(after: colon)...].trimmed()))
   }
 
   /// A value's text, which is empty for YAML's spellings of null.
-  private func scalar(_ text: String) -> String { YAMLScalar(plain: text) == .null ? "" : unquoted(text) }
+  private func parseScalar(_ text: String) -> String { YAMLScalar(plain: text) == .null ? "" : removingQuotes(text) }
 
-  private func unquoted(_ text: String) -> String {
+  private func removingQuotes(_ text: String) -> String {
     guard text.count > 1, let quote = text.first, quote == "\"" || quote == "'", text.last == quote else { return text }
     return String(text.dropFirst().dropLast())
   }
 
   /// Parses a `nodes:` value: `4`, `[manager, worker01=10.0.0.2]` or `{managers: 1, workers: 3}`.
-  private func nodes(_ value: String, line: Int) throws(LabFileError) -> LabNodes {
+  private func parseNodes(_ value: String, line: Int) throws(LabFileError) -> LabNodes {
     if let count = Int(value) {
       guard (0...10_000).contains(count) else { throw LabFileError(line: line, "not a number of nodes: \(value)") }
-      return .count(count)
+      return .numberedNodes(count)
     }
     let inner = value.dropFirst().dropLast().split(separator: ",").map { $0.trimmed() }
-    if value.hasPrefix("[") && value.hasSuffix("]") { return try nodes(inner.map { ($0, "") }, line: line) }
+    if value.hasPrefix("[") && value.hasSuffix("]") { return try parseNodes(inner.map { ($0, "") }, line: line) }
     if value.hasPrefix("{") && value.hasSuffix("}") {
-      return try nodes(inner.map { pair($0) ?? ($0, "") }, line: line)
+      return try parseNodes(inner.map { parseKeyValue($0) ?? ($0, "") }, line: line)
     }
     throw LabFileError(line: line, "nodes is a number, a list of names, or managers and workers: \(value)")
   }
 
-  private func nodes(_ entries: [(key: String, value: String)], line: Int) throws(LabFileError) -> LabNodes {
+  private func parseNodes(_ entries: [(key: String, value: String)], line: Int) throws(LabFileError) -> LabNodes {
     if entries.contains(where: { $0.key == "managers" || $0.key == "workers" }) {
       var counts = (managers: 1, workers: 0)
       for (key, value) in entries {
@@ -188,42 +188,42 @@ struct LabParser {
 
   // MARK: Fences
 
-  private struct Fence {
+  private struct CodeFence {
     var marks: String
     var kind: String
     var argument: String
   }
 
-  private func openingFence(_ line: String) -> Fence? {
+  private func parseOpeningFence(_ line: String) -> CodeFence? {
     let marks = line.prefix { $0 == "`" }
     guard marks.count >= 3 else { return nil }
     let words = line.dropFirst(marks.count).trimmed().split(separator: " ", maxSplits: 1).map(String.init)
-    return Fence(marks: String(marks), kind: words.first ?? "", argument: words.count > 1 ? words[1].trimmed() : "")
+    return CodeFence(marks: String(marks), kind: words.first ?? "", argument: words.count > 1 ? words[1].trimmed() : "")
   }
 
-  private mutating func readFence(_ fence: Fence) throws(LabFileError) {
+  private mutating func readCodeBlock(_ fence: CodeFence) throws(LabFileError) {
     let first = at
     at += 1
     let start = at
-    while at < lines.count, !isClosing(lines[at], fence) { at += 1 }
+    while at < lines.count, !isClosingFence(lines[at], fence) { at += 1 }
     guard at < lines.count else { throw LabFileError(line: first + 1, "the fence is never closed") }
     let range = start..<at
     at += 1
     let inside = Array(lines[range])
     if !["console", "check", "solution", "wrong", "note"].contains(fence.kind) { document.prose += first + 1...at }
     switch fence.kind {
-    case "console": document.items += commands(in: range).map(LabItem.command)
-    case "note": document.notes.append(LabNote(line: first + 1, lines: inside))
+    case "console": document.items += parseCommands(in: range).map(LabItem.command)
+    case "note": document.notes.append(PresenterNote(line: first + 1, lines: inside))
     case "file":
       if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a file fence needs a path: ```file PATH") }
-      document.items.append(.file(file(fence.argument, inside, line: first + 1)))
+      document.items.append(.file(parseFileBlock(fence.argument, inside, line: first + 1)))
     case "check", "solution", "wrong":
       if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a \(fence.kind) fence needs a name") }
       if fence.kind == "check" {
-        document.items.append(.check(try check(fence.argument, range, line: first + 1)))
+        document.items.append(.check(try parseCheck(fence.argument, range, line: first + 1)))
         break
       }
-      let script = LabScript(line: first + 1, name: fence.argument, commands: commands(in: range))
+      let script = LabSolution(line: first + 1, name: fence.argument, commands: parseCommands(in: range))
       if script.commands.isEmpty {
         throw LabFileError(line: first + 1, "a \(fence.kind) without commands does nothing")
       }
@@ -232,37 +232,37 @@ struct LabParser {
     }
   }
 
-  private func isClosing(_ line: String, _ fence: Fence) -> Bool {
+  private func isClosingFence(_ line: String, _ fence: CodeFence) -> Bool {
     line.hasPrefix(fence.marks) && line.allSatisfy { $0 == "`" || $0 == " " }
   }
 
-  private func file(_ argument: String, _ inside: [String], line: Int) -> LabFile {
+  private func parseFileBlock(_ argument: String, _ inside: [String], line: Int) -> LabFileBlock {
     var place = LabLocation.laptop
     var path = argument
     if let colon = argument.firstIndex(of: ":") {
       place = .node(String(argument[..<colon]))
       path = String(argument[argument.index(after: colon)...])
     }
-    return LabFile(line: line, place: place, path: path, text: inside.map { $0 + "\n" }.joined())
+    return LabFileBlock(line: line, place: place, path: path, text: inside.map { $0 + "\n" }.joined())
   }
 
   // MARK: Checks and console blocks
 
   /// Parses a check: commands with their expected output, each followed by an `else:` line with a hint for the student.
-  private func check(_ name: String, _ range: Range<Int>, line: Int) throws(LabFileError) -> LabCheck {
-    var goals: [LabGoal] = []
+  private func parseCheck(_ name: String, _ range: Range<Int>, line: Int) throws(LabFileError) -> LabCheck {
+    var goals: [LabCheckGoal] = []
     var start = range.lowerBound
     for index in range where lines[index].hasPrefix("else:") {
-      let found = commands(in: start..<index)
+      let found = parseCommands(in: start..<index)
       guard found.count == 1, let command = found.first else {
         throw LabFileError(line: index + 1, "an else: belongs to one command, but there are \(found.count) before it")
       }
       let message = lines[index].dropFirst(5).trimmed()
       if message.isEmpty { throw LabFileError(line: index + 1, "the sentence after else: is empty") }
-      goals.append(LabGoal(command: command, message: message))
+      goals.append(LabCheckGoal(command: command, message: message))
       start = index + 1
     }
-    if let rest = commands(in: start..<range.upperBound).first {
+    if let rest = parseCommands(in: start..<range.upperBound).first {
       throw LabFileError(line: rest.line, "this goal lacks its sentence: a line `else: …` after what it must print")
     }
     if goals.isEmpty { throw LabFileError(line: line, "the check \(name) asks nothing") }
@@ -270,11 +270,11 @@ struct LabParser {
   }
 
   /// Parses the commands in a range of lines, each with the expected output that follows it.
-  private func commands(in range: Range<Int>) -> [LabCommand] {
+  private func parseCommands(in range: Range<Int>) -> [LabCommand] {
     var found: [LabCommand] = []
     var place = range.lowerBound
     while place < range.upperBound {
-      guard let prompt = Prompt(lines[place], prompts) else {
+      guard let prompt = PromptLine(lines[place], prompts) else {
         place += 1
         continue
       }
@@ -282,12 +282,12 @@ struct LabParser {
       var script = prompt.command
       place += 1
       while place < range.upperBound, !ShellLanguage.isComplete(script) {
-        script += "\n" + Prompt.continuation(lines[place])
+        script += "\n" + PromptLine.removingContinuationPrompt(lines[place])
         place += 1
       }
       let output = place
-      while place < range.upperBound, Prompt(lines[place], prompts) == nil { place += 1 }
-      let remark = Prompt.trailingComment(script)
+      while place < range.upperBound, PromptLine(lines[place], prompts) == nil { place += 1 }
+      let remark = PromptLine.trailingComment(script)
       found.append(
         LabCommand(
           line: first + 1, place: prompt.place, script: script, expected: Array(lines[output..<place]),
@@ -299,7 +299,7 @@ struct LabParser {
 }
 
 /// A prompt at the beginning of a line, and the command after it.
-struct Prompt: Equatable {
+struct PromptLine: Equatable {
   var place: LabLocation
   var command: String
 
@@ -309,7 +309,7 @@ struct Prompt: Equatable {
       self.init(place: place, command: line.dropFirst(prefix.count).trimmed())
       return
     }
-    if let inner = Prompt.bracketed(line) ?? Prompt.colon(line) ?? Prompt.arrow(line) ?? Prompt.sign(line) {
+    if let inner = PromptLine.parseBracketedPrompt(line) ?? PromptLine.parseUserAtHostPrompt(line) ?? PromptLine.parseArrowPrompt(line) ?? PromptLine.parseShortPrompt(line) {
       self = inner
     } else {
       return nil
@@ -322,29 +322,29 @@ struct Prompt: Equatable {
   }
 
   /// Parses a prompt of the form `[root@manager1 ~]# docker node ls`.
-  private static func bracketed(_ line: String) -> Prompt? {
+  private static func parseBracketedPrompt(_ line: String) -> PromptLine? {
     guard line.hasPrefix("["), let at = line.firstIndex(of: "@"), let end = line[at...].firstIndex(of: "]"),
-      isName(line[line.index(after: line.startIndex)..<at])
+      isUserOrHostName(line[line.index(after: line.startIndex)..<at])
     else { return nil }
     let inside = line[line.index(after: at)..<end].split(separator: " ", omittingEmptySubsequences: false)
     let rest = line[line.index(after: end)...]
-    guard inside.count == 2, isName(inside[0]), rest.hasPrefix("#") || rest.hasPrefix("$") else { return nil }
-    return Prompt(place: .node(String(inside[0])), command: rest.dropFirst().trimmed())
+    guard inside.count == 2, isUserOrHostName(inside[0]), rest.hasPrefix("#") || rest.hasPrefix("$") else { return nil }
+    return PromptLine(place: .node(String(inside[0])), command: rest.dropFirst().trimmed())
   }
 
   /// Parses a prompt of the form `docker@manager:~$ docker node ls`, optionally after `> `.
-  private static func colon(_ line: String) -> Prompt? {
+  private static func parseUserAtHostPrompt(_ line: String) -> PromptLine? {
     let text = line.hasPrefix("> ") ? line.dropFirst(2) : line[...]
     guard let at = text.firstIndex(of: "@"), let colon = text[at...].firstIndex(of: ":"),
-      isName(text[..<at]), isName(text[text.index(after: at)..<colon]),
+      isUserOrHostName(text[..<at]), isUserOrHostName(text[text.index(after: at)..<colon]),
       let end = text[colon...].firstIndex(where: { $0 == "$" || $0 == "#" || $0 == " " }), text[end] != " "
     else { return nil }
     let name = String(text[text.index(after: at)..<colon])
-    return Prompt(place: .node(name), command: text[text.index(after: end)...].trimmed())
+    return PromptLine(place: .node(name), command: text[text.index(after: end)...].trimmed())
   }
 
   /// Parses a zsh prompt such as `(base) ➜ accountservice docker build .`, with or without the directory.
-  private static func arrow(_ line: String) -> Prompt? {
+  private static func parseArrowPrompt(_ line: String) -> PromptLine? {
     guard let arrow = line.firstIndex(of: "➜") else { return nil }
     let before = line[..<arrow].trimmed()
     guard before.isEmpty || (before.hasPrefix("(") && before.hasSuffix(")")) else { return nil }
@@ -352,31 +352,31 @@ struct Prompt: Equatable {
     let words = rest.split(separator: " ", maxSplits: 2).map(String.init)
     let isDirectory =
       words.count > 1
-      && (words[0].hasPrefix("~") || words[0].hasPrefix("/") || (!isCommand(words[0]) && isCommand(words[1])))
-    return Prompt(place: .laptop, command: isDirectory ? words.dropFirst().joined(separator: " ") : rest)
+      && (words[0].hasPrefix("~") || words[0].hasPrefix("/") || (!isKnownCommand(words[0]) && isKnownCommand(words[1])))
+    return PromptLine(place: .laptop, command: isDirectory ? words.dropFirst().joined(separator: " ") : rest)
   }
 
-  private static func isCommand(_ word: String) -> Bool {
+  private static func isKnownCommand(_ word: String) -> Bool {
     ["docker", "docker-machine", "docker-compose", "curl", "swarmlab", "git", "go", "ssh"].contains(word)
       || ShellLanguage.ownCommands.contains(word)
   }
 
   /// Parses the short prompts `$ docker ps`, `$docker ps` and `> docker ps`.
-  private static func sign(_ line: String) -> Prompt? {
+  private static func parseShortPrompt(_ line: String) -> PromptLine? {
     if line == "$" || line == ">" { return nil }
     if line.hasPrefix("$ ") || line.hasPrefix("> ") {
-      return Prompt(place: .laptop, command: line.dropFirst(2).trimmed())
+      return PromptLine(place: .laptop, command: line.dropFirst(2).trimmed())
     }
     guard line.hasPrefix("$"), let next = line.dropFirst().first, next.isLowercase else { return nil }
-    return Prompt(place: .laptop, command: line.dropFirst().trimmed())
+    return PromptLine(place: .laptop, command: line.dropFirst().trimmed())
   }
 
-  private static func isName(_ text: Substring) -> Bool {
+  private static func isUserOrHostName(_ text: Substring) -> Bool {
     !text.isEmpty && text.allSatisfy { $0.isLetter || $0.isNumber || "._-".contains($0) }
   }
 
   /// Removes the shell's continuation prompt, such as `> ` or `dquote> `, from a later line of a command.
-  static func continuation(_ line: String) -> String {
+  static func removingContinuationPrompt(_ line: String) -> String {
     let mark = line.prefix { $0.isLowercase }
     let rest = line.dropFirst(mark.count)
     let isMark =

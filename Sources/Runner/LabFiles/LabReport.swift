@@ -2,7 +2,7 @@ import ClusterControl
 import SimBase
 
 /// The result of running one command of a lab file and comparing its output.
-public struct LabStep: Sendable, Equatable {
+public struct LabCommandResult: Sendable, Equatable {
   /// The outcome of comparing a command's output with the expected output.
   public enum Verdict: Sendable, Equatable {
     /// The output matched.
@@ -41,7 +41,7 @@ public struct LabStep: Sendable, Equatable {
     let head = "\(file):\(line): \(place.prompt) \(script)"
     if verdict == .passed { return head }
     if case .skipped(let reason) = verdict { return "\(head)\n  skipped: \(reason)" }
-    let lines = LineDiff.lines(OutputMatcher.normalize(expected), OutputMatcher.normalize(actual))
+    let lines = LineDiff.diffLines(OutputMatcher.normalize(expected), OutputMatcher.normalize(actual))
     return ([head] + lines.map { "  " + $0 }).joined(separator: "\n")
   }
 }
@@ -53,11 +53,11 @@ public struct LabReport: Sendable, Equatable {
   /// The path of the lab file.
   public var file: String
   /// The commands that ran, in order.
-  public var steps: [LabStep]
+  public var steps: [LabCommandResult]
   package var summary: RunSummary
 
-  public var failures: [LabStep] { steps.filter { $0.verdict == .failed } }
-  public var skips: [LabStep] { steps.filter { $0.verdict != .passed && $0.verdict != .failed } }
+  public var failures: [LabCommandResult] { steps.filter { $0.verdict == .failed } }
+  public var skips: [LabCommandResult] { steps.filter { $0.verdict != .passed && $0.verdict != .failed } }
   public var passed: Int { steps.count { $0.verdict == .passed } }
   public var failed: Int { failures.count }
 
@@ -68,12 +68,12 @@ public struct LabReport: Sendable, Equatable {
   public var text: String {
     let lines =
       steps.filter { $0.verdict != .passed }.map(\.text) + summary.violations.map { "invariant broken: \($0)" }
-    return (lines + [Self.counts(passed, failed, skips.count)] + traceLine).joined(separator: "\n") + "\n"
+    return (lines + [Self.formatTotals(passed, failed, skips.count)] + traceLine).joined(separator: "\n") + "\n"
   }
 
   var traceLine: [String] { summary.traceHash.map { ["trace \($0) seed \(summary.seed)"] } ?? [] }
 
-  static func counts(_ passed: Int, _ failed: Int, _ skipped: Int) -> String {
+  static func formatTotals(_ passed: Int, _ failed: Int, _ skipped: Int) -> String {
     "\(passed) passed, \(failed) failed" + (skipped > 0 ? ", \(skipped) skipped" : "")
   }
 }
@@ -81,7 +81,7 @@ public struct LabReport: Sendable, Equatable {
 /// Computes a line diff of expected and actual output.
 enum LineDiff {
   /// Returns the diff, with `-` before missing lines, `+` before unexpected lines, and a space before common lines.
-  static func lines(_ expected: [String], _ actual: [String]) -> [String] {
+  static func diffLines(_ expected: [String], _ actual: [String]) -> [String] {
     // Lines that differ only in generated IDs are shown as common.
     let wanted = expected.map(maskingIDs)
     let found = actual.map(maskingIDs)
@@ -117,7 +117,7 @@ enum LineDiff {
   }
 
   private static func maskingIDs(_ line: String) -> String {
-    GeneratedIDScanner.pieces(of: line).map { if case .text(let text) = $0 { text } else { "\u{0}" } }.joined()
+    GeneratedIDScanner.splitIntoPieces(of: line).map { if case .text(let text) = $0 { text } else { "\u{0}" } }.joined()
   }
 }
 
@@ -125,7 +125,7 @@ extension LabDocument {
   /// Returns the lab file with its expected output replaced by the steps' actual output, for `lab bless`.
   ///
   /// A step that passed keeps its lines, which preserves `...` wildcards, ages and the author's IDs.
-  public func blessed(with steps: [LabStep]) throws(LabFileError) -> DecodedTextFile {
+  public func replacingExpectedOutput(with steps: [LabCommandResult]) throws(LabFileError) -> DecodedTextFile {
     var text = source
     for command in commands.reversed() {
       guard let step = steps.first(where: { $0.line == command.line }), step.needsBlessing else { continue }

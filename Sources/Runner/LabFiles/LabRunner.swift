@@ -6,9 +6,9 @@ import SimBase
 /// Persists a lab file's progress on a running lab, which outlives the runner.
 package protocol ProgressStore: AnyObject {
   /// Returns a matcher that maps the lab file's IDs and tokens to this lab's, including those that `text` needs.
-  func unifier(for text: String) -> OutputMatcher
+  func makeOutputMatcher(for text: String) -> OutputMatcher
   /// Records that a lab file's command was run or its file was written. `step` is nil for a file.
-  func record(_ item: LabItem, _ step: LabStep?)
+  func recordItemRun(_ item: LabItem, _ step: LabCommandResult?)
 }
 
 /// Runs a lab file's commands in order on a backend, and compares their output with the expected output.
@@ -33,7 +33,7 @@ package final class LabRunner {
   private weak var progress: (any ProgressStore)?
   private var unifier: OutputMatcher = OutputMatcher()
   private var next: Int = 0
-  private var steps: [LabStep] = []
+  private var steps: [LabCommandResult] = []
   /// The backend's summary at `close`. Nil before then, and always nil if the runner does not own its prompts.
   private var finalSummary: RunSummary?
   private var ownsPrompts: Bool = false
@@ -70,8 +70,8 @@ package final class LabRunner {
   }
 
   /// Runs the whole lab and closes the runner. `each` is called after every command.
-  package func run(each: (LabStep) -> Void = { _ in }) -> LabReport {
-    while let step = step() { each(step) }
+  package func runToEnd(each: (LabCommandResult) -> Void = { _ in }) -> LabReport {
+    while let step = runNextCommand() { each(step) }
     close()
     return report
   }
@@ -82,7 +82,7 @@ package final class LabRunner {
   }
 
   /// Writes any files before the next command, and runs that command. Returns nil at the end of the lab.
-  package func step() -> LabStep? {
+  package func runNextCommand() -> LabCommandResult? {
     let count = steps.count
     while steps.count == count, next < document.items.count, backend.failure == nil { advance(toItem: next + 1) }
     return steps.count > count ? steps.last : nil
@@ -92,8 +92,8 @@ package final class LabRunner {
   func advance(toItem index: Int) {
     while next < min(index, document.items.count), backend.failure == nil {
       switch document.items[next] {
-      case .file(let file): write(file)
-      case .command(let command): steps.append(run(command))
+      case .file(let file): writeFile(file)
+      case .command(let command): steps.append(runCommand(command))
       case .check, .solution, .wrong: break
       }
       next += 1
@@ -103,27 +103,27 @@ package final class LabRunner {
   // MARK: Commands and files
 
   /// Returns a command's text, with the lab file's IDs and tokens replaced by this run's.
-  package func script(of command: LabCommand) -> String { bindings(for: command.script).substituted(command.script) }
+  package func resolvedScript(of command: LabCommand) -> String { currentMatcher(for: command.script).substitutingBoundIDs(command.script) }
 
   /// Runs a command on its machine and compares its output, regardless of the runner's position in the lab.
-  package func run(_ command: LabCommand) -> LabStep { run(command, limit: options.commandTimeout) }
+  package func runCommand(_ command: LabCommand) -> LabCommandResult { runCommand(command, limit: options.commandTimeout) }
 
   /// Runs a command with the given time limit. `typed` is the user's own text for the command, if any.
-  package func run(_ command: LabCommand, as typed: String? = nil, limit: Duration?) -> LabStep {
-    var bound = bindings(for: command.script)
-    let step = run(command, as: typed, at: prompts.session(at: command.place), limit: limit, binding: &bound)
+  package func runCommand(_ command: LabCommand, as typed: String? = nil, limit: Duration?) -> LabCommandResult {
+    var bound = currentMatcher(for: command.script)
+    let step = runCommand(command, as: typed, at: prompts.session(at: command.place), limit: limit, binding: &bound)
     unifier = bound
-    progress?.record(.command(command), step)
+    progress?.recordItemRun(.command(command), step)
     return step
   }
 
-  private func run(
+  private func runCommand(
     _ command: LabCommand, as typed: String? = nil, at session: PromptSession, limit: Duration?,
     binding unifier: inout OutputMatcher
-  ) -> LabStep {
+  ) -> LabCommandResult {
     let earlier = backend.summary.skips
     if !command.isSwarmlabCommand { prompts.scheduler.wait(atMost: PromptSessions.startTime) }
-    let (output, status) = session.run(typed ?? unifier.substituted(command.script), limit: limit)
+    let (output, status) = session.run(typed ?? unifier.substitutingBoundIDs(command.script), limit: limit)
     var step = unifier.compare(command, of: file, printing: output, status: status)
     if let skip = backend.summary.skips.dropFirst(earlier.count).first {
       step.verdict = .skipped(skip.reason)
@@ -135,24 +135,24 @@ package final class LabRunner {
 
   /// Writes a file on its machine, regardless of the runner's position. Returns an error message on failure.
   @discardableResult
-  package func write(_ file: LabFile) -> String? {
+  package func writeFile(_ file: LabFileBlock) -> String? {
     let session = prompts.session(at: file.place)
     let path = FileTree.absolutePath(file.path, from: session.directory)
-    let text = bindings(for: file.text).substituted(file.text)
+    let text = currentMatcher(for: file.text).substitutingBoundIDs(file.text)
     if let error = session.files.write(Array(text.utf8), to: path) { return "\(file.path): \(error)" }
-    progress?.record(.file(file), nil)
+    progress?.recordItemRun(.file(file), nil)
     return nil
   }
 
-  private func bindings(for text: String) -> OutputMatcher { progress?.unifier(for: text) ?? unifier }
+  private func currentMatcher(for text: String) -> OutputMatcher { progress?.makeOutputMatcher(for: text) ?? unifier }
 
   // MARK: Checks
 
   /// Runs a check's commands, and returns the goals that are not met. After `delay`, waits fast-forward a paced clock.
-  package func evaluate(_ check: LabCheck, hurryingAfter delay: Duration = .seconds(1)) -> CheckResult {
+  package func evaluateCheck(_ check: LabCheck, hurryingAfter delay: Duration = .seconds(1)) -> CheckResult {
     // A check runs on copies of the shells and bindings: repeating it must give the same result, and a student may be
     // using the real shell.
-    var unifier = bindings(for: check.goals.map(\.command.script).joined(separator: "\n"))
+    var unifier = currentMatcher(for: check.goals.map(\.command.script).joined(separator: "\n"))
     var copies: [LabLocation: PromptSession] = [:]
     var finding = CheckResult(name: check.name, line: check.line, goals: check.goals.count, failures: [])
     for goal in check.goals where backend.failure == nil || finding.isPassed {
@@ -160,7 +160,7 @@ package final class LabRunner {
       let session = copies[place] ?? prompts.session(at: place).copyForCheck()
       copies[place] = session
       let step = backend.fastForwarding(after: delay) {
-        run(goal.command, at: session, limit: options.commandTimeout, binding: &unifier)
+        runCommand(goal.command, at: session, limit: options.commandTimeout, binding: &unifier)
       }
       if step.verdict == .failed { finding.failures.append(CheckResult.Failure(message: goal.message, step: step)) }
       if case .skipped(let reason) = step.verdict { finding.skipReason = finding.skipReason ?? reason }
@@ -173,5 +173,5 @@ package final class LabRunner {
   }
 
   /// Runs a solution's commands, ignoring their output.
-  func perform(_ script: LabScript) { for command in script.commands where backend.failure == nil { _ = run(command) } }
+  func runSolution(_ script: LabSolution) { for command in script.commands where backend.failure == nil { _ = runCommand(command) } }
 }

@@ -1,6 +1,6 @@
 import ClusterControl
 
-extension LabTrial {
+extension LabTestResult {
   /// Returns a message for each way in which a lab marked `exercises: independent` is not independent.
   ///
   /// Students skip exercises and run checks at any time. So no check may pass on a fresh lab, each solution must work
@@ -9,18 +9,18 @@ extension LabTrial {
     let untouched = try fresh()
     let file = untouched.report.file
     let seed = untouched.report.summary.seed
-    var problems = document.checks.filter { untouched.evaluate($0).isPassed }
+    var problems = document.checks.filter { untouched.evaluateCheck($0).isPassed }
       .map { "\(file):\($0.line): check \($0.name) passes on a fresh lab (seed \(seed))" }
     untouched.close()
     for case (let index, .check(let check)) in document.items.enumerated() where check != document.checks.first {
       guard let solution = document.solution(of: check) else { continue }
       let alone = try fresh()
       alone.advance(toItem: index)
-      alone.perform(solution)
-      problems += unmetGoals(check, on: alone, "without the earlier exercises")
+      alone.runSolution(solution)
+      problems += unmetGoalMessages(check, on: alone, "without the earlier exercises")
       alone.close()
     }
-    for step in try fresh().run().failures {
+    for step in try fresh().runToEnd().failures {
       problems.append("\(file):\(step.line): differs without the exercises (seed \(seed))\n\(step.text)")
     }
     return problems

@@ -8,7 +8,7 @@ public struct CheckResult: Sendable, Equatable {
     /// The hint shown to the student.
     public var message: String
     /// The goal's command and its actual output.
-    public var step: LabStep
+    public var step: LabCommandResult
   }
 
   /// The check's name.
@@ -38,16 +38,16 @@ public struct CheckResult: Sendable, Equatable {
 /// A check must fail before its solution, pass after it, and fail after each wrong solution. The transcript depends on
 /// timing and randomness, so on other seeds the test only reports how often each command matches. A command marked
 /// `# always` must match on all seeds.
-public struct LabTrial: Sendable, Equatable {
+public struct LabTestResult: Sendable, Equatable {
   /// How often one command's output matched the transcript, over all seeds.
-  public struct Agreement: Sendable, Equatable {
+  public struct OutputMatchStatistics: Sendable, Equatable {
     public var command: LabCommand
     /// The number of seeds on which the command ran.
     public var runs: Int
     /// The seeds on which the output differed, in the order tried.
     public var differing: [UInt64]
     /// The command's result on the first seed on which it differed.
-    public var firstDifference: LabStep?
+    public var firstDifference: LabCommandResult?
   }
 
   /// The path of the lab file.
@@ -57,7 +57,7 @@ public struct LabTrial: Sendable, Equatable {
   /// A message for each defective check or broken invariant, with its file, line and seed.
   public var problems: [String]
   /// The match statistics of each command in the transcript.
-  public var agreements: [Agreement]
+  public var agreements: [OutputMatchStatistics]
 
   /// A message for each check that the backend cannot evaluate.
   public var skippedChecks: [String] = []
@@ -73,11 +73,11 @@ public struct LabTrial: Sendable, Equatable {
 
   /// Tests a lab file on the given seeds; the expected output was written for the first seed. Each run gets a new
   /// backend, after the previous backend is closed.
-  package static func run(
+  package static func testLab(
     _ document: LabDocument, file: String, seeds: [UInt64], options: LabRunner.Options = .init(),
     makeBackend: (_ seed: UInt64) throws -> any ClusterBackend
-  ) throws -> LabTrial {
-    var agreements = document.commands.map { Agreement(command: $0, runs: 0, differing: [], firstDifference: nil) }
+  ) throws -> LabTestResult {
+    var agreements = document.commands.map { OutputMatchStatistics(command: $0, runs: 0, differing: [], firstDifference: nil) }
     var transcript = LabReport?.none
     var problems = [String]()
     var skipped = [String]()
@@ -89,7 +89,7 @@ public struct LabTrial: Sendable, Equatable {
       problems += verifyChecks(runner, "\(file):", "seed \(seed)")
       let report = runner.report
       if asksIndependence {
-        for check in document.checks { problems += unmetGoals(check, on: runner, "at the end of the lab") }
+        for check in document.checks { problems += unmetGoalMessages(check, on: runner, "at the end of the lab") }
       }
       runner.close()
       skipped += runner.skippedChecks
@@ -98,15 +98,15 @@ public struct LabTrial: Sendable, Equatable {
         for wrong in document.wrongSolutions(of: check) {
           let other = try fresh()
           defer { other.close() }
-          replay(document, before: index, on: other)
-          other.perform(wrong)
+          runWithSolutions(document, before: index, on: other)
+          other.runSolution(wrong)
           let head = "\(file):\(check.line):"
           let mistake = "the wrong solution of line \(wrong.line) (seed \(seed))"
-          if other.evaluate(check).isPassed {
+          if other.evaluateCheck(check).isPassed {
             problems.append("\(head) check \(check.name) passes after \(mistake)")
           } else if let solution = document.solution(of: check) {
-            other.perform(solution)
-            if other.evaluate(check).failures.isEmpty { continue }
+            other.runSolution(solution)
+            if other.evaluateCheck(check).failures.isEmpty { continue }
             warnings.append("\(head) warning: the solution of \(check.name) does not help after \(mistake)")
           }
         }
@@ -121,7 +121,7 @@ public struct LabTrial: Sendable, Equatable {
       transcript = transcript ?? report
     }
     guard let transcript else { preconditionFailure("a trial needs a seed") }
-    return LabTrial(
+    return LabTestResult(
       file: file, transcript: transcript, problems: problems, agreements: agreements,
       skippedChecks: Set(skipped).sorted(),
       warnings: warnings)
@@ -133,33 +133,33 @@ public struct LabTrial: Sendable, Equatable {
     for case (let index, .check(let check)) in runner.document.items.enumerated() {
       runner.advance(toItem: index)
       let head = "\(file)\(check.line): check \(check.name)"
-      if runner.evaluate(check).isPassed { problems.append("\(head) passes before its solution (\(seed))") }
+      if runner.evaluateCheck(check).isPassed { problems.append("\(head) passes before its solution (\(seed))") }
       guard let solution = runner.document.solution(of: check) else {
         problems.append("\(head) has no solution")
         continue
       }
-      runner.perform(solution)
-      problems += unmetGoals(check, on: runner, "after its solution")
+      runner.runSolution(solution)
+      problems += unmetGoalMessages(check, on: runner, "after its solution")
     }
     runner.advance(toItem: runner.document.items.count)
     return problems
   }
 
   /// Evaluates a check, and returns a message for each goal that is not met.
-  static func unmetGoals(_ check: LabCheck, on runner: LabRunner, _ when: String) -> [String] {
+  static func unmetGoalMessages(_ check: LabCheck, on runner: LabRunner, _ when: String) -> [String] {
     let file = runner.report.file
     let seed = runner.report.summary.seed
-    return runner.evaluate(check).failures.map {
+    return runner.evaluateCheck(check).failures.map {
       "\(file):\(check.line): check \(check.name) fails \(when) (seed \(seed)): \($0.message)\n\($0.step.text)"
     }
   }
 
   /// Runs a fresh lab up to the item at `index`, solving the earlier exercises.
-  private static func replay(_ document: LabDocument, before index: Int, on runner: LabRunner) {
+  private static func runWithSolutions(_ document: LabDocument, before index: Int, on runner: LabRunner) {
     for (position, item) in document.items[..<index].enumerated() {
       guard case .check(let check) = item, let solution = document.solution(of: check) else { continue }
       runner.advance(toItem: position)
-      runner.perform(solution)
+      runner.runSolution(solution)
     }
     runner.advance(toItem: index)
   }
@@ -179,7 +179,7 @@ public struct LabTrial: Sendable, Equatable {
     let unsteady = zip(transcript.steps, agreements).count {
       $0.verdict == .passed && $1.command.isRequired && !$1.differing.isEmpty
     }
-    let counts = LabReport.counts(
+    let counts = LabReport.formatTotals(
       transcript.passed - unsteady, transcript.failed + unsteady, transcript.skips.count + skippedChecks.count)
     lines += ["\(counts); \(problems.count) faults in checks"] + transcript.traceLine
     return lines.joined(separator: "\n") + "\n"

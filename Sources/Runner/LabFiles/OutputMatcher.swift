@@ -16,12 +16,12 @@ public struct OutputMatcher: Sendable {
   public init() {}
 
   /// Returns the text with every bound variable replaced by its actual value. Used for a transcript's later commands.
-  public func substituted(_ text: String) -> String {
+  public func substitutingBoundIDs(_ text: String) -> String {
     var result = ""
-    for piece in GeneratedIDScanner.pieces(of: text) {
+    for piece in GeneratedIDScanner.splitIntoPieces(of: text) {
       switch piece {
       case .text(let text): result += text
-      case .variable(let name): result += self.name(of: name) ?? name
+      case .variable(let name): result += self.boundValue(of: name) ?? name
       }
     }
     return result
@@ -31,28 +31,28 @@ public struct OutputMatcher: Sendable {
   public mutating func matches(expected: [String], actual: [String], isUnordered: Bool = false) -> Bool {
     let wanted = OutputMatcher.normalize(expected)
     let found = OutputMatcher.normalize(actual)
-    return isUnordered ? agreeUnordered(wanted, found) : agreeOrdered(wanted[...], found[...])
+    return isUnordered ? matchLinesInAnyOrder(wanted, found) : matchLinesInOrder(wanted[...], found[...])
   }
 
-  private mutating func agreeOrdered(_ wanted: ArraySlice<String>, _ found: ArraySlice<String>) -> Bool {
+  private mutating func matchLinesInOrder(_ wanted: ArraySlice<String>, _ found: ArraySlice<String>) -> Bool {
     let head = wanted.prefix { $0 != "..." }
     // Cheap test first: without a `...` line, the line counts must be equal.
     if head.count > found.count || head.count == wanted.count && head.count != found.count { return false }
-    for (line, other) in zip(head, found) where !agree(line, other) { return false }
+    for (line, other) in zip(head, found) where !matchLine(line, other) { return false }
     if head.count == wanted.count { return true }
     let rest = wanted.dropFirst(head.count).drop { $0 == "..." }
     for count in head.count...found.count {
       let saved = self
-      if agreeOrdered(rest, found.dropFirst(count)) { return true }
+      if matchLinesInOrder(rest, found.dropFirst(count)) { return true }
       self = saved
     }
     return false
   }
 
-  private mutating func agreeUnordered(_ wanted: [String], _ found: [String]) -> Bool {
+  private mutating func matchLinesInAnyOrder(_ wanted: [String], _ found: [String]) -> Bool {
     var rest = found
     for line in wanted where line != "..." {
-      guard let hit = rest.firstIndex(where: { agree(line, $0) }) else { return false }
+      guard let hit = rest.firstIndex(where: { matchLine(line, $0) }) else { return false }
       rest.remove(at: hit)
     }
     return rest.isEmpty || wanted.contains("...")
@@ -61,25 +61,25 @@ public struct OutputMatcher: Sendable {
   // MARK: Lines
 
   /// Returns whether two normalised lines match. Binds their variables only if they do.
-  private mutating func agree(_ wanted: String, _ found: String) -> Bool {
+  private mutating func matchLine(_ wanted: String, _ found: String) -> Bool {
     let saved = self
-    if agree(GeneratedIDScanner.pieces(of: wanted)[...], GeneratedIDScanner.pieces(of: found)[...]) { return true }
+    if matchPieces(GeneratedIDScanner.splitIntoPieces(of: wanted)[...], GeneratedIDScanner.splitIntoPieces(of: found)[...]) { return true }
     self = saved
     return false
   }
 
-  private mutating func agree(_ wanted: ArraySlice<LinePiece>, _ found: ArraySlice<LinePiece>) -> Bool {
+  private mutating func matchPieces(_ wanted: ArraySlice<LinePiece>, _ found: ArraySlice<LinePiece>) -> Bool {
     guard let first = wanted.first else { return found.isEmpty }
     switch first {
     case .variable(let name):
-      guard case .variable(let other)? = found.first, bind(name, other) else { return false }
-      return agree(wanted.dropFirst(), found.dropFirst())
+      guard case .variable(let other)? = found.first, bindID(name, other) else { return false }
+      return matchPieces(wanted.dropFirst(), found.dropFirst())
     case .text(let text):
       guard let dots = text.firstRange(of: "...") else {
         guard case .text(let other)? = found.first, other.hasPrefix(text) else { return false }
         let rest = other.dropFirst(text.count)
         // The rest of the actual text must match the rest of the expected line.
-        return agree(wanted.dropFirst(), rest.isEmpty ? found.dropFirst() : [.text(String(rest))] + found.dropFirst())
+        return matchPieces(wanted.dropFirst(), rest.isEmpty ? found.dropFirst() : [.text(String(rest))] + found.dropFirst())
       }
       let before = String(text[..<dots.lowerBound])
       let after = String(text[dots.upperBound...])
@@ -89,16 +89,16 @@ public struct OutputMatcher: Sendable {
         let left = String(other.dropFirst(before.count))
         rest = (left.isEmpty ? [] : [.text(left)]) + found.dropFirst()
       }
-      return agreeAfterDots((after.isEmpty ? [] : [.text(after)]) + wanted.dropFirst(), rest)
+      return matchAfterWildcard((after.isEmpty ? [] : [.text(after)]) + wanted.dropFirst(), rest)
     }
   }
 
   /// Matches the expected line after a `...` at every position in the rest of the actual line.
-  private mutating func agreeAfterDots(_ wanted: ArraySlice<LinePiece>, _ found: ArraySlice<LinePiece>) -> Bool {
+  private mutating func matchAfterWildcard(_ wanted: ArraySlice<LinePiece>, _ found: ArraySlice<LinePiece>) -> Bool {
     var rest = found
     while true {
       let saved = self
-      if agree(wanted, rest) { return true }
+      if matchPieces(wanted, rest) { return true }
       self = saved
       guard let first = rest.popFirst() else { return false }
       if case .text(let text) = first, text.count > 1 { rest = [.text(String(text.dropFirst()))] + rest }
@@ -107,7 +107,7 @@ public struct OutputMatcher: Sendable {
 
   // MARK: Bindings
 
-  private func name(of expected: String) -> String? {
+  private func boundValue(of expected: String) -> String? {
     if let name = names[expected] { return name }
     guard expected.utf8.count == 12 else { return nil }
     for (long, name) in names.from(expected) {
@@ -117,9 +117,9 @@ public struct OutputMatcher: Sendable {
     return nil
   }
 
-  private mutating func bind(_ expected: String, _ found: String) -> Bool {
+  private mutating func bindID(_ expected: String, _ found: String) -> Bool {
     if expected.utf8.count != found.utf8.count { return false }
-    if let known = name(of: expected) { return known == found }
+    if let known = boundValue(of: expected) { return known == found }
     if let other = expectedNames[found], other != expected { return false }
     if expected.utf8.count > 12, let short = names[String(expected.prefix(12))], !found.hasPrefix(short) {
       return false
@@ -133,8 +133,8 @@ public struct OutputMatcher: Sendable {
 
   /// Removes the lines that comparisons ignore, and normalises ages, timestamps and whitespace in the others.
   public static func normalize(_ lines: [String]) -> [String] {
-    OutputNoise.normalizedLines(lines).filter { !LineScanner.isProgress($0) }.map {
-      LineScanner.normalize(OutputNoise.normalize($0))
+    RandomOutputNormalizer.normalizedLines(lines).filter { !OutputLineNormalizer.isProgressLine($0) }.map {
+      OutputLineNormalizer.normalize(RandomOutputNormalizer.normalize($0))
     }
   }
 }

@@ -2,12 +2,12 @@ import SimBase
 
 /// Normalises the parts of command output that vary at random: packet timings, MAC addresses, and the order of DNS
 /// answers. These differences do not matter when output is compared with a lab file.
-enum OutputNoise {
+enum RandomOutputNormalizer {
   /// Removes the image pulls of `docker run` from the output, and sorts the DNS answers of each name.
-  static func normalizedLines(_ lines: [String]) -> [String] { sortedAnswers(withoutPulls(lines)) }
+  static func normalizedLines(_ lines: [String]) -> [String] { sortingDNSAnswers(removingImagePulls(lines)) }
 
   /// Removes each `Unable to find image 'alpine:latest' locally` line and the pull output that follows it.
-  private static func withoutPulls(_ lines: [String]) -> [String] {
+  private static func removingImagePulls(_ lines: [String]) -> [String] {
     var kept: [String] = []
     var isPulling = false
     for line in lines {
@@ -19,7 +19,7 @@ enum OutputNoise {
   }
 
   /// Sorts consecutive `Name: web` and `Address: 10.0.1.5` pairs of `nslookup` output by address.
-  private static func sortedAnswers(_ lines: [String]) -> [String] {
+  private static func sortingDNSAnswers(_ lines: [String]) -> [String] {
     var lines = lines
     var at = 0
     while at + 1 < lines.count {

@@ -17,20 +17,20 @@ extension ControlClient {
     case .clock(.pause): return .clock(ClockStatus(try post("/clock/pause")))
     case .clock(.resume): return .clock(ClockStatus(try post("/clock/resume")))
     case .clock(.speed(let factor)): return .clock(ClockStatus(try post("/clock/speed", ["speed": .double(factor)])))
-    case .clock(.advance(let duration)): return .clock(ClockStatus(try advance(by: duration)))
+    case .clock(.advance(let duration)): return .clock(ClockStatus(try advanceClock(by: duration)))
     case .clock(.step(let events)): return .clock(ClockStatus(try post("/clock/step", ["events": .int(events)])))
-    case .clock(.rewind(let target)): return .rewound(RewindResult(try rewind(target)))
+    case .clock(.rewind(let target)): return .rewound(RewindResult(try rewindClock(target)))
     case .explain(let name): return .explanation(ExplanationReply(try post("/explain", ["name": .string(name)])))
     case .wait(let duration):
       _ = try post("/wait", ["for": .string("\(duration.nanoseconds)ns")])
       return .done
-    case .experiment(let words): return .exitCode(try SeedRunner.run(words, atPrompt: host))
-    case .storm(let words): return .exitCode(try StormCommand.run(words, atPrompt: host))
-    case .tool(let words, let place): return .exitCode(try run(words, at: place, for: host))
+    case .experiment(let words): return .exitCode(try ParallelSeedRunner.runExperimentCommand(words, atPrompt: host))
+    case .storm(let words): return .exitCode(try ChaosStormOptions.runStormCommand(words, atPrompt: host))
+    case .tool(let words, let place): return .exitCode(try runNetworkTool(words, at: place, for: host))
     }
   }
 
-  func rewind(_ target: ControlCommand.Rewind) throws(LabError) -> JSON {
+  func rewindClock(_ target: ControlCommand.RewindTarget) throws(LabError) -> JSON {
     let body: JSON =
       switch target {
       case .by(let duration): ["by": .string("\(duration.nanoseconds)ns")]
@@ -41,11 +41,11 @@ extension ControlClient {
     return try post("/clock/rewind", body)
   }
 
-  func advance(by duration: Duration) throws(LabError) -> JSON {
+  func advanceClock(by duration: Duration) throws(LabError) -> JSON {
     try post("/clock/advance", ["for": .string("\(duration.nanoseconds)ns")])
   }
 
-  private func run(_ words: [String], at place: LabLocation, for host: any CLIHost) throws(LabError) -> Int {
+  private func runNetworkTool(_ words: [String], at place: LabLocation, for host: any CLIHost) throws(LabError) -> Int {
     var code = Int64?.none
     var isSaved = true
     let node: JSON = place == .laptop ? .null : .string(place.name)
@@ -53,7 +53,7 @@ extension ControlClient {
       if let text = piece["output"].string, !text.isEmpty { host.write(Array(text.utf8), to: .output) }
       if let text = piece["errors"].string, !text.isEmpty { host.write(Array(text.utf8), to: .error) }
       if let path = piece["save"].string {
-        isSaved = host.save(Base64.decode(piece["content"].string ?? "") ?? [], to: path)
+        isSaved = host.saveOutputFile(Base64.decode(piece["content"].string ?? "") ?? [], to: path)
       }
       code = piece["code"].int ?? code
     }

@@ -9,7 +9,7 @@ import Shell
 import SimBase
 
 /// The backend for a running lab, whose server is another process with its own clock.
-package final class LiveBackend: ClusterBackend {
+package final class RunningLabBackend: ClusterBackend {
   package let folder: LabFolder
   package let plan: LabPlan
   package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
@@ -91,7 +91,7 @@ package final class LiveBackend: ClusterBackend {
 
   package func rewind(to instant: Instant) throws(LabError) {
     defer { clock.readAt = .zero }
-    _ = try control.rewind(.to(instant))
+    _ = try control.rewindClock(.to(instant))
   }
 
   /// The lab's current time, read from the server without using the cached value.
@@ -153,8 +153,8 @@ package final class LiveBackend: ClusterBackend {
     var pause = timeout.map { $0 - elapsed } ?? .seconds(60)
     if let hurry = fastForward, wall >= hurry.from || isPaused {
       if !scheduler.wakeup.wait(atMost: min(pause, .milliseconds(4))) {
-        jump(atMost: min(pause, alarm.map { $0 - now } ?? pause))
-        if plan.real != nil { reportWait(isSleeping: alarm != nil) }
+        advanceClockOneStep(atMost: min(pause, alarm.map { $0 - now } ?? pause))
+        if plan.real != nil { notifyWaitObserver(isSleeping: alarm != nil) }
       }
       return
     }
@@ -165,22 +165,22 @@ package final class LiveBackend: ClusterBackend {
     }
     if waitObserver != nil { pause = min(pause, ClientWaitReason.reportInterval) }
     if scheduler.wakeup.wait(atMost: min(pause, fastForward.map { $0.from - wall } ?? pause)) { return }
-    if fastForward == nil { reportWait(isSleeping: alarm != nil) }
+    if fastForward == nil { notifyWaitObserver(isSleeping: alarm != nil) }
   }
 
-  private func reportWait(isSleeping: Bool) {
+  private func notifyWaitObserver(isSleeping: Bool) {
     guard let waitObserver, isPaused else { return }
     waitObserver(isSleeping ? .sleep : .response { [self] in exchanges.contains { $0.end == nil } })
   }
 
-  private func jump(atMost limit: Duration) {
+  private func advanceClockOneStep(atMost limit: Duration) {
     // Real containers cannot be fast-forwarded. While paused they never respond, so timeouts are shortened instead.
     if plan.real != nil { return jumped += isPaused ? min(limit, .milliseconds(120)) : .zero }
     // Steps grow while a response is pending, so a fast one costs little virtual time, a slow one little wall time.
     let stride = Duration.milliseconds(min(250, 1 + (fastForward?.jumped.milliseconds ?? 0) / 8))
     let duration = min(limit, exchanges.contains { $0.end == nil } ? stride : .seconds(10))
     guard duration > .zero, clockChanges == 0 else { return }
-    clock = (try? control.advance(by: duration)).map { ($0, wall) } ?? (clock.state, .zero)
+    clock = (try? control.advanceClock(by: duration)).map { ($0, wall) } ?? (clock.state, .zero)
     jumped += duration
     fastForward?.jumped += duration
   }

@@ -48,8 +48,8 @@ package struct BackendFile {
     var common: [String: FaultCommands] = [:]
     for (key, value) in try documents.first?.pairs() ?? [] {
       switch key {
-      case "nodes": for (name, field) in try value.pairs() { nodes.append(try node(name, field)) }
-      case "faults": common = try Self.faults(value)
+      case "nodes": for (name, field) in try value.pairs() { nodes.append(try parseNode(name, field)) }
+      case "faults": common = try Self.parseFaultCommands(value)
       case "host-access": allowsHostAccess = value.isNull ? false : try value.boolValue()
       default: throw value.unknownKeyError(["nodes", "faults", "host-access"])
       }
@@ -60,7 +60,7 @@ package struct BackendFile {
     for index in nodes.indices { nodes[index].faults.merge(common) { own, _ in own } }
   }
 
-  private func node(_ name: String, _ field: YAMLField) throws(YAMLFileError) -> Node {
+  private func parseNode(_ name: String, _ field: YAMLField) throws(YAMLFileError) -> Node {
     // Names and addresses are substituted into shell commands, so they must be restricted.
     guard name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_.-]*/) != nil else {
       throw field.validationError("a node's name has letters, digits, '_', '.' and '-'.")
@@ -71,24 +71,24 @@ package struct BackendFile {
     let keys = ["host", "context", "command", "tls", "address", "faults"]
     for (key, value) in pairs where !keys.contains(key) { throw value.unknownKeyError(keys) }
     guard ways.count == 1 else { throw field.validationError("give one of `host`, `context` and `command`.") }
-    var node = try Self.node(name, reachedBy: ways[0].key, ways[0].value)
+    var node = try Self.parseNode(name, reachedBy: ways[0].key, ways[0].value)
     for (key, value) in pairs where !value.isNull {
       switch key {
       case "tls":
         guard case .tcp = node.engine else { throw value.validationError("only a tcp:// host speaks TLS.") }
         let named = try value.stringValue().replacing(/^~(?=\/)/, with: CurrentProcess.environment("HOME") ?? "~")
-        node.credentials = try Self.credentials(in: named.hasPrefix("/") ? named : folder + "/" + named, value)
+        node.credentials = try Self.loadTLSCredentials(in: named.hasPrefix("/") ? named : folder + "/" + named, value)
       case "address":
         node.address = IPv4Address(try value.stringValue())?.description
         if node.address == nil { throw value.validationError("write an IPv4 address, such as 192.168.1.10.") }
-      case "faults": node.faults = try Self.faults(value)
+      case "faults": node.faults = try Self.parseFaultCommands(value)
       default: break
       }
     }
     return node
   }
 
-  private static func node(_ name: String, reachedBy key: String, _ field: YAMLField) throws(YAMLFileError) -> Node {
+  private static func parseNode(_ name: String, reachedBy key: String, _ field: YAMLField) throws(YAMLFileError) -> Node {
     if key == "command" {
       let words = try field.commandArguments()
       if words.isEmpty {
@@ -106,11 +106,11 @@ package struct BackendFile {
         "'\(context?.host ?? text)' is no Docker host; write unix:///PATH, tcp://HOST:PORT or ssh://USER@HOST.")
     }
     var node = Node(name: name, engine: engine, verifiesTLS: context?.verifiesTLS ?? true)
-    if let folder = context?.tlsFolder { node.credentials = try credentials(in: folder, field) }
+    if let folder = context?.tlsFolder { node.credentials = try loadTLSCredentials(in: folder, field) }
     return node
   }
 
-  private static func credentials(in folder: String, _ field: YAMLField) throws(YAMLFileError) -> DockerCredentials {
+  private static func loadTLSCredentials(in folder: String, _ field: YAMLField) throws(YAMLFileError) -> DockerCredentials {
     var texts: [String] = []
     for path in ["ca", "cert", "key"].map({ "\(folder)/\($0).pem" }) {
       do { texts.append(Files.exists(path) ? DecodedTextFile(try Files.read(path)).text : "") } catch {
@@ -121,7 +121,7 @@ package struct BackendFile {
     return DockerCredentials(authority: texts[0], certificate: texts[1], privateKey: texts[2])
   }
 
-  private static func faults(_ field: YAMLField) throws(YAMLFileError) -> [String: FaultCommands] {
+  private static func parseFaultCommands(_ field: YAMLField) throws(YAMLFileError) -> [String: FaultCommands] {
     var faults: [String: FaultCommands] = [:]
     for (kind, value) in try field.pairs() {
       guard let known = faultKinds[kind].map({ ["node", "address"] + $0 }) else {

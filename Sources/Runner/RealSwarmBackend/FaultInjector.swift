@@ -39,30 +39,30 @@ final class FaultInjector {
   var context: RealFaultContext { RealFaultContext(backend, lastingFaults: active, draws: count) }
 
   /// Parses the arguments of `swarmlab chaos`, and injects or heals the faults.
-  func apply(_ words: [String]) throws(LabError) -> FaultOutcome {
+  func applyChaosArguments(_ words: [String]) throws(LabError) -> FaultOutcome {
     let (actions, context): ([FaultParser.TimedFault], RealFaultContext)
     context = self.context
     do { actions = try FaultParser.parse(words, in: context) } catch { throw error.labError }
     let outcome = FaultOutcome(of: actions, in: context)
-    try execute(actions)
+    try applyFaults(actions)
     return outcome
   }
 
-  func execute(_ actions: [FaultParser.TimedFault]) throws(LabError) {
+  func applyFaults(_ actions: [FaultParser.TimedFault]) throws(LabError) {
     // Look up all commands before running any, since a partial partition would be a different fault.
     var plan: [(FaultParser.TimedFault, [BackendFile.FaultCommands])] = []
     for action in actions where !active.contains(where: { $0.fault == action.fault }) {
-      plan.append((action, try commands(for: action.fault)))
+      plan.append((action, try shellCommands(for: action.fault)))
     }
     for (action, commands) in plan where !isClosed {
       if case .task(.kill, let host, let container, let name) = action.fault {
-        do { try backend.members[host.index].engine.call("POST", "/containers/\(container)/kill") } catch {
+        do { try backend.members[host.index].engine.sendJSONRequest("POST", "/containers/\(container)/kill") } catch {
           throw .refused("\(name) could not be killed: \(error.reason)")
         }
       } else if action.fault.isRemedy {
-        try undo(where: action.fault.ends)
+        try undoFaults(where: action.fault.ends)
       } else {
-        try inject(action, commands)
+        try injectFault(action, commands)
       }
       // There is no command to start an engine that something else has stopped.
       if case .restart(let host) = action.fault, !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .zero) }
@@ -70,23 +70,23 @@ final class FaultInjector {
   }
 
   /// Undoes all faults, and returns a message for each that could not be undone.
-  func close() -> [String] {
+  func undoAllFaults() -> [String] {
     isClosed = true
     backend.scheduler.wait { self.running == 0 }
     return active.reversed().compactMap { fault in
-      do { try undo { $0.id == fault.id } } catch { return "\(error)" }
+      do { try undoFaults { $0.id == fault.id } } catch { return "\(error)" }
       return nil
     }
   }
 
   /// Returns a fault's inject and undo commands, with placeholders filled in. Empty for remedies such as `heal`.
-  private func commands(for fault: Fault) throws(LabError) -> [BackendFile.FaultCommands] {
+  private func shellCommands(for fault: Fault) throws(LabError) -> [BackendFile.FaultCommands] {
     func of(_ kind: String, _ host: HostID, _ more: [String: String] = [:]) throws(LabError) -> [BackendFile
       .FaultCommands]
     {
       let member = backend.members[host.index]
       guard let commands = member.engine.settings.faults[kind] else {
-        throw backend.skip("\(backend.file.path) has no commands for the fault `\(kind)`", changesCluster: true)
+        throw backend.recordSkippedCommand("\(backend.file.path) has no commands for the fault `\(kind)`", changesCluster: true)
       }
       let values = more.merging(
         ["node": member.engine.name, "address": member.realAddress], uniquingKeysWith: { own, _ in own })
@@ -122,7 +122,7 @@ final class FaultInjector {
         fault == .block(host, other) ? "block" : "block-one-way", host,
         ["other": member.engine.name, "other-address": member.realAddress])
     case .partition(let some, let others):
-      for host in some { for other in others { all += try commands(for: .block(host, other)) } }
+      for host in some { for other in others { all += try shellCommands(for: .block(host, other)) } }
     case .blockPort(let host, let port, let transport), .rejectPort(let host, let port, let transport):
       let kind = fault == .blockPort(host, port, over: transport) ? "block-port" : "reject-port"
       for name in transport.map({ [$0.name] }) ?? ["tcp", "udp"] {
@@ -133,11 +133,11 @@ final class FaultInjector {
     return all
   }
 
-  private func inject(_ order: FaultParser.TimedFault, _ commands: [BackendFile.FaultCommands]) throws(LabError) {
+  private func injectFault(_ order: FaultParser.TimedFault, _ commands: [BackendFile.FaultCommands]) throws(LabError) {
     running += 1
     defer { running -= 1 }
-    for (index, command) in commands.enumerated() where !run(command.inject) {
-      for tried in commands[...index].reversed() { _ = run(tried.undo) }
+    for (index, command) in commands.enumerated() where !runShellCommand(command.inject) {
+      for tried in commands[...index].reversed() { _ = runShellCommand(tried.undo) }
       throw .refused("the command `\(command.inject)` of \(backend.file.path) failed")
     }
     count += 1
@@ -146,19 +146,19 @@ final class FaultInjector {
     active.append(ActiveFault(id: id, fault: order.fault, since: backend.now, until: until, selectors: order.selectors))
     undoCommands[id] = commands.reversed().map(\.undo)
     guard let until else { return }
-    backend.scheduler.start { [self, backend] in
-      if !backend.scheduler.wait(until: until, for: { self.isClosed }) { try? undo { $0.id == id } }
+    backend.scheduler.startTask { [self, backend] in
+      if !backend.scheduler.wait(until: until, for: { self.isClosed }) { try? undoFaults { $0.id == id } }
     }
   }
 
   /// Undoes the matching faults, newest first. A fault whose undo command fails stays active.
-  private func undo(where isMeant: (ActiveFault) -> Bool) throws(LabError) {
+  private func undoFaults(where isMeant: (ActiveFault) -> Bool) throws(LabError) {
     running += 1
     defer { running -= 1 }
     let wereStopped = stoppedHosts
     while let index = active.lastIndex(where: isMeant) {
       let fault = active.remove(at: index)
-      guard let failed = undoCommands[fault.id]?.filter({ !run($0) }).first else { continue }
+      guard let failed = undoCommands[fault.id]?.filter({ !runShellCommand($0) }).first else { continue }
       active.append(fault)
       throw .refused(
         "the fault \(FaultParser.commandText(for: fault.fault, in: context)): its command `\(failed)` failed")
@@ -176,8 +176,8 @@ final class FaultInjector {
     }
   }
 
-  private func run(_ line: String) -> Bool {
-    backend.scheduler.offload { [folder = backend.file.folder] in
+  private func runShellCommand(_ line: String) -> Bool {
+    backend.scheduler.runBlockingCall { [folder = backend.file.folder] in
       ChildProcess.runShell(line, in: folder, limit: .seconds(120))
     }
   }

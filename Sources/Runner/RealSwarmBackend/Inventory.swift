@@ -3,7 +3,7 @@ import EngineTransport
 import EngineTypes
 
 /// A snapshot of an engine's objects, including those of its swarm if it is a manager.
-struct Inventory {
+struct EngineObjectInventory {
   /// The object types, named as in API paths, and listed in an order in which they can be removed.
   enum Kind: String, CaseIterable {
     case services, containers, secrets, configs, networks, volumes, images, nodes
@@ -22,7 +22,7 @@ struct Inventory {
   init(of engine: RemoteEngine) throws(EngineUnreachableError) {
     for kind in engine.wasManager ? Kind.allCases : [.containers, .networks, .volumes, .images] {
       let listing = kind == .containers || kind == .images ? "/json?all=1" : ""
-      let answer = try engine.call("GET", "/\(kind)\(listing)")
+      let answer = try engine.sendJSONRequest("GET", "/\(kind)\(listing)")
       entries[kind] = (answer.array ?? answer["Volumes"].array ?? []).map { json in
         let names = [json["Name"], json["Spec"]["Name"], json["Description"]["Hostname"]].compactMap(\.string)
         return Entry(

@@ -4,15 +4,15 @@ import SimBase
 
 /// Translates between the host names and addresses of a lab file and those of real engines, so that the file runs
 /// unchanged. What containers print is not translated.
-struct NameMap {
+struct HostNameTranslator {
   var hostnames: [String: String] = [:]
   var addresses: [String: String] = [:]
 
-  var inverse: NameMap {
+  var inverse: HostNameTranslator {
     func inverted(_ map: [String: String]) -> [String: String] {
       Dictionary(map.map { ($1, $0) }, uniquingKeysWith: min)
     }
-    return NameMap(hostnames: inverted(hostnames), addresses: inverted(addresses))
+    return HostNameTranslator(hostnames: inverted(hostnames), addresses: inverted(addresses))
   }
 
   func translate(_ request: EngineRequest) -> EngineRequest {
@@ -45,9 +45,9 @@ struct NameMap {
 }
 
 /// An Engine API exchange that translates real host names and addresses in the JSON response, line by line.
-final class TranslatedExchange: EngineHTTPExchange {
+final class NameTranslatingExchange: EngineHTTPExchange {
   private let inner: any EngineHTTPExchange
-  private let map: NameMap
+  private let map: HostNameTranslator
   /// Whether the request continues after its client closes it, so that cleanup can learn what it created.
   private let outlivesClient: Bool
   private var partial: [UInt8] = []
@@ -55,7 +55,7 @@ final class TranslatedExchange: EngineHTTPExchange {
   /// The most recent JSON line of the response.
   private(set) var answer: JSON = .null
 
-  init(_ inner: any EngineHTTPExchange, by map: NameMap, outlivesClient: Bool) {
+  init(_ inner: any EngineHTTPExchange, by map: HostNameTranslator, outlivesClient: Bool) {
     self.inner = inner
     self.map = map
     self.outlivesClient = outlivesClient
@@ -65,18 +65,18 @@ final class TranslatedExchange: EngineHTTPExchange {
   var isCongested: Bool { inner.isCongested }
 
   var hasBytes: Bool {
-    if ready.isEmpty { _ = fill() }
+    if ready.isEmpty { _ = translateReceivedLines() }
     return !ready.isEmpty
   }
 
-  var end: Result<Void, EngineUnreachableError>? { inner.end == nil ? nil : fill() }
+  var end: Result<Void, EngineUnreachableError>? { inner.end == nil ? nil : translateReceivedLines() }
 
   func takeBytes() -> [UInt8] { hasBytes ? exchange(&ready, with: []) : [] }
   func write(_ bytes: [UInt8]) { inner.write(bytes) }
   func closeWriting() { inner.closeWriting() }
   func close() { if !outlivesClient { inner.close() } }
 
-  private func fill() -> Result<Void, EngineUnreachableError>? {
+  private func translateReceivedLines() -> Result<Void, EngineUnreachableError>? {
     let end = inner.end
     let bytes = inner.takeBytes()
     guard inner.head?.header("Content-Type")?.hasPrefix("application/json") == true else {

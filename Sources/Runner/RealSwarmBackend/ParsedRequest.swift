@@ -23,29 +23,29 @@ struct ParsedRequest {
   }
 
   var isReadOnly: Bool { method == "GET" || method == "HEAD" }
-  var kind: Inventory.Kind? { path.first.flatMap(Inventory.Kind.init) }
+  var kind: EngineObjectInventory.Kind? { path.first.flatMap(EngineObjectInventory.Kind.init) }
   /// The last path component, such as `create`, `update` or `prune`. Empty for a DELETE request.
   var action: String { method == "DELETE" ? "" : path.last ?? "" }
   /// The object's name or ID in the path. An image name may contain slashes.
   var reference: String { path.dropFirst().dropLast(method == "DELETE" ? 0 : 1).joined(separator: "/") }
 
   /// Returns the body's values for a lowercase key, at any depth. Keys match case-insensitively, as in the engine.
-  func values(of key: String) -> [JSON] { Self.values(of: key, in: body ?? .null) }
+  func bodyValues(of key: String) -> [JSON] { Self.collectValues(of: key, in: body ?? .null) }
 
-  private static func values(of key: String, in json: JSON) -> [JSON] {
-    (json.array ?? []).flatMap { values(of: key, in: $0) }
+  private static func collectValues(of key: String, in json: JSON) -> [JSON] {
+    (json.array ?? []).flatMap { collectValues(of: key, in: $0) }
       + (json.fields ?? []).flatMap { field -> [JSON] in
         // Go's case folding also treats the long s (ſ) as an s.
         let name = field.key.uppercased().lowercased()
         if name == key { return [field.value] }
-        return name == "labels" ? [] : values(of: key, in: field.value)
+        return name == "labels" ? [] : collectValues(of: key, in: field.value)
       }
   }
 
   /// The sources of the request's mounts: both host paths and volume names.
   var mountSources: [String] {
-    values(of: "source").compactMap(\.string)
-      + values(of: "binds").flatMap(\.strings).map { String($0.prefix { $0 != ":" }) }
+    bodyValues(of: "source").compactMap(\.string)
+      + bodyValues(of: "binds").flatMap(\.strings).map { String($0.prefix { $0 != ":" }) }
   }
 
   /// The image tags that the request creates.
@@ -59,19 +59,19 @@ struct ParsedRequest {
 
   /// A description of the access to the engine's host that the request would grant; nil if it grants none.
   var hostAccess: String? {
-    if path.first == "plugins" || values(of: "pluginspec").contains(where: { !$0.isNull }) { return "a plugin" }
+    if path.first == "plugins" || bodyValues(of: "pluginspec").contains(where: { !$0.isNull }) { return "a plugin" }
     if let path = mountSources.first(where: { $0.contains("/") }) { return "a bind mount of \(path)" }
-    if values(of: "device").contains(where: { $0.string != "tmpfs" }) { return "a volume on a device" }
+    if bodyValues(of: "device").contains(where: { $0.string != "tmpfs" }) { return "a volume on a device" }
     for key in ["pidmode", "ipcmode", "usernsmode"]
-    where values(of: key).contains(where: { ![nil, "", "private"].contains($0.string) }) {
+    where bodyValues(of: key).contains(where: { ![nil, "", "private"].contains($0.string) }) {
       return "a shared namespace"
     }
     let privileges = [
       "privileged", "capadd", "capabilityadd", "devices", "devicecgrouprules", "securityopt", "volumesfrom",
     ]
-    if privileges.flatMap(values).contains(where: { $0.bool == true || $0.array?.isEmpty == false })
-      || ["maskedpaths", "readonlypaths"].flatMap(values).contains(where: { !$0.isNull })
-      || values(of: "mode").contains(where: { ["unconfined", "custom", "disabled"].contains($0.string) })
+    if privileges.flatMap(bodyValues).contains(where: { $0.bool == true || $0.array?.isEmpty == false })
+      || ["maskedpaths", "readonlypaths"].flatMap(bodyValues).contains(where: { !$0.isNull })
+      || bodyValues(of: "mode").contains(where: { ["unconfined", "custom", "disabled"].contains($0.string) })
     {
       return "a container with privileges"
     }

@@ -9,7 +9,7 @@ import World
 final class RealFaultContext: FaultContext {
   let activeFaults: [ActiveFault]
   let targetRNG: SeededRNG
-  private let members: [RealSwarmBackend.Member]
+  private let members: [RealSwarmBackend.NodeAssignment]
   private let stopped: [HostID]
 
   init(_ backend: RealSwarmBackend, lastingFaults: [ActiveFault], draws: UInt32) {
@@ -25,7 +25,7 @@ final class RealFaultContext: FaultContext {
   private lazy var view: (manager: RemoteEngine, nodes: [JSON])? = machines.lazy.compactMap { [self] host in
     let engine = members[host.index].engine
     guard swarms[host.index]["ControlAvailable"].bool == true else { return nil }
-    return (try? engine.call("GET", "/nodes", limit: .seconds(5)))?.array.map { (engine, $0) }
+    return (try? engine.sendJSONRequest("GET", "/nodes", limit: .seconds(5)))?.array.map { (engine, $0) }
   }.first
 
   var machines: [HostID] { members.indices.map { HostID($0) } }
@@ -36,12 +36,12 @@ final class RealFaultContext: FaultContext {
   func isUp(_ host: HostID) -> Bool { !activeFaults.contains { $0.fault.downedHost == host } }
 
   func labels(of host: HostID) -> [String] {
-    let labels = node(of: host).map { [$0["Spec"]["Labels"], $0["Description"]["Engine"]["Labels"]] } ?? []
+    let labels = swarmNodeJSON(of: host).map { [$0["Spec"]["Labels"], $0["Description"]["Engine"]["Labels"]] } ?? []
     return labels.flatMap { $0.fields ?? [] }.map { "\($0.key)=\($0.value.string ?? "")" }
   }
 
   func role(of host: HostID) -> SwarmRole? {
-    guard let node = node(of: host) else {
+    guard let node = swarmNodeJSON(of: host) else {
       if swarms[host.index]["LocalNodeState"].string != "active" { return nil }
       return swarms[host.index]["ControlAvailable"].bool == true ? .follower : .worker
     }
@@ -50,15 +50,15 @@ final class RealFaultContext: FaultContext {
   }
 
   func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [TaskTarget]? {
-    guard let manager = view?.manager, let services = try? manager.call("GET", "/services"),
-      let tasks = try? manager.call("GET", "/tasks")
+    guard let manager = view?.manager, let services = try? manager.sendJSONRequest("GET", "/services"),
+      let tasks = try? manager.sendJSONRequest("GET", "/tasks")
     else {
       throw FaultParser.ParseError(reason: "nobody leads the swarm, so that nobody knows where \(name) runs")
     }
     guard let service = services.array?.first(where: { $0["Spec"]["Name"].string == name }) else { return nil }
     return (tasks.array ?? []).compactMap { task -> TaskTarget? in
       guard task["ServiceID"] == service["ID"], task["Status"]["State"] == "running", task["DesiredState"] == "running",
-        let host = machines.first(where: { node(of: $0)?["ID"] == task["NodeID"] })
+        let host = machines.first(where: { swarmNodeJSON(of: $0)?["ID"] == task["NodeID"] })
       else { return nil }
       // The task does not say whether its image has a health check, so that is left to the backend file's command.
       return TaskTarget(
@@ -68,7 +68,7 @@ final class RealFaultContext: FaultContext {
     }
   }
 
-  private func node(of host: HostID) -> JSON? {
+  private func swarmNodeJSON(of host: HostID) -> JSON? {
     let id = swarms[host.index]["NodeID"]
     return view?.nodes.last {
       id.isNull ? $0["Description"]["Hostname"] == members[host.index].engine.firstInfo["Name"] : $0["ID"] == id

@@ -24,7 +24,7 @@ extension RealSwarmBackend {
         let engine = try RemoteEngine(settings, scheduler)
         try engine.connect()
         let real = settings.address ?? IPv4Address(engine.firstInfo["Swarm"]["NodeAddr"].string ?? "")?.description
-        members.append(Member(name: name, labAddress: address, engine: engine, realAddress: real ?? ""))
+        members.append(NodeAssignment(name: name, labAddress: address, engine: engine, realAddress: real ?? ""))
       } catch {
         throw .refused(
           "\(file.path): the engine of \(settings.name) cannot be reached: \(error.reason). Start it, or correct its line."
@@ -43,14 +43,14 @@ extension RealSwarmBackend {
       throw .refused("\(file.path): cannot list what is there: \(error.reason)")
     }
     if hasDaemonFlags {
-      _ = skip("`dockerd:` of the lab's head does not apply to real engines", changesCluster: true)
+      _ = recordSkippedCommand("`dockerd:` of the lab's head does not apply to real engines", changesCluster: true)
     }
   }
 
   /// A reason to ask the user before running a lab, such as existing services or other nodes; nil if there is none.
   package var confirmationReason: String? {
-    let services = ledger?.swarmObjects(.services).flatMap(\.names).sorted() ?? []
-    let strangers = ledger?.swarmObjects(.nodes).filter { ledger?.isNamed($0) == false }.compactMap(\.names.last) ?? []
+    let services = ledger?.preexistingSwarmObjects(.services).flatMap(\.names).sorted() ?? []
+    let strangers = ledger?.preexistingSwarmObjects(.nodes).filter { ledger?.isListedInBackendFile($0) == false }.compactMap(\.names.last) ?? []
     func list(_ names: [String]) -> String { names.prefix(5).joined(separator: ", ") + (names.count > 5 ? ", …" : "") }
     if !services.isEmpty { return "the swarm of \(file.path) already has services: \(list(services))" }
     if !strangers.isEmpty {
@@ -63,27 +63,27 @@ extension RealSwarmBackend {
   }
 
   /// Finds the engines' addresses, and forms the swarm if the lab begins with one. `close` must follow, also after an error.
-  package func prepare(managers: Int) throws(LabError) {
+  package func prepareSwarm(managers: Int) throws(LabError) {
     for index in members.indices where members[index].realAddress.isEmpty && !members[index].engine.wasInSwarm {
       if let failure { throw failure }
       let engine = members[index].engine
       ledger?.joined.insert(engine.name)
-      do { members[index].realAddress = IPv4Address(try engine.findAddress() ?? "")?.description ?? "" } catch {
+      do { members[index].realAddress = IPv4Address(try engine.discoverAdvertiseAddress() ?? "")?.description ?? "" } catch {
         throw .refused("\(file.path): give \(engine.name) an `address`, as it cannot tell its own: \(error.reason)")
       }
     }
     if managers == 0 { return }
-    if members.contains(where: \.engine.wasInSwarm) { return try checkSwarm(managers: managers) }
+    if members.contains(where: \.engine.wasInSwarm) { return try validateExistingSwarm(managers: managers) }
     ledger?.joined.formUnion(members.map(\.engine.name))
-    var client = FormingRequests(backend: self)
+    var client = RealSwarmSetupClient(backend: self)
     do { try SwarmSetup(members.map { ($0.name, $0.realAddress) }, managers: managers).run(through: &client) } catch {
       throw failure ?? .refused("the lab's swarm could not be formed: \(error.reason)")
     }
   }
 
   /// Verifies that a pre-existing swarm has the nodes and roles that the lab asks for.
-  private func checkSwarm(managers: Int) throws(LabError) {
-    let known = (try? members[0].engine.call("GET", "/nodes"))?.array?.map { $0["ID"] } ?? []
+  private func validateExistingSwarm(managers: Int) throws(LabError) {
+    let known = (try? members[0].engine.sendJSONRequest("GET", "/nodes"))?.array?.map { $0["ID"] } ?? []
     for (index, member) in members.enumerated() {
       if member.engine.wasManager == (index < managers), known.contains(member.engine.firstInfo["Swarm"]["NodeID"]) {
         continue
@@ -95,7 +95,7 @@ extension RealSwarmBackend {
   }
 }
 
-private struct FormingRequests: SwarmSetupClient {
+private struct RealSwarmSetupClient: SwarmSetupClient {
   let backend: RealSwarmBackend
 
   func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? {

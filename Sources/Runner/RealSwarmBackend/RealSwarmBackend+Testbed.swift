@@ -5,33 +5,33 @@ import SimBase
 import SimKernel
 import World
 
-extension RealSwarmBackend: Testbed {
+extension RealSwarmBackend: ExperimentBackend {
   package var faultContext: any FaultContext { faults.context }
   package var samplingInterval: Duration { .milliseconds(500) }
   package var haveFaultsHadEffect: Bool { true }
   package var unmodelled: [String] { [] }
 
-  package func causes(of service: String) -> [String] { [] }
+  package func missingReplicaCauses(of service: String) -> [String] { [] }
 
-  package func inject(_ order: FaultParser.TimedFault) throws(LabError) { try faults.execute([order]) }
+  package func injectFault(_ order: FaultParser.TimedFault) throws(LabError) { try faults.applyFaults([order]) }
 
-  package func checkpoint() -> (() -> Void)? { nil }
+  package func makeRestorePoint() -> (() -> Void)? { nil }
 
-  package func startProbe(_ probe: Probe, at entry: HostID) -> any RunningProbe {
+  package func startProbe(_ probe: AvailabilityProbe, at entry: HostID) -> any RunningProbe {
     SocketProbe(probe, address: members[entry.index].realAddress)
   }
 
   /// Counts replicas by listing each engine's containers. It cannot detect tasks that are not listening yet.
-  package func census(of services: [String], from observer: HostID) -> Census {
+  package func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts {
     func ask(_ host: HostID, _ path: String) -> [JSON]? {
-      (try? members[host.index].engine.call("GET", path, limit: .seconds(2)))?.array
+      (try? members[host.index].engine.sendJSONRequest("GET", path, limit: .seconds(2)))?.array
     }
     let reachable = members.indices.map { HostID($0) }.filter { host in
       !faults.stoppedHosts.contains(host)
         && (host == observer
           || !faults.active.contains { $0.fault == .cut(host) || $0.fault.separates(host, observer) })
     }
-    var census = Census(services: services.count)
+    var census = ReplicaCounts(services: services.count)
     for container in reachable.flatMap({ ask($0, "/containers/json") ?? [] }) where container["State"] == "running" {
       guard let index = services.firstIndex(of: container["Labels"]["com.docker.swarm.service.name"].string ?? "")
       else { continue }

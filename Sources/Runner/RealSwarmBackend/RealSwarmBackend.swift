@@ -9,7 +9,7 @@ import World
 /// The backend for real Docker engines, in real time. It uses only their API, and restores them afterwards.
 package final class RealSwarmBackend: ClusterBackend {
   /// A node of the lab, and the real engine that is assigned to it.
-  struct Member {
+  struct NodeAssignment {
     let name: String
     let labAddress: String
     let engine: RemoteEngine
@@ -21,7 +21,7 @@ package final class RealSwarmBackend: ClusterBackend {
   package var summary: RunSummary
   /// A message for each change that `close` could not undo.
   package private(set) var leftovers: [String] = []
-  var members: [Member] = []
+  var members: [NodeAssignment] = []
   var ledger: ResourceTracker?
   private(set) lazy var faults: FaultInjector = FaultInjector(self)
   private let start: Int64 = WallClock.system.monotonic()
@@ -47,20 +47,20 @@ package final class RealSwarmBackend: ClusterBackend {
   }
 
   package func close() {
-    leftovers += faults.close()
+    leftovers += faults.undoAllFaults()
     leftovers += ledger.take()?.cleanUp(on: scheduler) ?? []
   }
 
   /// Records that the current command is unsupported on real engines, and returns the error to throw.
-  func skip(_ reason: String, changesCluster: Bool) -> LabError {
-    summary.skips.append(RunSummary.Skip(reason, changesCluster: changesCluster))
+  func recordSkippedCommand(_ reason: String, changesCluster: Bool) -> LabError {
+    summary.skips.append(RunSummary.SkippedCommand(reason, changesCluster: changesCluster))
     return .undecided("skipped: " + reason)
   }
 
   // MARK: Requests
 
-  private var names: NameMap {
-    var map = NameMap()
+  private var names: HostNameTranslator {
+    var map = HostNameTranslator()
     for member in members {
       map.hostnames[member.name] = member.engine.firstInfo["Name"].string
       if !member.realAddress.isEmpty { map.addresses[member.labAddress] = member.realAddress }
@@ -72,7 +72,7 @@ package final class RealSwarmBackend: ClusterBackend {
     -> any EngineHTTPExchange
   {
     func refusal(_ reason: String) -> EngineUnreachableError {
-      EngineUnreachableError(reason: "\(skip(reason, changesCluster: true))")
+      EngineUnreachableError(reason: "\(recordSkippedCommand(reason, changesCluster: true))")
     }
     guard let ledger, place != .laptop, let engine = members.first(where: { $0.name == place.name })?.engine else {
       throw refusal(
@@ -83,7 +83,7 @@ package final class RealSwarmBackend: ClusterBackend {
     if let objection = ledger.rejectionReason(to: call, at: engine) { throw refusal(objection) }
     if call.path == ["swarm", "join"], let fields = call.body?.fields {
       var peers: [JSON] = []
-      for peer in call.values(of: "remoteaddrs").flatMap(\.strings) {
+      for peer in call.bodyValues(of: "remoteaddrs").flatMap(\.strings) {
         let host = String(peer.prefix { $0 != ":" })
         guard let member = members.first(where: { host == $0.realAddress || host == $0.name }) else {
           throw refusal("\(host) is none of the nodes that the backend file names")
@@ -92,30 +92,30 @@ package final class RealSwarmBackend: ClusterBackend {
       }
       request.body = Array(JSON.object(fields + [JSON.Field("RemoteAddrs", .array(peers))]).text.utf8)
     }
-    let exchange = TranslatedExchange(
-      try engine.open(request), by: names.inverse, outlivesClient: ResourceTracker.isTracked(call))
-    ledger.record(call, at: engine, exchange)
+    let exchange = NameTranslatingExchange(
+      try engine.open(request), by: names.inverse, outlivesClient: ResourceTracker.needsResponseForCleanup(call))
+    ledger.recordRequest(call, at: engine, exchange)
     return exchange
   }
 
   package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply {
     switch command {
-    case .fault(let words): return .fault(try faults.apply(words))
+    case .fault(let words): return .fault(try faults.applyChaosArguments(words))
     case .listFaults: return .faultTable([FaultParser.listingHeader] + faults.listing)
     case .tool(let words, _):
-      throw skip("`\(words.first ?? "")` runs only in the simulated network", changesCluster: false)
-    case .experiment: throw skip("`experiment` takes real engines by its own --backend", changesCluster: false)
-    case .storm: throw skip("`chaos storm` runs only on simulated swarms", changesCluster: false)
-    case .explain: throw skip("`explain` needs a copy of the cluster, which only a lab has", changesCluster: false)
-    case .clock(.rewind): throw skip("a real swarm cannot go back", changesCluster: true)
+      throw recordSkippedCommand("`\(words.first ?? "")` runs only in the simulated network", changesCluster: false)
+    case .experiment: throw recordSkippedCommand("`experiment` takes real engines by its own --backend", changesCluster: false)
+    case .storm: throw recordSkippedCommand("`chaos storm` runs only on simulated swarms", changesCluster: false)
+    case .explain: throw recordSkippedCommand("`explain` needs a copy of the cluster, which only a lab has", changesCluster: false)
+    case .clock(.rewind): throw recordSkippedCommand("a real swarm cannot go back", changesCluster: true)
     case .wait(let duration), .clock(.advance(let duration)):
       if duration > Self.longestWait {
-        throw skip("a real swarm is waited for 15 minutes at most", changesCluster: true)
+        throw recordSkippedCommand("a real swarm is waited for 15 minutes at most", changesCluster: true)
       }
       program.sleep(duration)
     case .clock(.status), .clock(.resume): break
     case .clock(.pause), .clock(.speed), .clock(.step):
-      throw skip("a real swarm's clock cannot be set", changesCluster: false)
+      throw recordSkippedCommand("a real swarm's clock cannot be set", changesCluster: false)
     }
     return .clock(ClockStatus(now: now.description, date: date.rfc3339))
   }

@@ -25,8 +25,8 @@ final class RemoteEngine {
   var wasManager: Bool { firstInfo["Swarm"]["ControlAvailable"].bool == true }
 
   func connect() throws(EngineUnreachableError) {
-    apiVersion = try call("GET", "/version")["ApiVersion"].string.flatMap { APIVersion($0) }
-    firstInfo = try call("GET", "/info")
+    apiVersion = try sendJSONRequest("GET", "/version")["ApiVersion"].string.flatMap { APIVersion($0) }
+    firstInfo = try sendJSONRequest("GET", "/info")
     if firstInfo["Swarm"].isNull { throw EngineUnreachableError(reason: "what answers there is no Docker engine") }
   }
 
@@ -58,7 +58,7 @@ final class RemoteEngine {
 
   /// Sends a JSON request, and returns the JSON response. Returns `null` for status 404, and throws for other errors.
   @discardableResult
-  func call(_ method: String, _ path: String, _ body: JSON? = nil, limit: Duration = .seconds(30))
+  func sendJSONRequest(_ method: String, _ path: String, _ body: JSON? = nil, limit: Duration = .seconds(30))
     throws(EngineUnreachableError) -> JSON
   {
     let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
@@ -72,12 +72,12 @@ final class RemoteEngine {
   }
 
   /// The `Swarm` section of the engine's current `/info`; `null` if it does not respond within five seconds.
-  var swarm: JSON { (try? call("GET", "/info", limit: .seconds(5)))?["Swarm"] ?? .null }
+  var swarm: JSON { (try? sendJSONRequest("GET", "/info", limit: .seconds(5)))?["Swarm"] ?? .null }
 
   /// Returns the address that the engine would advertise. The API reports that address only in a swarm, so this
   /// creates a temporary swarm.
-  func findAddress() throws(EngineUnreachableError) -> String? {
-    try call("POST", "/swarm/init", ["ListenAddr": "0.0.0.0:2377"])
+  func discoverAdvertiseAddress() throws(EngineUnreachableError) -> String? {
+    try sendJSONRequest("POST", "/swarm/init", ["ListenAddr": "0.0.0.0:2377"])
     let address = swarm["NodeAddr"].string
     try leaveSwarm()
     return address
@@ -86,10 +86,10 @@ final class RemoteEngine {
   /// Leaves the swarm, after waiting for the ingress network: an engine that leaves earlier keeps it until a restart.
   func leaveSwarm() throws(EngineUnreachableError) {
     for _ in 0..<30 {
-      let isSetUp = try !call("GET", "/networks/docker_gwbridge")["Containers"]["ingress-sbox"].isNull
+      let isSetUp = try !sendJSONRequest("GET", "/networks/docker_gwbridge")["Containers"]["ingress-sbox"].isNull
       scheduler.wait(atMost: .milliseconds(200))
       if isSetUp { break }
     }
-    try call("POST", "/swarm/leave?force=true")
+    try sendJSONRequest("POST", "/swarm/leave?force=true")
   }
 }

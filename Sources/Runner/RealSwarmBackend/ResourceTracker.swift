@@ -5,20 +5,20 @@ import SimBase
 
 /// Tracks the objects on real engines. It protects pre-existing objects, and removes those that a run adds.
 final class ResourceTracker {
-  private struct Creation {
+  private struct CreatedObject {
     let engine: RemoteEngine
-    let kind: Inventory.Kind
+    let kind: EngineObjectInventory.Kind
     /// The object's name; nil if it comes from the response.
     var name: String?
-    var exchange: TranslatedExchange?
+    var exchange: NameTranslatingExchange?
   }
 
   private let engines: [RemoteEngine]
   private let allowsHostAccess: Bool
-  private var before: [String: Inventory] = [:]
-  private var creations: [Creation] = []
+  private var before: [String: EngineObjectInventory] = [:]
+  private var creations: [CreatedObject] = []
   /// The requests that may still put a node into a swarm.
-  private var joins: [TranslatedExchange] = []
+  private var joins: [NameTranslatingExchange] = []
   /// The node IDs that engines had in a pre-existing swarm that they have left, by engine name.
   private var departed: [String: String] = [:]
   private var updatedNodes: Set<String> = []
@@ -29,25 +29,25 @@ final class ResourceTracker {
     self.engines = engines
     self.allowsHostAccess = allowsHostAccess
     for engine in engines {
-      do { before[engine.name] = try Inventory(of: engine) } catch {
+      do { before[engine.name] = try EngineObjectInventory(of: engine) } catch {
         throw EngineUnreachableError(reason: "\(engine.name): \(error.reason)")
       }
     }
   }
 
   /// Returns the objects that existed in the engines' swarms before the run.
-  func swarmObjects(_ kind: Inventory.Kind) -> [Inventory.Entry] {
+  func preexistingSwarmObjects(_ kind: EngineObjectInventory.Kind) -> [EngineObjectInventory.Entry] {
     let all = engines.filter(\.wasManager).flatMap { before[$0.name]?[kind] ?? [] }
     return SortedMap(all.map { ($0.id, $0) }).values
   }
 
   /// Returns whether a node of a pre-existing swarm is one of the backend file's engines.
-  func isNamed(_ node: Inventory.Entry) -> Bool {
+  func isListedInBackendFile(_ node: EngineObjectInventory.Entry) -> Bool {
     engines.contains { $0.firstInfo["Swarm"]["NodeID"].string == node.id }
   }
 
   /// Finds a pre-existing object by name or ID, on the engine itself or in a swarm that it may have joined since.
-  private func find(_ kind: Inventory.Kind, _ reference: String, at engine: RemoteEngine) -> Inventory.Entry? {
+  private func findPreexistingObject(_ kind: EngineObjectInventory.Kind, _ reference: String, at engine: RemoteEngine) -> EngineObjectInventory.Entry? {
     let others = [.containers, .volumes, .images].contains(kind) ? [] : engines.filter(\.wasManager)
     return before[engine.name]?.find(kind, reference)
       ?? others.compactMap { before[$0.name]?.find(kind, reference) }.first { $0.json["Scope"] != "local" }
@@ -66,11 +66,11 @@ final class ResourceTracker {
     if call.path.first == "swarm" {
       // A plain init or join is refused by the engine itself.
       let isHarmless =
-        call.action == "join" || call.action == "init" && !call.values(of: "forcenewcluster").contains(true)
+        call.action == "join" || call.action == "init" && !call.bodyValues(of: "forcenewcluster").contains(true)
       let isTheirs = engine.wasInSwarm || call.action != "leave" && engines.contains(where: \.wasInSwarm)
       return isTheirs && !isHarmless ? "the swarm was there before the run" : nil
     }
-    for tag in call.newTags where find(.images, tag, at: engine) != nil {
+    for tag in call.newTags where findPreexistingObject(.images, tag, at: engine) != nil {
       return "image \(tag) was there before the run"
     }
     guard let kind = call.kind else {
@@ -82,54 +82,54 @@ final class ResourceTracker {
       return isEmpty == true ? nil : "\(engine.name) has \(kind) from before the run"
     }
     let isOnlyUse = kind == .images && call.method != "DELETE" || kind == .networks && call.action == "connect"
-    guard !isOnlyUse, let entry = find(kind, call.reference, at: engine) else { return nil }
+    guard !isOnlyUse, let entry = findPreexistingObject(kind, call.reference, at: engine) else { return nil }
     if kind == .nodes, call.action == "update" {
-      return isNamed(entry) ? nil : "the backend file does not name this node"
+      return isListedInBackendFile(entry) ? nil : "the backend file does not name this node"
     }
     return "\(kind.noun) \(entry.names.first ?? call.reference) was there before the run"
   }
 
   /// Returns whether cleanup needs the request's outcome, because it creates an object or changes swarm membership.
-  static func isTracked(_ call: ParsedRequest) -> Bool {
+  static func needsResponseForCleanup(_ call: ParsedRequest) -> Bool {
     call.method == "POST"
       && (call.action == "create" && call.kind != .images || call.path.first == "swarm" && call.action != "leave")
   }
 
-  func record(_ call: ParsedRequest, at engine: RemoteEngine, _ exchange: TranslatedExchange) {
+  func recordRequest(_ call: ParsedRequest, at engine: RemoteEngine, _ exchange: NameTranslatingExchange) {
     if call.isReadOnly { return }
-    creations += call.newTags.map { Creation(engine: engine, kind: .images, name: $0) }
+    creations += call.newTags.map { CreatedObject(engine: engine, kind: .images, name: $0) }
     // A service creates its volumes on every node that runs one of its tasks.
     for holder in call.kind == .services ? engines : [engine] {
       for name in call.mountSources where !name.isEmpty && !name.contains("/") {
-        creations.append(Creation(engine: holder, kind: .volumes, name: name))
+        creations.append(CreatedObject(engine: holder, kind: .volumes, name: name))
       }
     }
-    if call.kind == .nodes, let node = find(.nodes, call.reference, at: engine) { updatedNodes.insert(node.id) }
-    guard Self.isTracked(call) else { return }
-    if let kind = call.kind { return creations.append(Creation(engine: engine, kind: kind, exchange: exchange)) }
+    if call.kind == .nodes, let node = findPreexistingObject(.nodes, call.reference, at: engine) { updatedNodes.insert(node.id) }
+    guard Self.needsResponseForCleanup(call) else { return }
+    if let kind = call.kind { return creations.append(CreatedObject(engine: engine, kind: kind, exchange: exchange)) }
     joined.insert(engine.name)
     joins.append(exchange)
   }
 
   // MARK: After the run
 
-  private typealias Step = (what: String, run: () throws(EngineUnreachableError) -> Void)
+  private typealias CleanupStep = (what: String, run: () throws(EngineUnreachableError) -> Void)
 
   /// Removes what the run has added, and returns a message for everything that could not be removed.
   func cleanUp(on scheduler: CooperativeScheduler) -> [String] {
     scheduler.wait(atMost: .seconds(25)) { [self] in
       (creations.compactMap(\.exchange) + joins).allSatisfy { $0.end != nil }
     }
-    var steps = removals(of: [.containers, .services])
-    for node in swarmObjects(.nodes) where updatedNodes.contains(node.id) {
+    var steps = removalSteps(of: [.containers, .services])
+    for node in preexistingSwarmObjects(.nodes) where updatedNodes.contains(node.id) {
       let what = "the changes to node \(node.names.last ?? node.id)"
-      steps.append((what, { () throws(EngineUnreachableError) in try self.update(node.id) { _ in node.json["Spec"] } }))
+      steps.append((what, { () throws(EngineUnreachableError) in try self.updateNodeSpec(node.id) { _ in node.json["Spec"] } }))
     }
     for engine in engines.reversed() where !engine.wasInSwarm && joined.contains(engine.name) {
-      steps.append(("\(engine.name) in a swarm", { () throws(EngineUnreachableError) in try self.leave(engine) }))
-      creations.append(Creation(engine: engine, kind: .networks, name: "docker_gwbridge"))
+      steps.append(("\(engine.name) in a swarm", { () throws(EngineUnreachableError) in try self.removeFromSwarm(engine) }))
+      creations.append(CreatedObject(engine: engine, kind: .networks, name: "docker_gwbridge"))
     }
-    var left = Self.complete(steps, on: scheduler)
+    var left = Self.runStepsWithRetry(steps, on: scheduler)
     // Until its agent learns that a service is gone, a task may still create a container and its volumes.
     let services = creations.filter { $0.kind == .services }.compactMap { $0.exchange?.answer["ID"].string }
     if !services.isEmpty { scheduler.wait(atMost: .seconds(1)) }
@@ -139,12 +139,12 @@ final class ResourceTracker {
         { () throws(EngineUnreachableError) in try Self.requireNoTasks(of: services, on: engine) }
       )
     }
-    left += Self.complete(steps, on: scheduler)
-    return left + Self.complete(removals(of: [.secrets, .configs, .networks, .volumes, .images]), on: scheduler)
+    left += Self.runStepsWithRetry(steps, on: scheduler)
+    return left + Self.runStepsWithRetry(removalSteps(of: [.secrets, .configs, .networks, .volumes, .images]), on: scheduler)
   }
 
   /// Retries the steps for up to 30 seconds, until they succeed. Returns a message for each that did not.
-  private static func complete(_ steps: [Step], on scheduler: CooperativeScheduler) -> [String] {
+  private static func runStepsWithRetry(_ steps: [CleanupStep], on scheduler: CooperativeScheduler) -> [String] {
     var steps = steps
     var left = [String]()
     let deadline = ContinuousClock.now + .seconds(30)
@@ -162,23 +162,23 @@ final class ResourceTracker {
     return left
   }
 
-  private func removals(of kinds: [Inventory.Kind]) -> [Step] {
-    kinds.flatMap { kind in creations.reversed().filter { $0.kind == kind } }.compactMap { creation -> Step? in
+  private func removalSteps(of kinds: [EngineObjectInventory.Kind]) -> [CleanupStep] {
+    kinds.flatMap { kind in creations.reversed().filter { $0.kind == kind } }.compactMap { creation -> CleanupStep? in
       let engine = creation.engine
       let kind = creation.kind
       let answer = creation.exchange?.answer ?? .null
       guard let name = creation.name ?? answer.field("ID").string ?? answer["Name"].string,
-        find(kind, name, at: engine) == nil
+        findPreexistingObject(kind, name, at: engine) == nil
       else { return nil }
       return (
         "\(kind.noun) \(name) on \(engine.name)",
-        { () throws(EngineUnreachableError) in try self.remove(kind, name, from: engine) }
+        { () throws(EngineUnreachableError) in try self.removeObject(kind, name, from: engine) }
       )
     }
   }
 
   private static func requireNoTasks(of services: [String], on engine: RemoteEngine) throws(EngineUnreachableError) {
-    let owners = try engine.call("GET", "/containers/json?all=1").array?.compactMap {
+    let owners = try engine.sendJSONRequest("GET", "/containers/json?all=1").array?.compactMap {
       $0["Labels"]["com.docker.swarm.service.id"].string
     }
     if owners?.contains(where: services.contains) == true {
@@ -186,42 +186,42 @@ final class ResourceTracker {
     }
   }
 
-  private func remove(_ kind: Inventory.Kind, _ name: String, from engine: RemoteEngine) throws(EngineUnreachableError)
+  private func removeObject(_ kind: EngineObjectInventory.Kind, _ name: String, from engine: RemoteEngine) throws(EngineUnreachableError)
   {
     let path = "/\(kind)/" + RequestDateRewriter.percentEncoded(name) + (kind == .containers ? "?force=1&v=1" : "")
     // The objects of a swarm that the run created disappear with that swarm.
     let isOfSwarm = [.services, .secrets, .configs].contains(kind) || kind == .networks && name.count == 25
-    for holder in isOfSwarm ? engines.filter(\.wasManager) : [engine] { try holder.call("DELETE", path) }
+    for holder in isOfSwarm ? engines.filter(\.wasManager) : [engine] { try holder.sendJSONRequest("DELETE", path) }
   }
 
-  private func leave(_ engine: RemoteEngine) throws(EngineUnreachableError) {
-    let swarm = try engine.call("GET", "/info")["Swarm"]
+  private func removeFromSwarm(_ engine: RemoteEngine) throws(EngineUnreachableError) {
+    let swarm = try engine.sendJSONRequest("GET", "/info")["Swarm"]
     if swarm["LocalNodeState"].string == "inactive" {
-      if let id = departed[engine.name] { try manager(knowing: id)?.call("DELETE", "/nodes/\(id)?force=true") }
+      if let id = departed[engine.name] { try findManager(knowing: id)?.sendJSONRequest("DELETE", "/nodes/\(id)?force=true") }
       return
     }
-    guard let id = swarm["NodeID"].string, !id.isEmpty, let manager = manager(knowing: id) else {
+    guard let id = swarm["NodeID"].string, !id.isEmpty, let manager = findManager(knowing: id) else {
       try engine.leaveSwarm()
       return
     }
     // A pre-existing swarm must not be left with a dead manager in its quorum, or a dead node in its list.
     if swarm["ControlAvailable"].bool == true {
-      try update(id) { ["Role": "worker", "Availability": $0["Availability"]] }
+      try updateNodeSpec(id) { ["Role": "worker", "Availability": $0["Availability"]] }
       throw EngineUnreachableError(reason: "it is still a manager")
     }
     try engine.leaveSwarm()
     departed[engine.name] = id
-    try manager.call("DELETE", "/nodes/\(id)?force=true")
+    try manager.sendJSONRequest("DELETE", "/nodes/\(id)?force=true")
   }
 
   /// Returns a pre-existing manager whose swarm contains the node.
-  private func manager(knowing node: String) -> RemoteEngine? {
-    engines.first { $0.wasManager && (try? $0.call("GET", "/nodes/\(node)"))?.isNull == false }
+  private func findManager(knowing node: String) -> RemoteEngine? {
+    engines.first { $0.wasManager && (try? $0.sendJSONRequest("GET", "/nodes/\(node)"))?.isNull == false }
   }
 
-  private func update(_ id: String, to spec: (JSON) -> JSON) throws(EngineUnreachableError) {
-    guard let manager = manager(knowing: id) else { throw EngineUnreachableError(reason: "no manager answers") }
-    let node = try manager.call("GET", "/nodes/\(id)")
-    try manager.call("POST", "/nodes/\(id)/update?version=\(node["Version"]["Index"].int ?? 0)", spec(node["Spec"]))
+  private func updateNodeSpec(_ id: String, to spec: (JSON) -> JSON) throws(EngineUnreachableError) {
+    guard let manager = findManager(knowing: id) else { throw EngineUnreachableError(reason: "no manager answers") }
+    let node = try manager.sendJSONRequest("GET", "/nodes/\(id)")
+    try manager.sendJSONRequest("POST", "/nodes/\(id)/update?version=\(node["Version"]["Index"].int ?? 0)", spec(node["Spec"]))
   }
 }

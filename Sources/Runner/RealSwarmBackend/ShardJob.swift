@@ -9,7 +9,7 @@ import YAML
 ///
 /// The job's input is a secret, since it holds the user's files. Its output is what its tasks log. A task that fails is
 /// restarted by the swarm; the caller runs another job for what was lost with a node.
-package final class ShardJob {
+package final class ExperimentShardJob {
   package static let inputPath: String = "/run/secrets/experiment"
   /// Docker refuses larger secrets.
   private static let inputLimit: Int = 500 * 1_024 - 1
@@ -36,7 +36,7 @@ package final class ShardJob {
 
   /// How many of the swarm's nodes can take a shard.
   package var nodeCount: Int {
-    (try? engine.call("GET", "/nodes"))?.array?.count {
+    (try? engine.sendJSONRequest("GET", "/nodes"))?.array?.count {
       $0["Status"]["State"] == "ready" && $0["Spec"]["Availability"] == "active"
     } ?? 1
   }
@@ -54,9 +54,9 @@ package final class ShardJob {
     Interrupt.watchAll()
     let name = "swarmlab-experiment-" + String(UInt32.random(in: 0...UInt32.max), radix: 16)
     do throws(EngineUnreachableError) {
-      let secret = try engine.call(
+      let secret = try engine.sendJSONRequest(
         "POST", "/secrets/create", ["Name": .string(name), "Data": .string(Base64.encode(input))])["ID"]
-      defer { remove("/secrets/" + name) }
+      defer { deleteObject("/secrets/" + name) }
       let file: JSON = ["Name": "experiment", "UID": "0", "GID": "0", "Mode": 0o444]
       let container: JSON = [
         "Image": .string(image), "Command": .strings(command), "Env": ["SWARMLAB_SLOT={{.Task.Slot}}"],
@@ -68,13 +68,13 @@ package final class ShardJob {
         "Name": .string(name), "Mode": ["ReplicatedJob": ["MaxConcurrent": count, "TotalCompletions": count]],
         "TaskTemplate": ["ContainerSpec": container, "RestartPolicy": restart, "LogDriver": ["Name": "json-file"]],
       ]
-      try engine.call("POST", "/services/create", spec)
-      defer { remove("/services/" + name) }
-      return try follow(name, shards: shards, output)
+      try engine.sendJSONRequest("POST", "/services/create", spec)
+      defer { deleteObject("/services/" + name) }
+      return try collectTaskLogs(name, shards: shards, output)
     } catch { throw backend.failure ?? .undecided("--on \(context): \(error.reason)") }
   }
 
-  private func follow(_ name: String, shards: Int, _ output: (String) -> Void) throws(EngineUnreachableError) -> String?
+  private func collectTaskLogs(_ name: String, shards: Int, _ output: (String) -> Void) throws(EngineUnreachableError) -> String?
   {
     var read = Set<String>()
     var lastError = String?.none
@@ -82,7 +82,7 @@ package final class ShardJob {
     while read.count < shards, backend.now - lastActivity < .seconds(20) {
       backend.scheduler.wait(atMost: .milliseconds(500))
       if backend.failure != nil { throw EngineUnreachableError(reason: "interrupted") }
-      for task in try engine.call("GET", "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D").array ?? [] {
+      for task in try engine.sendJSONRequest("GET", "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D").array ?? [] {
         let id = task["ID"].string ?? ""
         let state = task["Status"]["State"].string ?? ""
         lastError = task["Status"]["Err"].string ?? lastError
@@ -100,8 +100,8 @@ package final class ShardJob {
     return lastError
   }
 
-  private func remove(_ path: String) {
-    do { try engine.call("DELETE", path) } catch {
+  private func deleteObject(_ path: String) {
+    do { try engine.sendJSONRequest("DELETE", path) } catch {
       CurrentProcess.log("\(path) could not be removed from \(context): \(error.reason)")
     }
   }

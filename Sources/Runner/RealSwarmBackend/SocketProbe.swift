@@ -10,7 +10,7 @@ final class SocketProbe: RunningProbe {
   private let losses: NIOLockedValueBox<[(number: Int, outcome: ProbeOutcome)]>
   private let task: RepeatedTask
 
-  init(_ probe: Probe, address: String) {
+  init(_ probe: AvailabilityProbe, address: String) {
     let loop = MultiThreadedEventLoopGroup.singleton.next()
     let sent = NIOLockedValueBox(0)
     let losses = NIOLockedValueBox<[(number: Int, outcome: ProbeOutcome)]>([])
@@ -20,7 +20,7 @@ final class SocketProbe: RunningProbe {
     task = loop.scheduleRepeatedTask(initialDelay: .zero, delay: .milliseconds(5)) { _ in
       let due = Int((NIODeadline.now() - began).nanoseconds / probe.interval.nanoseconds) + 1
       for number in sent.withLockedValue({ exchange(&$0, with: due) })..<due {
-        Self.send(probe, to: address, on: loop).whenSuccess { outcome in
+        Self.sendRequest(probe, to: address, on: loop).whenSuccess { outcome in
           if let outcome { losses.withLockedValue { $0.append((number, outcome)) } }
         }
       }
@@ -32,7 +32,7 @@ final class SocketProbe: RunningProbe {
   func stop() { task.cancel() }
 
   /// Sends one probe request. The future holds the kind of failure, or nil if the request succeeded.
-  private static func send(_ probe: Probe, to address: String, on loop: any EventLoop) -> EventLoopFuture<ProbeOutcome?>
+  private static func sendRequest(_ probe: AvailabilityProbe, to address: String, on loop: any EventLoop) -> EventLoopFuture<ProbeOutcome?>
   {
     let outcome = loop.makePromise(of: ProbeOutcome?.self)
     let timeout = TimeAmount.nanoseconds(probe.timeout.nanoseconds)
@@ -41,7 +41,7 @@ final class SocketProbe: RunningProbe {
       channel.eventLoop.makeCompletedFuture {
         try channel.pipeline.syncOperations.addHTTPClientHandlers()
         try channel.pipeline.syncOperations.addHandler(
-          StatusReader(outcome: outcome, lowestLostStatus: probe.needsSuccess ? 300 : 500))
+          HTTPStatusHandler(outcome: outcome, lowestLostStatus: probe.needsSuccess ? 300 : 500))
       }
     }
     bootstrap.connect(host: address, port: Int(probe.port)).whenComplete { result in
@@ -57,7 +57,7 @@ final class SocketProbe: RunningProbe {
   }
 }
 
-private final class StatusReader: ChannelInboundHandler {
+private final class HTTPStatusHandler: ChannelInboundHandler {
   typealias InboundIn = HTTPClientResponsePart
 
   private let outcome: EventLoopPromise<ProbeOutcome?>

@@ -1,7 +1,7 @@
 import SimBase
 
 /// Derives fuzz inputs from the samples in `Tests/Fuzz/samples.txt`, which documents its own format.
-struct FuzzCases {
+struct FuzzCaseGenerator {
   private static let boundaries: [String] = [
     "0", "-1", "1", "65535", "2562047", "4294967295", "9999999999", "9223372036854775807", "-9223372036854775808",
     "18446744073709551615", "1e400",
@@ -22,7 +22,7 @@ struct FuzzCases {
     samples = marked.map { $0.map { Int($0) != nil && $0.hasPrefix("+") ? String($0.dropFirst()) : $0 } }
     for (sample, parts) in marked.enumerated() {
       for part in stride(from: 1, to: parts.count, by: 2) {
-        let values = Self.variants(of: parts[part])
+        let values = Self.boundaryVariants(of: parts[part])
         sweep += values.map { (sample, part, $0) }
       }
     }
@@ -30,7 +30,7 @@ struct FuzzCases {
     rng.shuffle(&sweep)
   }
 
-  private static func variants(of part: String) -> [String] {
+  private static func boundaryVariants(of part: String) -> [String] {
     guard Int(part) != nil else {
       return [0, 60, part.contains("\n") ? 200 : 5_000].map { String(repeating: part, count: $0) }
     }

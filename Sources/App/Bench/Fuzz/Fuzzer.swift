@@ -18,56 +18,56 @@ import World
 struct Fuzzer {
   private let cluster: InProcessBackend
   private var snapshot: Simulation
-  private let cases: FuzzCases
+  private let cases: FuzzCaseGenerator
 
   init(seed: UInt64) throws {
     let text = String(decoding: try Files.read("Tests/Fuzz/samples.txt"), as: UTF8.self)
     let samples = text.split(separator: "\n\n").filter { !$0.hasPrefix("#") }.map(String.init)
-    cases = FuzzCases(Array(samples.dropFirst()), seed: seed)
+    cases = FuzzCaseGenerator(Array(samples.dropFirst()), seed: seed)
     cluster = try InProcessBackend(LabDocument("---\nnodes: {managers: 1, workers: 1}\n---\n"), seed: 1)
     snapshot = cluster.simulation
-    _ = run(samples[0])
+    _ = runInput(samples[0])
     snapshot = cluster.simulation
   }
 
   /// Throws unless every unmodified sample is accepted, because a sample that is always rejected tests little.
   func checkSamples() throws {
-    let refusals = cases.originals.compactMap { sample in run(sample).map { "\(sample.prefix(70))\n  \($0)" } }
+    let refusals = cases.originals.compactMap { sample in runInput(sample).map { "\(sample.prefix(70))\n  \($0)" } }
     if !refusals.isEmpty { throw LabError.refused("samples are refused:\n" + refusals.joined(separator: "\n")) }
   }
 
   /// Runs the numbered fuzz cases. Each case is first written to `path`, so that a crash leaves its input behind.
-  func run(_ numbers: Range<Int>, notingIn path: String) throws {
+  func runCases(_ numbers: Range<Int>, notingIn path: String) throws {
     for number in numbers {
       let input = cases[number]
       try Files.write(Array("\(number)\n\(input)\n".utf8), to: path, synced: false)
       alarm(UInt32(getenv("FUZZ_SECONDS").map { atoi($0) } ?? 60))
-      _ = run(input)
+      _ = runInput(input)
     }
   }
 
   /// Runs an input, advances time and lists the resulting objects. Returns the error message if the input is rejected.
-  private func run(_ input: String) -> String? {
+  private func runInput(_ input: String) -> String? {
     cluster.reset(to: snapshot)
     let refusal: String?
     do {
       let words = input.split(separator: " ", maxSplits: 2).map(String.init)
       switch words.first {
-      case "GET", "POST": refusal = try send(words[0], words.dropFirst().first ?? "", words.dropFirst(2).joined())
+      case "GET", "POST": refusal = try sendAPIRequest(words[0], words.dropFirst().first ?? "", words.dropFirst(2).joined())
       case "image:": refusal = try runPersona(input)
       default: refusal = try runScript(input, on: cluster)
       }
     } catch { return "\(error)" }
     if refusal != nil { return refusal }
     cluster.simulation.advance(by: .seconds(7))
-    _ = try? send("POST", "/containers/new/stop")
+    _ = try? sendAPIRequest("POST", "/containers/new/stop")
     for path in ["/services?status=1", "/tasks", "/nodes", "/containers/json", "/containers/new/json"] {
-      _ = try? send("GET", path)
+      _ = try? sendAPIRequest("GET", path)
     }
     return nil
   }
 
-  private func send(_ method: String, _ target: String, _ body: String = "") throws -> String? {
+  private func sendAPIRequest(_ method: String, _ target: String, _ body: String = "") throws -> String? {
     var target = target
     if target.includes("VERSION") {
       let object = try cluster.simulation.send(
@@ -78,7 +78,7 @@ struct Fuzzer {
     request.body = Array(body.utf8)
     let answer = try cluster.simulation.send(RequestDateRewriter.rewrite(request, with: .fixed), to: HostID(0))
     if answer.status >= 400 { return String(decoding: answer.body, as: UTF8.self) }
-    return target.hasPrefix("/containers/create") ? try send("POST", "/containers/new/start") : nil
+    return target.hasPrefix("/containers/create") ? try sendAPIRequest("POST", "/containers/new/start") : nil
   }
 
   private func runScript(_ script: String, on host: InProcessBackend) throws -> String? {
@@ -86,7 +86,7 @@ struct Fuzzer {
     let document = try LabDocument("---\nnodes: {managers: 1, workers: 1}\n---\n```console\n\(prompt) \(script)\n```\n")
     var options = LabRunner.Options()
     options.commandTimeout = .seconds(30)
-    let lines = LabRunner(document, file: "fuzz", on: host, options: options).run().steps.flatMap(\.actual)
+    let lines = LabRunner(document, file: "fuzz", on: host, options: options).runToEnd().steps.flatMap(\.actual)
     return lines.last?.hasPrefix("[exit") == true ? lines.suffix(4).joined(separator: "\n") : nil
   }
 

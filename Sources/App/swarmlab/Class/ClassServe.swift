@@ -8,17 +8,17 @@ import OSSupport
 import SimBase
 
 /// The hidden command with which `class up` starts the class server in the background.
-struct ClassServe: ParsableCommand {
+struct ClassServeCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "serve", abstract: "Serve a class; `class up` starts this.", shouldDisplay: false)
 
-  @OptionGroup var group: ClassOption
+  @OptionGroup var group: ClassNameOption
 
   func run() throws {
-    try Serve.detached { ready in
-      let folder = try group.existing()
+    try ServeLabCommand.runDetachedServer { ready in
+      let folder = try group.existingClassFolder()
       guard let hold = LabLock.inherited(folder.server) else {
-        throw LabError.refused("`\(group.command("up"))` starts a class.")
+        throw LabError.refused("`\(group.suggestedCommandLine("up"))` starts a class.")
       }
       try ClassServerProcess(folder, ClassRecord(reading: folder)).run(hold, ready: ready)
     }
@@ -31,7 +31,7 @@ extension ClassServerProcess {
     if let lost = record.lessonPaths.first(where: { $0.hasPrefix("/") && !Files.exists($0) }) {
       throw LabError.refused("the class's lesson \(lost) is gone. Put it back, or name the lessons anew with --lab.")
     }
-    var lessons = try record.lessonPaths.map(LabSources.lesson)
+    var lessons = try record.lessonPaths.map(LabFileLoader.readLesson)
     for lesson in lessons {
       guard let other = lessons.first(where: { $0.id == lesson.id && $0.path != lesson.path }) else { continue }
       throw LabError.refused(
@@ -46,7 +46,7 @@ extension ClassServerProcess {
         privateKey: try UserFile(path: $0.key).read().text)
     }
     self.init(
-      folder, lessons: try lessons.map { try ClassLesson($0, plan: Up.plan(for: $0, in: folder.server, block: 0)) },
+      folder, lessons: try lessons.map { try ClassLesson($0, plan: LabUpCommand.makeLabPlan(for: $0, in: folder.server, block: 0)) },
       credentials: credentials)
   }
 }

@@ -6,7 +6,7 @@ import LabStore
 import OSSupport
 
 /// The `swarmlab class up` command, which starts a classroom server or resumes a stopped one.
-struct ClassUp: ParsableCommand {
+struct ClassUpCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "up", abstract: "Start a class, and print its join link and the teacher's link.",
     discussion: """
@@ -19,7 +19,7 @@ struct ClassUp: ParsableCommand {
 
   private static let maxStudents: Int = 500
 
-  @OptionGroup var group: ClassOption
+  @OptionGroup var group: ClassNameOption
   @Option(
     name: .customLong("lab"),
     help: ArgumentHelp(
@@ -56,7 +56,7 @@ struct ClassUp: ParsableCommand {
   }
 
   func run() throws {
-    let folder = try group.folder()
+    let folder = try group.classFolder()
     try folder.server.folders.createDirectories()
     folder.server.waitUntilStopped()
     let before = folder.exists ? try ClassRecord(reading: folder) : nil
@@ -64,13 +64,13 @@ struct ClassUp: ParsableCommand {
     let process = try ClassServerProcess(folder, record)
     guard let hold = try folder.server.acquireLock(under: folder.server.folders.lock()) else {
       throw LabError.refused(
-        "\(group.title.lowercased()) is running already. `\(group.command("status"))` shows its links; to change its "
-          + "settings, run `\(group.command("stop"))` first.")
+        "\(group.title.lowercased()) is running already. `\(group.suggestedCommandLine("status"))` shows its links; to change its "
+          + "settings, run `\(group.suggestedCommandLine("stop"))` first.")
     }
     var isReady = false
     func welcome() throws {
       isReady = true
-      try group.show(folder, asJSON: json)
+      try group.printClassStatus(folder, asJSON: json)
       printNetworkWarnings(on: record)
     }
     do {
@@ -97,7 +97,7 @@ struct ClassUp: ParsableCommand {
     if let tlsCert, let tlsKey {
       record.tls = tlsCert.isEmpty ? nil : (Files.absolutePath(tlsCert), Files.absolutePath(tlsKey))
     }
-    let chosen = try (lessons.isEmpty && record.lesson.isEmpty ? ["101"] : lessons).map(LabSources.lesson)
+    let chosen = try (lessons.isEmpty && record.lesson.isEmpty ? ["101"] : lessons).map(LabFileLoader.readLesson)
     // Repeating the same command line, as a container's restart does, keeps the class at its current lesson.
     if let first = chosen.first, chosen.map(\.path) != record.lessonPaths {
       record.lessonPaths = chosen.map(\.path)
@@ -115,8 +115,8 @@ struct ClassUp: ParsableCommand {
     if record.listen.isLoopback {
       if record.url != nil { return }
       Terminal.writeError(
-        "\nOnly this machine can open these links. For a classroom: `\(group.command("stop"))`, then "
-          + "`\(group.command("up")) --listen 0.0.0.0`.")
+        "\nOnly this machine can open these links. For a classroom: `\(group.suggestedCommandLine("stop"))`, then "
+          + "`\(group.suggestedCommandLine("up")) --listen 0.0.0.0`.")
     } else if record.tls == nil {
       Terminal.writeError("\nWithout --tls-cert, anyone who can read this network's traffic can read these links too.")
     }

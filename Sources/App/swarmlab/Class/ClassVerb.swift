@@ -6,31 +6,31 @@ import LabStore
 import OSSupport
 
 /// The `swarmlab class` command group, which runs a classroom where each student gets a lab through one join link.
-struct ClassVerb: ParsableCommand {
+struct ClassroomCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "class", abstract: "Teach a class: each student gets a swarm in the browser, from one link.",
     discussion: "Example:\n  swarmlab class up --lab 101 --listen 0.0.0.0",
-    subcommands: [ClassUp.self, Status.self, Stop.self, Down.self, ClassServe.self])
+    subcommands: [ClassUpCommand.self, ClassStatusCommand.self, ClassStopCommand.self, ClassDownCommand.self, ClassServeCommand.self])
 
-  struct Status: ParsableCommand {
+  struct ClassStatusCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "status", abstract: "Show a class's links and each student's progress.")
 
-    @OptionGroup var group: ClassOption
+    @OptionGroup var group: ClassNameOption
     @Flag(help: "Print JSON.") var json: Bool = false
     @Flag(help: "Print the results as CSV.") var csv: Bool = false
 
     func validate() throws { if json && csv { throw ValidationError("Choose one of --json and --csv.") } }
 
     func run() throws {
-      let folder = try group.existing()
+      let folder = try group.existingClassFolder()
       let record = try ClassRecord(reading: folder)
       let report = ClassReport(record, in: folder)
       if csv {
         report.problems.forEach(Terminal.writeError)
         return Terminal.write(report.csv)
       }
-      try group.show(folder, asJSON: json)
+      try group.printClassStatus(folder, asJSON: json)
       if json || report.rows.isEmpty { return }
       var rows = [["STUDENT", "LESSON", "PASSED", "FAILING", "AT"]]
       for (student, results) in report.rows {
@@ -43,57 +43,57 @@ struct ClassVerb: ParsableCommand {
     }
   }
 
-  struct Stop: ParsableCommand {
+  struct ClassStopCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "stop", abstract: "Stop a class, and keep its links, labs and results.")
 
-    @OptionGroup var group: ClassOption
+    @OptionGroup var group: ClassNameOption
 
     func run() throws {
-      try group.existing().stop()
-      Terminal.printLine("\(group.title) is stopped. `\(group.command("up"))` starts it again.")
+      try group.existingClassFolder().stop()
+      Terminal.printLine("\(group.title) is stopped. `\(group.suggestedCommandLine("up"))` starts it again.")
     }
   }
 
-  struct Down: ParsableCommand {
+  struct ClassDownCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "down", abstract: "Stop a class, and remove its labs and results.")
 
-    @OptionGroup var group: ClassOption
+    @OptionGroup var group: ClassNameOption
 
     func run() throws {
-      try group.existing().stopAndDelete()
+      try group.existingClassFolder().stopAndDelete()
       Terminal.printLine("\(group.title) is gone.")
     }
   }
 }
 
 /// The `--name` option, which selects a class.
-struct ClassOption: ParsableArguments {
+struct ClassNameOption: ParsableArguments {
   private static let standard: String = "class"
 
   @Option(help: ArgumentHelp("The name of the class.", valueName: "class")) var name: String = standard
 
   var title: String { name == Self.standard ? "The class" : "Class \(name)" }
 
-  func command(_ verb: String) -> String {
+  func suggestedCommandLine(_ verb: String) -> String {
     "\(Terminal.program) class \(verb)" + (name == Self.standard ? "" : " --name \(name)")
   }
 
-  func folder() throws -> ClassFolder {
+  func classFolder() throws -> ClassFolder {
     try LabName.validate(name, "class")
     return ClassFolder(name: name, among: try LabFolders.current())
   }
 
-  func existing() throws -> ClassFolder {
-    let folder = try folder()
+  func existingClassFolder() throws -> ClassFolder {
+    let folder = try classFolder()
     if folder.exists || folder.server.exists { return folder }
     let others = folder.knownNames.isEmpty ? "" : "; --name picks one of \(folder.knownNames.joined(separator: ", "))"
-    throw LabError.refused("there is no class called \(name). `\(command("up"))` makes it\(others).")
+    throw LabError.refused("there is no class called \(name). `\(suggestedCommandLine("up"))` makes it\(others).")
   }
 
   /// Prints the class's state and links, and reports damaged or lost files on standard error.
-  func show(_ folder: ClassFolder, asJSON: Bool) throws {
+  func printClassStatus(_ folder: ClassFolder, asJSON: Bool) throws {
     let record = try ClassRecord(reading: folder)
     let state = folder.server.status.rawValue
     let report = ClassReport(record, in: folder)

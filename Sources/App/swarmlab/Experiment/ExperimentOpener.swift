@@ -10,11 +10,11 @@ import Simulation
 import World
 
 /// Implements `experiment --open`: repeats one run in process, and creates a lab from its history up to the fault.
-struct ExperimentOpener {
+struct ExperimentLabLauncher {
   let plans: [ExperimentPlan]
-  let lab: LabOption
+  let lab: LabNameOption
 
-  func open(_ title: String, seed: UInt64) throws {
+  func openScenarioAsLab(_ title: String, seed: UInt64) throws {
     let all = plans.flatMap { plan in plan.scenarios.map { (plan: plan, scenario: $0, title: plan.title(of: $0)) } }
     guard let (plan, scenario, _) = all.first(where: { $0.title == title }) else {
       throw ExperimentError.badInput(
@@ -22,12 +22,12 @@ struct ExperimentOpener {
     }
     let backend = try InProcessBackend(plan, seed: seed, recorder: TraceRecorder(keepsLines: false))
     var paused: Simulation?
-    let result = try plan.run(scenario, seed: seed, on: backend) { paused = backend.simulation }
+    let result = try plan.runScenario(scenario, seed: seed, on: backend) { paused = backend.simulation }
     guard var paused else {
       throw ExperimentError.badInput("--open: '\(title)' has no fault, drain or update to pause before.")
     }
     paused.run(until: paused.now)
-    try start(paused, of: plan, seed: seed)
+    try launchLab(paused, of: plan, seed: seed)
     let program = Terminal.program
     Terminal.printLine(
       "Lab \(lab.name) is seed \(seed) of \"\(title)\", paused just before its fault. The run went on like this:"
@@ -44,8 +44,8 @@ struct ExperimentOpener {
     )
   }
 
-  private func start(_ simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64) throws {
-    let folder = try lab.folder()
+  private func launchLab(_ simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64) throws {
+    let folder = try lab.labFolder()
     let hold = try writeLab(folder, with: simulation, of: experiment, seed: seed)
     try ServerLauncher(folder, allowingOtherUsers: false).launch(
       hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.writeError($0) })

@@ -10,7 +10,7 @@ import LabFiles
 import SimBase
 
 /// The `swarmlab experiment` command, which injects failures into a user's stack and reports the outages.
-struct ExperimentVerb: ParsableCommand {
+struct RunExperimentCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "experiment",
     abstract: "Test a stack against failures, and report what goes down, for how long and why.",
@@ -26,12 +26,12 @@ struct ExperimentVerb: ParsableCommand {
         swarmlab experiment -c stack.yml --max-outage 10s --html report.html
       """)
 
-  @OptionGroup var command: ExperimentCommand
+  @OptionGroup var command: ExperimentRunOptions
   @Option(
     help: ArgumentHelp(
       "Open the run of this scenario and --seed as a lab, paused just before the fault.", valueName: "scenario"))
   var open: String?
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Option(help: ArgumentHelp("Run the seeds as a job on the real swarm of this Docker context.", valueName: "context"))
   var on: String?
   @Option(help: ArgumentHelp("With --on: the container image that holds this build of swarmlab.", valueName: "name"))
@@ -50,18 +50,18 @@ struct ExperimentVerb: ParsableCommand {
 
   func run() throws {
     let host = TerminalHost(variables: [:])
-    let input = InputReader(host) { Files.isRegularFile($0) ? Files.size(of: $0) : nil }
+    let input = ExperimentInputReader(host) { Files.isRegularFile($0) ? Files.size(of: $0) : nil }
     do {
       if let open {
-        return try ExperimentOpener(plans: command.options.plans(input), lab: lab).open(
+        return try ExperimentLabLauncher(plans: command.options.makePlans(input), lab: lab).openScenarioAsLab(
           open, seed: UInt64(command.seed))
       }
       let code = try command.runAndReport(
-        in: host, reading: input, isReal: backend.backend != nil, opening: openingCommand
+        in: host, reading: input, isReal: backend.backend != nil, opening: commandLineToOpenRun
       ) {
-        try run($0, seeds: $1, input.recorded)
+        try runPlans($0, seeds: $1, input.recorded)
       }
-      try Terminal.checkOutput()
+      try Terminal.throwIfOutputFailed()
       if code != 0 { throw ExitCode(code) }
     } catch let error as ExperimentError {
       throw error.labError
@@ -71,32 +71,32 @@ struct ExperimentVerb: ParsableCommand {
     }
   }
 
-  private func run(_ plans: [ExperimentPlan], seeds: [UInt64], _ files: InputFiles) throws -> [SeedResult] {
+  private func runPlans(_ plans: [ExperimentPlan], seeds: [UInt64], _ files: RecordedExperimentInput) throws -> [SeedResult] {
     let runsPerSeed = plans.flatMap(\.scenarios).count
     let bar = ProgressBar(total: seeds.count * runsPerSeed)
     defer { Terminal.showProgress("") }
     if let on {
-      let order = ShardVerb.JobInput(words: command.options.arguments, files: files, seeds: seeds)
-      return try ShardVerb.run(order, on: ShardJob(context: on), image: image, shards: command.jobs) {
+      let order = ExperimentShardCommand.JobInput(words: command.options.arguments, files: files, seeds: seeds)
+      return try ExperimentShardCommand.runSeedsAsJobs(order, on: ExperimentShardJob(context: on), image: image, shards: command.jobs) {
         bar.advance(by: runsPerSeed)
       }
     }
-    guard let real = try backend.realSwarm() else {
-      QuickBuild.suggestOptimising()
-      return SeedRunner.run(plans, seeds: seeds, jobs: command.jobs) { bar.advance(by: 1) }
+    guard let real = try backend.makeRealSwarmRunner() else {
+      QuickBuild.suggestOptimisedBuild()
+      return ParallelSeedRunner.runPlans(plans, seeds: seeds, jobs: command.jobs) { bar.advance(by: 1) }
     }
     return try seeds.map { seed in
       var result = SeedResult()
       for plan in plans {
         let nodes = LabNodes.formed(managers: plan.design.managers, workers: plan.design.workers)
-        result.runs += try plan.run(seed: seed, prepare: { try real.prepare(nodes, seed: seed) }) { bar.advance(by: 1) }
-        try real.finish()
+        result.runs += try plan.runAllScenarios(seed: seed, prepare: { try real.prepareBackend(nodes, seed: seed) }) { bar.advance(by: 1) }
+        try real.cleanUpLastRun()
       }
       return result
     }
   }
 
-  private func openingCommand(scenario: String, seed: UInt64) -> String {
+  private func commandLineToOpenRun(scenario: String, seed: UInt64) -> String {
     if backend.backend != nil { return "" }
     let words = command.options.arguments + ["--open", scenario, "--seed", String(seed)]
     return ([Terminal.program, "experiment"] + words.map(\.shellWord)).joined(separator: " ")

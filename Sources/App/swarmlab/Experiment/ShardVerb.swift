@@ -6,14 +6,14 @@ import RealSwarmBackend
 import SimBase
 
 /// One task of `experiment --on`: runs its share of the seeds, and writes their results as lines of Base64.
-struct ShardVerb: ParsableCommand {
+struct ExperimentShardCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "experiment-shard", shouldDisplay: false)
 
   /// The input that all tasks of one job receive.
   struct JobInput: Archivable {
     var words: [String] = []
-    var files: InputFiles = InputFiles()
+    var files: RecordedExperimentInput = RecordedExperimentInput()
     var seeds: [UInt64] = []
     var shards: Int = 1
 
@@ -33,12 +33,12 @@ struct ShardVerb: ParsableCommand {
   func run() throws {
     Terminal.printLine("build \(Self.build)")
     // Only a different build fails to decode the input. The task must still complete, so that the caller reads the line above.
-    guard let order = JobInput(archived: try Files.read(ShardJob.inputPath)) else { return }
+    guard let order = JobInput(archived: try Files.read(ExperimentShardJob.inputPath)) else { return }
     // For slot 0 the template gives the node's ID.
-    let slot = Terminal.environment("SWARMLAB_SLOT").flatMap { Int($0) } ?? 0
-    let plans = try ExperimentOptions.parse(order.words).plans(InputReader(order.files))
+    let slot = Terminal.environmentVariable("SWARMLAB_SLOT").flatMap { Int($0) } ?? 0
+    let plans = try ExperimentOptions.parse(order.words).makePlans(ExperimentInputReader(order.files))
     let own = order.seeds.enumerated().filter { $0.offset % order.shards == slot }.map(\.element)
-    for (seed, result) in zip(own, SeedRunner.run(plans, seeds: own, jobs: nil)) {
+    for (seed, result) in zip(own, ParallelSeedRunner.runPlans(plans, seeds: own, jobs: nil)) {
       // Docker splits longer lines.
       let bytes = result.archived()
       for start in stride(from: 0, to: bytes.count, by: 6_000) {
@@ -48,8 +48,8 @@ struct ShardVerb: ParsableCommand {
   }
 
   /// Runs seeds as jobs on a real swarm, until each has a result.
-  static func run(
-    _ whole: JobInput, on job: ShardJob, image: String, shards: Int?, progress: () -> Void
+  static func runSeedsAsJobs(
+    _ whole: JobInput, on job: ExperimentShardJob, image: String, shards: Int?, progress: () -> Void
   ) throws(LabError) -> [SeedResult] {
     let seeds = whole.seeds
     var results = [UInt64: SeedResult]()

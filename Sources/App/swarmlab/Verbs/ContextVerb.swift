@@ -5,17 +5,17 @@ import LabStore
 import OSSupport
 
 /// Creates a Docker context for a node.
-struct ContextVerb: ParsableCommand {
+struct CreateNodeContextCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "context", abstract: "Create a Docker context for a node and print its name.",
     discussion: "`swarmlab down` removes the context.\n\nExample:\n  swarmlab context manager1 --use")
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Flag(help: "Also make it docker's current context.") var use: Bool = false
   @Argument(help: "The node. (default: the first node, or the laptop if the lab has none)") var node: String?
 
   func run() throws {
-    let folder = try lab.existing()
+    let folder = try lab.existingLabFolder()
     if let node { try folder.checkMachineExists(node) }
     try folder.checkRunning()
     let node = try node ?? folder.readPlan().nodes.first?.name
@@ -30,7 +30,7 @@ struct ContextVerb: ParsableCommand {
     Terminal.printLine(name)
     if !use {
       Terminal.writeError("Try `docker --context \(name) info`, or `docker context use \(name)`.")
-    } else if Terminal.environment("DOCKER_HOST") != nil {
+    } else if Terminal.environmentVariable("DOCKER_HOST") != nil {
       Terminal.writeError("DOCKER_HOST is set and overrides the current context: unset it.")
     }
   }

@@ -7,27 +7,27 @@ import LabStore
 import OSSupport
 
 /// Opens a lab's dashboard.
-struct Dashboard: ParsableCommand {
+struct DashboardCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "dashboard", abstract: "Print the URL of a lab's dashboard, and open it in your browser.",
     discussion: "Example:\n  swarmlab dashboard --no-open")
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Flag(help: "Only print the URL. Without a terminal or a display, that is the default.") var noOpen =
     false
   @Argument(help: "A lab file to show beside the terminals. The lab remembers it.") var file: String?
 
   func run() throws {
-    let address = try Dashboard.address(of: lab.existing())
-    try file.map(LabSources.lesson)?.save(in: lab.existing())
+    let address = try DashboardCommand.fetchDashboardURL(of: lab.existingLabFolder())
+    try file.map(LabFileLoader.readLesson)?.save(in: lab.existingLabFolder())
     Terminal.printLine(address)
-    if !noOpen, Terminal.isInteractive, let opener = Dashboard.opener.flatMap(Terminal.path) {
+    if !noOpen, Terminal.isInteractive, let opener = DashboardCommand.opener.flatMap(Terminal.executablePath) {
       _ = try ChildProcess.start(opener, [opener, address], files: [nil, nil, nil])
     }
   }
 
   /// Returns the URL of a running lab's dashboard.
-  static func address(of folder: LabFolder) throws -> String {
+  static func fetchDashboardURL(of folder: LabFolder) throws -> String {
     guard let address = try ControlClient(folder).get("/status")["dashboard"].string else {
       throw LabError.refused(
         "lab \(folder.name) is served by an older swarmlab, which has no dashboard: `swarmlab stop`, then `swarmlab up`."
@@ -40,7 +40,7 @@ struct Dashboard: ParsableCommand {
     #if canImport(Darwin)
       "open"
     #else
-      ["DISPLAY", "WAYLAND_DISPLAY"].contains { Terminal.environment($0) != nil } ? "xdg-open" : nil
+      ["DISPLAY", "WAYLAND_DISPLAY"].contains { Terminal.environmentVariable($0) != nil } ? "xdg-open" : nil
     #endif
   }
 }

@@ -6,7 +6,7 @@ import OSSupport
 import SimBase
 
 /// Compares two running labs.
-struct Diff: ParsableCommand {
+struct DiffLabsCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "diff", abstract: "List what differs between two running labs.",
     discussion: """
@@ -23,7 +23,7 @@ struct Diff: ParsableCommand {
   @Flag(help: "Print JSON.") var json: Bool = false
 
   func run() throws {
-    let differences = try facts(of: a).differences(from: facts(of: b))
+    let differences = try fetchInventory(of: a).differences(from: fetchInventory(of: b))
     if json {
       let rows = differences.map { row -> JSON in
         [
@@ -40,7 +40,7 @@ struct Diff: ParsableCommand {
     Terminal.printTable([["KIND", "NAME", "FIELD", a, b]] + rows)
   }
 
-  private func facts(of name: String) throws -> LabInventory {
+  private func fetchInventory(of name: String) throws -> LabInventory {
     try LabName.validate(name, "lab")
     let client = try ControlClient(LabFolders.current().existingLab(name))
     do {

@@ -5,7 +5,7 @@ import LabStore
 import OSSupport
 
 /// Runs the built-in docker CLI.
-struct Docker: ParsableCommand {
+struct BuiltInDockerCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "docker",
     abstract: "Run the built-in docker CLI against a lab.",
@@ -14,7 +14,7 @@ struct Docker: ParsableCommand {
       "It uses $DOCKER_HOST if that is a lab's node, and otherwise the first manager.\n\nExample:\n  swarmlab docker service ls"
   )
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Argument(parsing: .captureForPassthrough, help: "The arguments for docker.") var arguments: [String] = []
 
   /// Splits `swarmlab docker …` into docker's arguments and the lab's name. Returns nil for any other command.
@@ -36,15 +36,15 @@ struct Docker: ParsableCommand {
   }
 
   /// Runs the built-in docker CLI. This is reached only if `splitCommandLine` did not recognise the command line.
-  func run() throws { throw BuiltInDocker.run(arguments, at: try Docker.host(of: lab.name, for: arguments)) }
+  func run() throws { throw BuiltInDocker.run(arguments, at: try BuiltInDockerCommand.resolveDockerHost(of: lab.name, for: arguments)) }
 
   /// Chooses the engine: `$DOCKER_HOST` if it points into a lab and no lab is named; else the laptop, inside `swarmlab shell`;
   /// else the first node, which is a manager if any is. A lab that began without nodes has only its laptop.
   ///
   /// `--help` and `--version` need no lab.
-  static func host(of name: String?, for words: [String]) throws -> String {
+  static func resolveDockerHost(of name: String?, for words: [String]) throws -> String {
     do {
-      return try host(of: name)
+      return try resolveDockerHost(of: name)
     } catch let error as LabError {
       let about = ["help", "--version", "-v", "-h"]
       if words.isEmpty || words.contains("--help") || about.contains(words[0]) { return "unix:///var/run/docker.sock" }
@@ -52,11 +52,11 @@ struct Docker: ParsableCommand {
     }
   }
 
-  private static func host(of name: String?) throws -> String {
+  private static func resolveDockerHost(of name: String?) throws -> String {
     let folders = try LabFolders.current()
     let isStandard = name == nil || name == LabName.standard
-    if isStandard, let host = Terminal.environment("DOCKER_HOST"), folders.isLabHost(host) { return host }
-    let own = name == nil ? Terminal.environment("SWARMLAB_LAB") : nil
+    if isStandard, let host = Terminal.environmentVariable("DOCKER_HOST"), folders.isLabHost(host) { return host }
+    let own = name == nil ? Terminal.environmentVariable("SWARMLAB_LAB") : nil
     let lab = name ?? LabName.standard
     try LabName.validate(lab, "lab")
     let folder = try folders.existingLab(lab)

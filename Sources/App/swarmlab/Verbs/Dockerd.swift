@@ -2,7 +2,7 @@ import ArgumentParser
 import Dockerd
 
 /// Runs one simulated node in place of Docker's daemon.
-struct Dockerd: ParsableCommand {
+struct DockerdCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "dockerd",
     abstract: "Run one node as a process that takes dockerd's arguments, for tests and CI jobs.",

@@ -7,15 +7,15 @@ import OSSupport
 import RealContainers
 
 /// Stops a lab and removes all its files.
-struct Down: ParsableCommand {
+struct LabDownCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "down", abstract: "Stop a lab and delete all its data.",
     discussion: "Example:\n  swarmlab down --name other")
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
 
   func run() throws {
-    let folder = try lab.folder().isAbandonedCopy ? lab.folder() : lab.existing()
+    let folder = try lab.labFolder().isAbandonedCopy ? lab.labFolder() : lab.existingLabFolder()
     let engine = (try? folder.readPlan())?.realEngine
     let remainders = try folder.stopAndRemove()
     do { try folder.contexts.removeAll() } catch {

@@ -7,7 +7,7 @@ import OSSupport
 import SimBase
 
 /// Prints the shell commands that point docker at a node, and optionally other programs at the lab's HTTP proxy.
-struct Env: ParsableCommand {
+struct ShellEnvCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "env", abstract: "Print the shell commands that point docker at a node.",
     discussion: """
@@ -19,7 +19,7 @@ struct Env: ParsableCommand {
         eval "$(swarmlab env --unset)"
       """)
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Flag(help: "Print the commands that restore the earlier values.") var unset = false
   @Flag(help: "Also set http_proxy to the lab's proxy. With --unset, also remove it.") var proxy = false
   @Option(help: "The shell syntax to print. (default: the calling shell's)") var shell: ShellDialect?
@@ -29,64 +29,64 @@ struct Env: ParsableCommand {
   /// Holds the earlier values of the variables that `env` has changed, as JSON in Base64; null stands for unset.
   static let savedVariable: String = "SWARMLAB_SAVED_ENV"
 
-  private static let dockerVariables: [String] = ["DOCKER_HOST"] + ShellStartup.conflictingVariables
+  private static let dockerVariables: [String] = ["DOCKER_HOST"] + ShellLaunchSettings.conflictingVariables
   private static let proxyVariables: [String] = ["http_proxy", "no_proxy"]
 
   private var dialect: ShellDialect { shell ?? .ofCaller }
-  private var changed: [String] { Env.dockerVariables + (proxy ? Env.proxyVariables : []) }
+  private var changed: [String] { ShellEnvCommand.dockerVariables + (proxy ? ShellEnvCommand.proxyVariables : []) }
 
   private var saved: [JSON.Field] {
-    let bytes = Terminal.environment(Env.savedVariable).flatMap { Base64.decode($0) } ?? []
+    let bytes = Terminal.environmentVariable(ShellEnvCommand.savedVariable).flatMap { Base64.decode($0) } ?? []
     return ((try? JSON.parse(bytes))?.fields ?? []).filter {
-      (Env.dockerVariables + Env.proxyVariables).contains($0.key)
+      (ShellEnvCommand.dockerVariables + ShellEnvCommand.proxyVariables).contains($0.key)
     }
   }
 
   func run() throws {
-    for line in try unset ? restoringLines() : settingLines() { Terminal.printLine(line) }
+    for line in try unset ? restoreStatements() : exportStatements() { Terminal.printLine(line) }
   }
 
-  private func settingLines() throws -> [String] {
-    let folder = try lab.existing()
+  private func exportStatements() throws -> [String] {
+    let folder = try lab.existingLabFolder()
     if let node { try folder.checkMachineExists(node) }
     try folder.checkRunning()
     var saved = saved
     for name in changed where !saved.contains(where: { $0.key == name }) {
-      saved.append(JSON.Field(name, Terminal.environment(name).map(JSON.string) ?? .null))
+      saved.append(JSON.Field(name, Terminal.environmentVariable(name).map(JSON.string) ?? .null))
     }
     var lines = [
-      dialect.set("DOCKER_HOST", to: try node.map(folder.sockets.dockerHost) ?? folder.laptopHost()),
-      dialect.unset(ShellStartup.conflictingVariables),
-      dialect.set(Env.savedVariable, to: Base64.encode(Array(JSON.object(saved).text.utf8))),
+      dialect.exportStatement("DOCKER_HOST", to: try node.map(folder.sockets.dockerHost) ?? folder.laptopHost()),
+      dialect.unsetStatement(ShellLaunchSettings.conflictingVariables),
+      dialect.exportStatement(ShellEnvCommand.savedVariable, to: Base64.encode(Array(JSON.object(saved).text.utf8))),
     ]
-    if proxy { lines += try proxyLines(of: folder) }
+    if proxy { lines += try proxyExportStatements(of: folder) }
     let words = [proxy ? "--proxy" : nil, node].compactMap { $0 }.map { " " + $0 }.joined()
     return lines + [
       "# Run this command to point docker at \(node ?? "the laptop's own Docker in the lab"):",
-      "# " + dialect.evaluating("\(Terminal.program) env\(lab.nameArgument)\(words)"),
+      "# " + dialect.evalStatement("\(Terminal.program) env\(lab.nameArgument)\(words)"),
     ]
   }
 
-  private func restoringLines() -> [String] {
+  private func restoreStatements() -> [String] {
     let saved = saved
     if saved.isEmpty {
       // `env` has not run in this shell, so a DOCKER_HOST that the user or `swarmlab shell` set is left alone.
-      let isLabs = Terminal.environment("DOCKER_HOST").map { (try? LabFolders.current().isLabHost($0)) == true }
-      let clears = isLabs ?? (Terminal.environment("DOCKER_CONTEXT") == nil)
-      return clears && Terminal.environment("SWARMLAB_LAB") == nil ? [dialect.unset(changed)] : []
+      let isLabs = Terminal.environmentVariable("DOCKER_HOST").map { (try? LabFolders.current().isLabHost($0)) == true }
+      let clears = isLabs ?? (Terminal.environmentVariable("DOCKER_CONTEXT") == nil)
+      return clears && Terminal.environmentVariable("SWARMLAB_LAB") == nil ? [dialect.unsetStatement(changed)] : []
     }
     // The semicolons are for `eval $(…)` without quotes, which joins the lines.
-    let restored = saved.compactMap { field in field.value.string.map { dialect.set(field.key, to: $0) + ";" } }
-    return restored + [dialect.unset(saved.filter(\.value.isNull).map(\.key) + [Env.savedVariable])]
+    let restored = saved.compactMap { field in field.value.string.map { dialect.exportStatement(field.key, to: $0) + ";" } }
+    return restored + [dialect.unsetStatement(saved.filter(\.value.isNull).map(\.key) + [ShellEnvCommand.savedVariable])]
   }
 
-  private func proxyLines(of folder: LabFolder) throws -> [String] {
+  private func proxyExportStatements(of folder: LabFolder) throws -> [String] {
     guard let address = try ControlClient(folder).get("/ports")["proxy"].string else {
       throw LabError.refused(
         "lab \(folder.name) has no proxy, since none of its loopback addresses had a port free. `\(Terminal.program) "
           + "ports\(lab.nameArgument)` shows where published ports answer without one.")
     }
     // Requests to the user's own local programs must bypass the lab's proxy.
-    return [dialect.set("http_proxy", to: "http://\(address)"), dialect.set("no_proxy", to: "localhost,127.0.0.1")]
+    return [dialect.exportStatement("http_proxy", to: "http://\(address)"), dialect.exportStatement("no_proxy", to: "localhost,127.0.0.1")]
   }
 }

@@ -6,7 +6,7 @@ import LabStore
 import OSSupport
 
 /// Runs a command on a node.
-struct Exec: ParsableCommand {
+struct NodeExecCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "exec",
     abstract: "Run a command on a node.",
@@ -15,12 +15,12 @@ struct Exec: ParsableCommand {
       "Examples:\n  swarmlab exec worker1 docker ps\n  swarmlab exec worker1 ping -c 1 manager1\n  swarmlab exec worker1 sh"
   )
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Argument(help: "The node.") var node: String
   @Argument(parsing: .captureForPassthrough, help: "The command and its arguments.") var command: [String] = []
 
   func run() throws {
-    let folder = try lab.existing()
+    let folder = try lab.existingLabFolder()
     try folder.checkMachineExists(node)
     try folder.checkRunning()
     let words = command.first == "--" ? Array(command.dropFirst()) : command
@@ -40,13 +40,13 @@ struct Exec: ParsableCommand {
 enum BuiltInDocker {
   /// Runs a docker command line against an engine, and returns its exit status.
   static func run(_ arguments: [String], at host: String) -> ExitCode {
-    ExitCode(DockerCommandLine.run(arguments, in: terminal(at: host), plugins: [ComposeCommandLine.plugin]))
+    ExitCode(DockerCommandLine.run(arguments, in: makeTerminalHost(at: host), plugins: [ComposeCommandLine.plugin]))
   }
 
   /// Returns this terminal as a host whose `DOCKER_HOST` is the given engine.
-  static func terminal(at host: String) -> TerminalHost {
+  static func makeTerminalHost(at host: String) -> TerminalHost {
     Interrupt.watch()
-    if host == Terminal.environment("DOCKER_HOST") { return TerminalHost(variables: [:]) }
+    if host == Terminal.environmentVariable("DOCKER_HOST") { return TerminalHost(variables: [:]) }
     // Variables that were set for another engine must not redirect the client.
     return TerminalHost(variables: [
       "DOCKER_HOST": host, "DOCKER_CONTEXT": .none, "DOCKER_TLS": .none, "DOCKER_TLS_VERIFY": .none,

@@ -2,9 +2,9 @@ import ArgumentParser
 import EmbeddedFiles
 import OSSupport
 
-extension LabVerb {
+extension LabFilesCommand {
   /// Writes built-in files to disk.
-  struct Copy: ParsableCommand {
+  struct CopyLabFileCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "copy", abstract: "Write an editable copy of a built-in lab file or example.",
       discussion: "Example:\n  swarmlab lab copy 101 mine.lab.md")

@@ -9,9 +9,9 @@ import LabFiles
   import Glibc
 #endif
 
-extension LabVerb {
+extension LabFilesCommand {
   /// Presents a lab file step by step, as for a talk.
-  struct Play: ParsableCommand {
+  struct PlayLabFileCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "play",
       abstract: "Present a lab file step by step: any key types the next command, and Enter runs it.",
@@ -34,21 +34,21 @@ extension LabVerb {
     }
 
     func run() throws {
-      let prompter = try notes.map(Self.notesWriter)
+      let prompter = try notes.map(Self.makeNotesWriter)
       // All files are read first, so that an invalid one is not discovered in the middle of a talk.
-      let documents = try options.files.map(LabSources.read)
+      let documents = try options.files.map(LabFileLoader.readDocument)
       for (file, document) in zip(options.files, documents) {
-        let (performance, session) = try performance(of: document, in: file)
+        let (performance, session) = try preparePlayback(of: document, in: file)
         defer { withExtendedLifetime(session) {} }
         if let prompter { performance.showNotes = prompter }
-        guard Terminal.isInteractive, Terminal.environment("TERM") != "dumb" else {
+        guard Terminal.isInteractive, Terminal.environmentVariable("TERM") != "dumb" else {
           Terminal.writeError("Enter runs the command that is shown; or type one of your own, or `quit`.")
-          var player = LabPlayer(performance, show: Terminal.printLine) { readLine() }
+          var player = LineModeLabPlayer(performance, show: Terminal.printLine) { readLine() }
           try player.play()
           continue
         }
         var presenter = LabPresenter(performance, on: Self.stage)
-        switch try Keyboard.withRawMode(for: { try presenter.play() }) {
+        switch try RawKeyboardInput.withRawMode(for: { try presenter.play() }) {
         case .finished: continue
         case .quit: return
         case .interrupted: throw ExitCode(128 + SIGINT)
@@ -57,22 +57,22 @@ extension LabVerb {
     }
 
     /// Prepares a presentation at its starting step. The files are read once, so they can be edited during the talk.
-    private func performance(of document: LabDocument, in file: String) throws -> (LabPlayback, LiveSession?) {
+    private func preparePlayback(of document: LabDocument, in file: String) throws -> (LabPlayback, LiveLabSession?) {
       var start: LabSection?
-      do throws(UnknownStepError) { if let from { start = try document.section(from) } } catch {
+      do throws(UnknownStepError) { if let from { start = try document.findSection(from) } } catch {
         throw LabError.malformed("\(file): \(error.message)")
       }
-      let catalog = try options.images.catalog(of: document, in: file)
+      let catalog = try options.images.loadPersonaCatalog(of: document, in: file)
       let settings = try options.settings
-      let seed = options.seed ?? LabSources.seed(of: document)
+      let seed = options.seed ?? LabFileLoader.transcriptSeed(of: document)
       let session = try name.map {
-        try RunningLabOption.session(in: RunningLabOption.folder($0), for: LabSources.lesson(file))
+        try RunningLabOption.openSession(in: RunningLabOption.labFolder($0), for: LabFileLoader.readLesson(file))
       }
       if let start { try session?.go(to: start) { _ in } }
-      if let name { PausedClockNotice.printIfPaused(try RunningLabOption.folder(name)) }
+      if let name { PausedClockNotice.printIfPaused(try RunningLabOption.labFolder(name)) }
       let performance = try LabPlayback(live: session?.runner) {
         LabRunner(
-          document, file: file, on: try LabSources.simulation(document, seed: seed, catalog: catalog), options: settings
+          document, file: file, on: try LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: catalog), options: settings
         )
       }
       performance.rewindLive = session?.goBack(toLine:)
@@ -82,20 +82,20 @@ extension LabVerb {
 
     private static var stage: PresenterTerminal {
       PresenterTerminal(
-        hasStyles: (Terminal.environment("NO_COLOR") ?? "").isEmpty,
-        columns: { TerminalHost(variables: [:]).terminalSize?.columns ?? 80 }, read: Keyboard.readByte,
+        hasStyles: (Terminal.environmentVariable("NO_COLOR") ?? "").isEmpty,
+        columns: { TerminalHost(variables: [:]).terminalSize?.columns ?? 80 }, read: RawKeyboardInput.readByte,
         write: Terminal.write)
     }
 
     /// Returns a function that writes notes to a second screen. It never blocks, and ignores a screen that was closed.
-    private static func notesWriter(at path: String) throws -> ([String]) -> Void {
+    private static func makeNotesWriter(at path: String) throws -> ([String]) -> Void {
       if path.hasSuffix(".lab.md") {
         throw LabError.malformed("--notes \(path) would write into a lab. Name another file, or what `tty` prints.")
       }
       // The file is opened for reading too, so that a named pipe always has a reader.
       let file = open(path, O_RDWR | O_CREAT | O_APPEND | O_NOCTTY | O_NONBLOCK, 0o666)
       if file < 0 { throw LabError.system(doing: "write notes to", path, errno) }
-      return { lines in Terminal.put(Array((lines.joined(separator: "\n") + "\n\n").utf8), file) }
+      return { lines in Terminal.writeToDescriptor(Array((lines.joined(separator: "\n") + "\n\n").utf8), file) }
     }
   }
 }

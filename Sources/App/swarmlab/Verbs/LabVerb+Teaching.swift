@@ -9,9 +9,9 @@ import RealContainers
 import LabFiles
 
 /// The `lab` commands that work through a lesson in a running lab.
-extension LabVerb {
+extension LabFilesCommand {
   /// Checks a lesson's exercises in a running lab.
-  struct Check: ParsableCommand {
+  struct CheckExercisesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "check", abstract: "Check which exercises of a lab file are solved in a running lab.",
       usage: "swarmlab lab check [--name <lab> | --backend <file>] [<file>] [<exercise> ...]",
@@ -31,30 +31,30 @@ extension LabVerb {
     }
 
     func run() throws {
-      if let real = try backend.realSwarm() {
-        let document = try LabSources.read(words[0])
-        let checks = try Self.checks(words.dropFirst(), of: document, file: words[0])
-        let engines = try real.connect(for: document, seed: LabSources.seed(of: document))
+      if let real = try backend.makeRealSwarmRunner() {
+        let document = try LabFileLoader.readDocument(words[0])
+        let checks = try Self.selectChecks(words.dropFirst(), of: document, file: words[0])
+        let engines = try real.connect(for: document, seed: LabFileLoader.transcriptSeed(of: document))
         real.cleanUpOnInterrupt(engines)
         let runner = LabRunner(document, file: words[0], on: engines)
         let code = Self.runChecks(checks, with: runner)
         runner.close()
-        try real.finish()
+        try real.cleanUpLastRun()
         throw code
       }
-      let folder = try RunningLabOption.folder(lab.name)
-      let file = words.first.flatMap { isFile($0, for: folder) ? $0 : nil }
-      let lesson = try RunningLabOption.lesson(file, of: folder)
-      let checks = try Self.checks(words.dropFirst(file == nil ? 0 : 1), of: lesson.document, file: file ?? lesson.path)
-      let session = try LiveSession(folder, lesson: lesson)
-      session.observeWaits(with: PausedClockNotice.observer(of: folder))
+      let folder = try RunningLabOption.labFolder(lab.name)
+      let file = words.first.flatMap { isLabFileArgument($0, for: folder) ? $0 : nil }
+      let lesson = try RunningLabOption.loadLesson(file, of: folder)
+      let checks = try Self.selectChecks(words.dropFirst(file == nil ? 0 : 1), of: lesson.document, file: file ?? lesson.path)
+      let session = try LiveLabSession(folder, lesson: lesson)
+      session.observeWaits(with: PausedClockNotice.makeWaitObserver(of: folder))
       guard let code = session.runner.map({ Self.runChecks(checks, with: $0) }), !code.isSuccess else { return }
       PausedClockNotice.printIfPaused(folder)
       if let mismatch = session.planMismatch { Terminal.writeError(mismatch.printable) }
       throw code
     }
 
-    private static func checks(_ exercises: ArraySlice<String>, of document: LabDocument, file: String) throws
+    private static func selectChecks(_ exercises: ArraySlice<String>, of document: LabDocument, file: String) throws
       -> [LabCheck]
     {
       let known = document.checks.map(\.name)
@@ -71,7 +71,7 @@ extension LabVerb {
     private static func runChecks(_ checks: [LabCheck], with runner: LabRunner) -> ExitCode {
       var findings: [CheckResult] = []
       for check in checks {
-        let finding = runner.evaluate(check)
+        let finding = runner.evaluateCheck(check)
         if Interrupt.isRaised { return ExitCode(130) }
         Terminal.printLine(finding.text.printable)
         findings.append(finding)
@@ -81,7 +81,7 @@ extension LabVerb {
     }
 
     /// Whether an argument names a file, and not an exercise of the lab's current lesson.
-    private func isFile(_ word: String, for folder: LabFolder) -> Bool {
+    private func isLabFileArgument(_ word: String, for folder: LabFolder) -> Bool {
       guard let known = Lesson(of: folder) else { return true }
       if known.document.checks.contains(where: { $0.name == word }) { return false }
       return Files.exists(word) || word.contains("/") || word.hasSuffix(".md") || BuiltInLabs.resolveFileName(of: word) != nil
@@ -89,7 +89,7 @@ extension LabVerb {
   }
 
   /// Moves a running lab to a step of its lesson, so that a student can catch up.
-  struct Goto: ParsableCommand {
+  struct GoToStepCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "goto",
       abstract: "Bring a running lab to the beginning of a step, solving the exercises on the way.",
@@ -110,14 +110,14 @@ extension LabVerb {
     }
 
     func run() throws {
-      let folder = try RunningLabOption.folder(lab.name)
-      let lesson = try RunningLabOption.lesson(words.dropLast().first, of: folder)
+      let folder = try RunningLabOption.labFolder(lab.name)
+      let lesson = try RunningLabOption.loadLesson(words.dropLast().first, of: folder)
       let step: LabSection
-      do { step = try lesson.document.section(words[words.count - 1]) } catch {
+      do { step = try lesson.document.findSection(words[words.count - 1]) } catch {
         throw LabError.malformed(error.message)
       }
-      if fresh { try Renew.renew(folder, for: lesson) }
-      try RunningLabOption.session(in: folder, for: lesson).go(to: step) { Terminal.printLine($0.printable) }
+      if fresh { try RecreateLabCommand.recreateLab(folder, for: lesson) }
+      try RunningLabOption.openSession(in: folder, for: lesson).go(to: step) { Terminal.printLine($0.printable) }
       Terminal.printLine("Lab \(folder.name) is at: \(step.title.printable)")
     }
   }
@@ -129,24 +129,24 @@ struct RunningLabOption: ParsableArguments {
   var name: String?
 
   /// Returns the lab's folder, whether or not the lab exists.
-  static func folder(_ name: String?) throws -> LabFolder {
+  static func labFolder(_ name: String?) throws -> LabFolder {
     let name = name ?? LabName.standard
     try LabName.validate(name, "lab")
     return try LabFolders.current().lab(name)
   }
 
   /// Reads the named lab file, or else the lesson that the lab remembers.
-  static func lesson(_ file: String?, of folder: LabFolder) throws -> Lesson {
-    if let lesson = try file.map(LabSources.lesson) ?? Lesson(of: folder.folders.existingLab(folder.name)) {
+  static func loadLesson(_ file: String?, of folder: LabFolder) throws -> Lesson {
+    if let lesson = try file.map(LabFileLoader.readLesson) ?? Lesson(of: folder.folders.existingLab(folder.name)) {
       return lesson
     }
     throw LabError.malformed("lab \(folder.name) has no lab file yet: name one. `swarmlab lab ls` lists some.")
   }
 
   /// Opens a session after checking that the lab fits the lesson. The lab then remembers the lesson.
-  static func session(in folder: LabFolder, for lesson: Lesson) throws -> LiveSession {
-    let session = try LiveSession(folder, lesson: lesson)
-    session.observeWaits(with: PausedClockNotice.observer(of: folder))
+  static func openSession(in folder: LabFolder, for lesson: Lesson) throws -> LiveLabSession {
+    let session = try LiveLabSession(folder, lesson: lesson)
+    session.observeWaits(with: PausedClockNotice.makeWaitObserver(of: folder))
     try session.requireMatchingLab()
     try lesson.save(in: folder)
     return session

@@ -10,14 +10,14 @@ import SimBase
 import Simulation
 
 /// The `lab` commands. A lab file is Markdown that reads as a tutorial and runs as a test.
-struct LabVerb: ParsableCommand {
+struct LabFilesCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lab", abstract: "Run, test and present lab files: Markdown tutorials that are also tests.",
     discussion: "Example:\n  swarmlab lab ls\n  swarmlab lab run 101",
-    subcommands: [Run.self, Test.self, Play.self, Check.self, Goto.self, Bless.self, Listing.self, Copy.self])
+    subcommands: [RunLabFileCommand.self, TestLabFileCommand.self, PlayLabFileCommand.self, CheckExercisesCommand.self, GoToStepCommand.self, BlessOutputsCommand.self, ListLabFilesCommand.self, CopyLabFileCommand.self])
 
   /// Runs lab files, and prints where the output differs from the expected one.
-  struct Run: ParsableCommand {
+  struct RunLabFileCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "run", abstract: "Run lab files, and compare the actual with the expected output.",
       discussion: "Example:\n  swarmlab lab run mine.lab.md --verbose")
@@ -26,16 +26,16 @@ struct LabVerb: ParsableCommand {
     @Flag(name: .shortAndLong, help: "Show every command as it is run.") var verbose = false
 
     func run() throws {
-      let real = try backend.realSwarm()
+      let real = try backend.makeRealSwarmRunner()
       var failed = false
       var skipped = false
       for file in options.files {
-        let report = try options.runner(of: file, on: real).run { step in
+        let report = try options.makeRunner(of: file, on: real).runToEnd { step in
           if verbose { Terminal.printLine(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
         }
         if options.files.count > 1 { Terminal.printLine("\(file): \(report.title)") }
         if !Interrupt.isRaised { Terminal.write(report.text) }
-        try real?.finish()
+        try real?.cleanUpLastRun()
         failed = failed || !report.isPassed
         skipped = skipped || !report.skips.isEmpty
       }
@@ -44,7 +44,7 @@ struct LabVerb: ParsableCommand {
   }
 
   /// Tests the outputs and exercises of lab files with several seeds.
-  struct Test: ParsableCommand {
+  struct TestLabFileCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "test",
       abstract: "Test the outputs and exercises of lab files with several seeds.",
@@ -65,24 +65,24 @@ struct LabVerb: ParsableCommand {
     }
 
     func run() throws {
-      let real = try backend.realSwarm()
+      let real = try backend.makeRealSwarmRunner()
       let seeds = seeds ?? (real == nil ? 5 : 1)
-      if seeds > 1, real == nil { QuickBuild.suggestOptimising() }
+      if seeds > 1, real == nil { QuickBuild.suggestOptimisedBuild() }
       var failed = false
       var skipped = false
       for file in options.files {
-        let document = try LabSources.read(file)
-        let own = options.seed ?? LabSources.seed(of: document)
-        let catalog = try options.images.catalog(of: document, in: file)
+        let document = try LabFileLoader.readDocument(file)
+        let own = options.seed ?? LabFileLoader.transcriptSeed(of: document)
+        let catalog = try options.images.loadPersonaCatalog(of: document, in: file)
         let others = (1...UInt64(seeds)).filter { $0 != own }.prefix(seeds - 1)
-        let trial = try LabTrial.run(
+        let trial = try LabTestResult.testLab(
           document, file: file, seeds: [own] + others, options: try options.settings
         ) { seed in
-          try real?.prepare(for: document, seed: seed) ?? LabSources.simulation(document, seed: seed, catalog: catalog)
+          try real?.prepareBackend(for: document, seed: seed) ?? LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: catalog)
         }
         if options.files.count > 1 { Terminal.printLine("\(file): \(document.title)") }
         if !Interrupt.isRaised { Terminal.write(trial.text) }
-        try real?.finish()
+        try real?.cleanUpLastRun()
         failed = failed || !trial.isPassed || strict && !trial.warnings.isEmpty
         skipped = skipped || !trial.transcript.skips.isEmpty || !trial.skippedChecks.isEmpty
       }
@@ -91,7 +91,7 @@ struct LabVerb: ParsableCommand {
   }
 
   /// Replaces the expected outputs in lab files by the actual ones.
-  struct Bless: ParsableCommand {
+  struct BlessOutputsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "bless",
       abstract: "Replace the expected outputs in a lab file by the actual ones.",
@@ -100,21 +100,21 @@ struct LabVerb: ParsableCommand {
     @OptionGroup var backend: BackendOptions
 
     func run() throws {
-      let real = try backend.realSwarm()
+      let real = try backend.makeRealSwarmRunner()
       var skipped = false
       for file in options.files {
         if BuiltInLabs.fallbackFileName(for: file) != nil {
           throw LabError.refused("\(file) is built in. `\(Terminal.program) lab copy \(file)` writes a copy to bless.")
         }
-        let runner = try options.runner(of: file, on: real)
-        let report = runner.run()
-        try real?.finish()
+        let runner = try options.makeRunner(of: file, on: real)
+        let report = runner.runToEnd()
+        try real?.cleanUpLastRun()
         let blessed: DecodedTextFile
-        do throws(LabFileError) { blessed = try runner.document.blessed(with: report.steps) } catch {
+        do throws(LabFileError) { blessed = try runner.document.replacingExpectedOutput(with: report.steps) } catch {
           throw error.labError(of: file)
         }
         let count = report.steps.count(where: \.needsBlessing)
-        if count > 0 { try UserFile(path: file).rewrite(blessed.bytes) }
+        if count > 0 { try UserFile(path: file).overwriteInPlace(blessed.bytes) }
         Terminal.printLine("\(file): \(count) of \(report.steps.count) outputs rewritten")
         for step in report.skips { Terminal.printLine(step.text) }
         skipped = skipped || !report.skips.isEmpty
@@ -124,7 +124,7 @@ struct LabVerb: ParsableCommand {
   }
 
   /// Lists lab files with their titles.
-  struct Listing: ParsableCommand {
+  struct ListLabFilesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(commandName: "ls", abstract: "List lab files with their titles.")
     @Argument(help: "The lab files. (default: those in labs/, and the built-in ones)") var files: [String] = []
 
@@ -133,7 +133,7 @@ struct LabVerb: ParsableCommand {
       let all = local.map { "labs/\($0)" } + BuiltInLabs.names.filter { !local.contains($0) }
       let named = files.isEmpty ? all.filter { $0.hasSuffix(".lab.md") } : files
       var rows = [["FILE", "TITLE"]]
-      for file in named { rows.append([file, try LabSources.read(file).title]) }
+      for file in named { rows.append([file, try LabFileLoader.readDocument(file).title]) }
       Terminal.printTable(rows)
       if files.isEmpty, Terminal.isInteractive {
         Terminal.printLine(
@@ -152,13 +152,13 @@ struct LabRunOptions: ParsableArguments {
   @OptionGroup var images: ImageOptions
 
   /// Creates a runner for a lab file, on real engines or on a new simulated cluster.
-  func runner(of file: String, on real: RealSwarmRunner? = nil) throws -> LabRunner {
-    let document = try LabSources.read(file)
-    let seed = seed ?? LabSources.seed(of: document)
+  func makeRunner(of file: String, on real: RealSwarmRunner? = nil) throws -> LabRunner {
+    let document = try LabFileLoader.readDocument(file)
+    let seed = seed ?? LabFileLoader.transcriptSeed(of: document)
     let settings = try settings
     let backend =
-      try real?.prepare(for: document, seed: seed)
-      ?? LabSources.simulation(document, seed: seed, catalog: images.catalog(of: document, in: file))
+      try real?.prepareBackend(for: document, seed: seed)
+      ?? LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: images.loadPersonaCatalog(of: document, in: file))
     return LabRunner(document, file: file, on: backend, options: settings)
   }
 
@@ -175,9 +175,9 @@ struct LabRunOptions: ParsableArguments {
 }
 
 /// Reads lab files, and creates the clusters that they run on.
-enum LabSources {
+enum LabFileLoader {
   /// Reads a lab file. An error names the file and the line.
-  static func read(_ file: String) throws -> LabDocument {
+  static func readDocument(_ file: String) throws -> LabDocument {
     if !Files.exists(file), BuiltInLabs.resolveFileName(of: file) == nil {
       throw LabError.refused(
         "cannot read \(file): no such file or directory. `\(Terminal.program) lab ls` lists the built-in labs.")
@@ -199,15 +199,15 @@ enum LabSources {
   }
 
   /// Reads a lab file as a lesson, with the path by which a running lab remembers it.
-  static func lesson(_ file: String) throws -> Lesson {
-    Lesson(try read(file), at: BuiltInLabs.fallbackFileName(for: file) ?? Terminal.resolved(file))
+  static func readLesson(_ file: String) throws -> Lesson {
+    Lesson(try readDocument(file), at: BuiltInLabs.fallbackFileName(for: file) ?? Terminal.resolvingSymlinks(file))
   }
 
   /// The seed with which a lab file's expected outputs were written.
-  static func seed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
+  static func transcriptSeed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
 
   /// Creates a simulated cluster for a lab file.
-  static func simulation(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog) throws -> any ClusterBackend {
+  static func makeSimulatedBackend(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog) throws -> any ClusterBackend {
     do throws(SwarmSetupError) {
       return try InProcessBackend(document, seed: seed, catalog: catalog)
     } catch {
@@ -218,10 +218,10 @@ enum LabSources {
 
 extension ImageOptions {
   /// Returns the personas for a lab file. A relative path in the file is relative to the file's folder.
-  func catalog(of document: LabDocument, in file: String) throws -> PersonaCatalog {
+  func loadPersonaCatalog(of document: LabDocument, in file: String) throws -> PersonaCatalog {
     let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
     let own = document.personas.map { $0.hasPrefix("/") ? $0 : folder + $0 }
-    return try catalog(strict: document.hasStrictImages, besides: own)
+    return try loadPersonaCatalog(strict: document.hasStrictImages, besides: own)
   }
 }
 

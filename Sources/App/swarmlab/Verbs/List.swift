@@ -4,7 +4,7 @@ import EngineTypes
 import LabStore
 
 /// Lists the labs of this machine.
-struct List: ParsableCommand {
+struct ListLabsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "ls", abstract: "List the labs on this machine.", discussion: "Example:\n  swarmlab ls --json")
 

@@ -2,7 +2,7 @@ import ArgumentParser
 import OSSupport
 
 /// Generates the man page and `docs/reference/commands.md` from the parser.
-struct Manual: ParsableCommand {
+struct ManPageCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "manual", abstract: "Print the man page.", shouldDisplay: false)
 
@@ -17,7 +17,7 @@ struct Manual: ParsableCommand {
 
   private var markdownLines: [String] {
     ["# Commands", "", "Generated from the parser by `make docs`.", "", "Exit status: " + Self.exitStatus]
-      + sections().flatMap { ["", "## \($0.title)", "", "```text", $0.help + "```"] }
+      + collectHelpSections().flatMap { ["", "## \($0.title)", "", "```text", $0.help + "```"] }
   }
 
   private var roffLines: [String] {
@@ -25,20 +25,20 @@ struct Manual: ParsableCommand {
       ".TH SWARMLAB 1 \"\" \"swarmlab \(BuildInfo.version)\"", ".SH NAME", #"swarmlab \- a Docker Swarm cluster simulator"#,
       ".SH SYNOPSIS", ".B swarmlab", ".I command", "[options]", ".SH COMMANDS",
     ]
-    let body = sections().flatMap { [".SS \($0.title)", ".nf", roff($0.help), ".fi"] }
-    return head + body + [".SH EXIT STATUS", roff(Self.exitStatus)]
+    let body = collectHelpSections().flatMap { [".SS \($0.title)", ".nf", escapeForRoff($0.help), ".fi"] }
+    return head + body + [".SH EXIT STATUS", escapeForRoff(Self.exitStatus)]
   }
 
-  private func sections(
-    of command: any ParsableCommand.Type = Swarmlab.self, title: String = "swarmlab"
+  private func collectHelpSections(
+    of command: any ParsableCommand.Type = SwarmlabCommand.self, title: String = "swarmlab"
   ) -> [(title: String, help: String)] {
-    let help = Swarmlab.helpMessage(for: command, columns: markdown ? 110 : 72)
+    let help = SwarmlabCommand.helpMessage(for: command, columns: markdown ? 110 : 72)
     return [(title, help.hasSuffix("\n") ? help : help + "\n")]
       + command.configuration.subcommands.filter { $0.configuration.shouldDisplay }
-      .flatMap { sections(of: $0, title: "\(title) \($0._commandName)") }
+      .flatMap { collectHelpSections(of: $0, title: "\(title) \($0._commandName)") }
   }
 
-  private func roff(_ text: String) -> String {
+  private func escapeForRoff(_ text: String) -> String {
     let escapes: [Unicode.Scalar: String] = ["\\": #"\e"#, "-": #"\-"#, "'": #"\(aq"#, "`": #"\(ga"#, "\n": "\n\\&"]
     return text.unicodeScalars.map { escapes[$0] ?? String($0) }.joined()
   }

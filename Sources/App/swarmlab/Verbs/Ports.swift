@@ -4,19 +4,19 @@ import EngineTypes
 import LabClient
 
 /// Shows the local addresses at which a lab's nodes and published ports answer.
-struct Ports: ParsableCommand {
+struct ListPortsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "ports", abstract: "Show the local addresses of the nodes and their published ports.",
     discussion: "Example:\n  swarmlab ports")
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Flag(help: "Print JSON.") var json = false
 
   func run() throws {
-    let ports = try lab.client().get("/ports")
+    let ports = try lab.makeControlClient().get("/ports")
     if json { return Terminal.printLine(ports["nodes"].text) }
-    NodeTable.show(ports)
-    let rows = Ports.publishedPortRows(ports)
+    NodeTable.printNodes(ports)
+    let rows = ListPortsCommand.publishedPortRows(ports)
     if rows.isEmpty { return }
     Terminal.printLine("")
     Terminal.printTable([["NODE", "PUBLISHED", "ANSWERS HERE ON", "LEADS TO"]] + rows)

@@ -4,7 +4,7 @@ import LabServer
 import LabStore
 
 /// The `swarmlab replay` command, which reruns a lab's recorded inputs and verifies that the history is the same.
-struct ReplayVerb: ParsableCommand {
+struct ReplayJournalCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "replay",
     abstract: "Replay a lab's journal, and verify that it gives the same history.",
@@ -12,11 +12,11 @@ struct ReplayVerb: ParsableCommand {
       "Give a lab's folder, its journal, or --name. A running lab is not affected.\n\nExample:\n  swarmlab replay --name lab"
   )
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Argument(help: "A lab's folder, or its journal.") var file: String?
 
   func run() throws {
-    let path = try file ?? lab.existing().path
+    let path = try file ?? lab.existingLabFolder().path
     let history = try JournalReplayResult.replay(path) { Terminal.showProgress($0) }
     Terminal.showProgress("")
     if let shortfall = history.shortfall { Terminal.writeError(shortfall) }

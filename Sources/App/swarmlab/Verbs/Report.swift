@@ -12,14 +12,14 @@ import SimBase
 #endif
 
 /// The `swarmlab report` command, which writes a lab's history as an HTML timeline or as JSON.
-struct Report: ParsableCommand {
+struct HistoryReportCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "report", abstract: "Write a lab's history as one HTML file with a timeline.",
     discussion:
       "The report covers the time since the lab's last start. The lab may be running or stopped, and is not affected.\n\nExample:\n  swarmlab report report.html"
   )
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Argument(help: ArgumentHelp("The file to write.", valueName: "file.html")) var file: String?
   @Flag(help: "Print the history as JSON instead.") var json = false
   @Option(help: ArgumentHelp("A lab's folder, instead of its name.", valueName: "folder")) var from: String?
@@ -34,11 +34,11 @@ struct Report: ParsableCommand {
   }
 
   func run() throws {
-    let history = try TimelineReplay(from ?? lab.existing().path, reaching: reach.map(Instant.init(nanoseconds:))) {
+    let history = try TimelineReplay(from ?? lab.existingLabFolder().path, reaching: reach.map(Instant.init(nanoseconds:))) {
       Terminal.showProgress($0)
     }
     Terminal.showProgress("")
-    guard let file else { return Terminal.put(history.json + [0x0A], STDOUT_FILENO) }
+    guard let file else { return Terminal.writeToDescriptor(history.json + [0x0A], STDOUT_FILENO) }
     let page = DashboardPage.reportHTML(history.json)
     let output = OutputFile(path: file)
     try output.write(page)

@@ -6,19 +6,19 @@ import OSSupport
 import SimBase
 
 /// The `swarmlab save` command, which writes a running lab to a file that `up --from` can open.
-struct Save: ParsableCommand {
+struct SaveLabCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "save", abstract: "Write a running lab into one file, for `up --from` on any machine.",
     discussion:
       "The file holds the lab's secrets, tokens and files, and its history since its last start.\n\nExample:\n  swarmlab save homework.swarmlab"
   )
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Argument(help: "The file to write.") var file: String
   @Flag(help: "Overwrite the file even if it is not a saved lab.") var force: Bool = false
 
   func run() throws {
-    let client = try lab.client()
+    let client = try lab.makeControlClient()
     if Files.exists(file), !Files.isRegularFile(file) {
       throw LabError.refused("\(file) is not a regular file: name one, such as \(lab.name).swarmlab.")
     }

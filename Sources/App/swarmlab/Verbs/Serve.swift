@@ -13,42 +13,42 @@ import SimBase
 #endif
 
 /// The hidden command with which `up` starts a lab's server in the background.
-struct Serve: ParsableCommand {
+struct ServeLabCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "serve", abstract: "Serve a lab; `up` starts this.", shouldDisplay: false)
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Flag var allowOtherUsers: Bool = false
 
   func run() throws {
-    try Serve.detached { ready in
-      let folder = try lab.existing()
+    try ServeLabCommand.runDetachedServer { ready in
+      let folder = try lab.existingLabFolder()
       guard let hold = try LabLock.inherited(folder) ?? folder.acquireLock(under: folder.folders.lock()) else {
         throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
       let process = ServerProcess(
-        try folder.enterAsWorkingDirectory(), report: { Serve.reportToLauncher("progress \($0)") },
+        try folder.enterAsWorkingDirectory(), report: { ServeLabCommand.reportToLauncher("progress \($0)") },
         remark: {
           CurrentProcess.log($0)
-          Serve.reportToLauncher("remark \($0)")
+          ServeLabCommand.reportToLauncher("remark \($0)")
         })
       try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: false, ready: ready)
     }
   }
 
   /// Runs a server as a detached child process, and reports success or failure of its start to the `ServerLauncher`.
-  static func detached(_ serve: (_ ready: () -> Void) throws -> Void) throws {
+  static func runDetachedServer(_ serve: (_ ready: () -> Void) throws -> Void) throws {
     ServerLauncher.detachFromTerminal()
     var isReady = false
     do {
       try serve {
-        Serve.reportToLauncher("ready")
+        ServeLabCommand.reportToLauncher("ready")
         close(ServerLauncher.reportDescriptor)
         isReady = true
       }
     } catch {
       // Once the server is ready, the descriptor is closed, and its number may belong to another file.
-      if !isReady { Serve.reportToLauncher("failed \("\(error)".split(separator: "\n").joined(separator: " "))") }
+      if !isReady { ServeLabCommand.reportToLauncher("failed \("\(error)".split(separator: "\n").joined(separator: " "))") }
       Terminal.writeError("swarmlab: \(error)")
       throw ExitCode(1)
     }

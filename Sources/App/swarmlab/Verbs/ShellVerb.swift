@@ -12,7 +12,7 @@ import OSSupport
 #endif
 
 /// Opens the user's own shell, in which Docker's programs reach the lab.
-struct ShellVerb: ParsableCommand {
+struct OpenShellCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "shell",
     abstract: "Open a shell in which docker, docker compose, docker-machine and curl reach the lab.",
@@ -25,11 +25,11 @@ struct ShellVerb: ParsableCommand {
         swarmlab shell manager1
       """)
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Argument(help: "The node that docker connects to.") var node: String?
 
   func run() throws {
-    let folder = try node == nil ? lab.runningOrNew() : lab.existing()
+    let folder = try node == nil ? lab.findOrCreateRunningLab() : lab.existingLabFolder()
     if let node { try folder.checkMachineExists(node) }
     try folder.checkRunning()
     let host = try node.map(folder.sockets.dockerHost) ?? folder.laptopHost()
@@ -51,11 +51,11 @@ private struct ShellEnvironment {
 
   /// Replaces this process by the user's shell.
   func execShell() throws {
-    let shell = Terminal.environment("SHELL").flatMap { $0.isEmpty ? nil : $0 } ?? "/bin/sh"
-    let start = try ShellStartup(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)
-    try ShellPrograms.link(in: folder)
+    let shell = Terminal.environmentVariable("SHELL").flatMap { $0.isEmpty ? nil : $0 } ?? "/bin/sh"
+    let start = try ShellLaunchSettings(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)
+    try ShellPathLinks.createLinks(in: folder)
     for (name, value) in variables + start.variables { setenv(name, value, 1) }
-    for name in ShellStartup.conflictingVariables + ["SWARMLAB_CALLED_AS", Env.savedVariable] { unsetenv(name) }
+    for name in ShellLaunchSettings.conflictingVariables + ["SWARMLAB_CALLED_AS", ShellEnvCommand.savedVariable] { unsetenv(name) }
     Terminal.writeError("docker is that of \(node) in lab \(lab) now; `exit` leads back.")
     var words: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
     words.append(nil)
@@ -64,10 +64,10 @@ private struct ShellEnvironment {
   }
 
   private var variables: [(String, String)] {
-    let path = Terminal.environment("PATH") ?? "/usr/bin:/bin"
+    let path = Terminal.environmentVariable("PATH") ?? "/usr/bin:/bin"
     var variables = [
       ("DOCKER_HOST", host), ("SWARMLAB_LAB", lab),
-      ("PATH", "\(folder.shellPath)/bin:\(path):\(ShellPrograms.ownFolder)"),
+      ("PATH", "\(folder.shellPath)/bin:\(path):\(ShellPathLinks.ownFolder)"),
       ("SWARMLAB_HOME", folder.folders.state),
       ("MACHINE_STORAGE_PATH", folder.shellPath + "/machine"),
     ]

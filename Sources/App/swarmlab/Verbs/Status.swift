@@ -6,16 +6,16 @@ import LabStore
 import SimBase
 
 /// The `swarmlab status` command, which prints a lab's clock, its nodes and the settings that are not modelled.
-struct Status: ParsableCommand {
+struct LabStatusCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status", abstract: "Show a lab's clock and nodes, and the settings in use that are not modelled.",
     discussion: "Example:\n  swarmlab status --json")
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Flag(help: "Print JSON.") var json = false
 
   func run() throws {
-    let folder = try lab.existing()
+    let folder = try lab.existingLabFolder()
     let holder = folder.holder
     if holder?.status != .running && !json {
       let plan = try folder.readPlan()
@@ -34,7 +34,7 @@ struct Status: ParsableCommand {
       "Lab \(folder.name) is running: \(try folder.readPlan().summary), seed \(status["seed"].string ?? "?").")
     Terminal.printLine("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
     if let page = status["dashboard"].string { Terminal.printLine("dashboard     \(page)") }
-    Terminal.writeWithReadableTimes(ClockVerb.text(of: ClockStatus(status)))
+    Terminal.writeWithReadableTimes(ClockCommand.statusText(of: ClockStatus(status)))
     if status["heldUp"].bool == true {
       Terminal.printLine("held up       a client has stopped reading, so its output is buffered; the clock continues")
     }
@@ -44,13 +44,13 @@ struct Status: ParsableCommand {
     for line in unmodelled { Terminal.printLine("not modelled  \(line.string ?? "")") }
     Terminal.printLine("trace         \(status["trace"].string ?? "?")")
     Terminal.printLine("")
-    NodeTable.show(status)
+    NodeTable.printNodes(status)
   }
 }
 
 /// The table of nodes that several commands print.
 enum NodeTable {
-  static func show(_ document: JSON) {
+  static func printNodes(_ document: JSON) {
     var rows = [["NODE", "STATE", "ADDRESS", "TCP", "SOCKET"]]
     for node in document["nodes"].array ?? [] {
       let place = ["address", "tcp", "socket"].map { node[$0].string ?? "" }

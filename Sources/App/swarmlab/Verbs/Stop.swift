@@ -4,16 +4,16 @@ import LabClient
 import LabStore
 
 /// Stops a lab's server, and keeps the lab's data.
-struct Stop: ParsableCommand {
+struct StopLabCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "stop", abstract: "Stop a lab and keep its data.",
     discussion:
       "The next `swarmlab up` starts the nodes from their disks, as after a reboot.\n\nExample:\n  swarmlab stop")
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
 
   func run() throws {
-    let folder = try lab.existing()
+    let folder = try lab.existingLabFolder()
     try folder.stop()
     Terminal.printLine("Lab \(folder.name) is stopped. `\(Terminal.program) up\(lab.nameArgument)` starts it again.")
   }

@@ -6,7 +6,7 @@ import OSSupport
 /// Runs random faults and requests against in-process swarms, and checks the swarm's invariants.
 ///
 /// Exits with 0 if all invariants held and every swarm recovered, with 1 if not, and with 2 if a storm had no effect.
-struct StormVerb: ParsableCommand {
+struct ChaosStormCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "storm",
     abstract: "Test the simulator with random faults and requests.",
@@ -20,10 +20,10 @@ struct StormVerb: ParsableCommand {
         swarmlab chaos storm --seed 1 --count 20
       """)
 
-  @OptionGroup var command: StormCommand
+  @OptionGroup var command: ChaosStormOptions
 
   func run() throws {
-    QuickBuild.suggestOptimising()
+    QuickBuild.suggestOptimisedBuild()
     let code = try command.runStorms(say: Terminal.printLine) { report in
       let path = "storm-\(report.plan.seed).lab.md"
       if Files.exists(path) { return Terminal.printLine("not written: \(path) is there already") }

@@ -4,20 +4,20 @@ import LabStore
 import OSSupport
 
 /// The hidden command that a lab's server runs for a dashboard's terminals. Its working directory is the lab's folder.
-struct TerminalsVerb: ParsableCommand {
+struct ServeTerminalsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "desk", abstract: "Serve the terminals of a dashboard. The lab's server runs this.",
     shouldDisplay: false)
 
   func run() throws {
-    try TerminalServer(.ofWorkingDirectory()) { Terminal.put($0, 1) }.serve { readLine() }
+    try DashboardTerminalServer(.ofWorkingDirectory()) { Terminal.writeToDescriptor($0, 1) }.serve { readLine() }
   }
 }
 
 extension LabFolder {
   /// Returns the lab whose folder is the working directory. A relative SWARMLAB_HOME would be wrong in such a process.
   static func ofWorkingDirectory() throws -> LabFolder {
-    let path = Terminal.resolved(".")
+    let path = Terminal.resolvingSymlinks(".")
     let folders = LabFolders(state: Files.parentFolder(of: path), runtime: try LabFolders.current().runtime)
     return folders.lab(String(path.split(separator: "/").last ?? ""))
   }

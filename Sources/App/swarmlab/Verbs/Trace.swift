@@ -4,17 +4,17 @@ import EngineTypes
 import LabClient
 
 /// Prints the trace hash of a lab's history.
-struct Trace: ParsableCommand {
+struct TraceHashCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "trace", abstract: "Print the hash of a lab's history.",
     discussion: "The same seed and the same inputs give the same hash.\n\nExample:\n  swarmlab trace --hash")
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Flag(help: "Print only the hash.") var hash = false
   @Flag(help: "Print JSON.") var json = false
 
   func run() throws {
-    let trace = try lab.client().get("/trace")
+    let trace = try lab.makeControlClient().get("/trace")
     if json {
       Terminal.printLine(trace.text)
     } else if hash {

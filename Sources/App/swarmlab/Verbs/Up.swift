@@ -13,7 +13,7 @@ import LabFiles
 import SimBase
 
 /// Creates a lab, or resumes a stopped one.
-struct Up: ParsableCommand {
+struct LabUpCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "up", abstract: "Create and start a lab, or start a stopped one again.",
     discussion: """
@@ -26,7 +26,7 @@ struct Up: ParsableCommand {
         swarmlab up --lab 101
       """)
 
-  @OptionGroup var lab: LabOption
+  @OptionGroup var lab: LabNameOption
   @Option(parsing: .unconditional, help: "The number of managers, named manager1, manager2 and so on.") var managers:
     Int?
   @Option(parsing: .unconditional, help: "The number of workers, named worker1, worker2 and so on.") var workers: Int?
@@ -54,7 +54,7 @@ struct Up: ParsableCommand {
   var dockerd: [String] = []
   @Option(help: ArgumentHelp("Open a lab that `save` has written.", valueName: "file")) var from: String?
   @OptionGroup var images: ImageOptions
-  @OptionGroup var real: RealOptions
+  @OptionGroup var real: RealContainerOptions
   @Option(parsing: .unconditional, help: "The random seed, 0 or more. (default: a random one, which is printed)")
   var seed: UInt64?
   @Option(parsing: .unconditional, help: "The clock's speed, in virtual seconds per real second.") var speed: Double?
@@ -111,29 +111,29 @@ struct Up: ParsableCommand {
   }
 
   func run() throws {
-    if (managers ?? 0) + (workers ?? 0) >= 200 { QuickBuild.suggestOptimising() }
-    try start(saved: from.map(SavedLab.init(at:)), then: printSummary)
+    if (managers ?? 0) + (workers ?? 0) >= 200 { QuickBuild.suggestOptimisedBuild() }
+    try startLab(saved: from.map(SavedLab.init(at:)), then: printSummary)
   }
 
   /// Starts the lab, and calls `ready` once it answers. With `saved`, creates the lab from that copy.
-  func start(
+  func startLab(
     saved: SavedLab? = nil, original: LabFolder? = nil, then ready: (LabFolder, LabPlan, _ isNew: Bool) -> Void
   ) throws {
     // In the foreground, the server handles Ctrl+C itself.
     if !foreground { Interrupt.watch() }
-    let folder = try lab.folder()
+    let folder = try lab.labFolder()
     try folder.folders.createDirectories()
     folder.waitUntilStopped()
-    if folder.isRunning, managers != nil || workers != nil, try grow(folder) { return }
-    let lessonFile = try lesson.map(LabSources.lesson)
+    if folder.isRunning, managers != nil || workers != nil, try addRequestedNodes(folder) { return }
+    let lessonFile = try lesson.map(LabFileLoader.readLesson)
     func opened(_ plan: LabPlan, _ isNew: Bool) {
       // A session moves the files that an earlier build kept at the nodes' prompts.
-      do { if Files.exists(folder.progressPath) { _ = try LiveSession(folder, lesson: nil) } } catch {
+      do { if Files.exists(folder.progressPath) { _ = try LiveLabSession(folder, lesson: nil) } } catch {
         Terminal.writeError("swarmlab: the prompts' files could not be moved to their nodes: \(error)")
       }
       ready(folder, plan, isNew)
     }
-    let (hold, plan, isNew) = try lockOrCreate(folder, for: lessonFile, saved: saved)
+    let (hold, plan, isNew) = try lockOrCreateLab(folder, for: lessonFile, saved: saved)
     defer { withExtendedLifetime(hold) {} }
     if isNew && seed == nil && lessonFile == nil && saved == nil { Terminal.writeError("seed \(plan.seed)") }
     do {
@@ -148,9 +148,9 @@ struct Up: ParsableCommand {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
           hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.writeError($0) })
         Terminal.showProgress("")
-        if isNew, let file { try ComposeSideServices(file: file, services: companions(in: file)).start(beside: folder) }
+        if isNew, let file { try ComposeNonNodeServices(file: file, services: nonNodeServiceNames(in: file)).start(beside: folder) }
         opened(plan, isNew)
-        if !isNew { _ = try grow(folder) }
+        if !isNew { _ = try addRequestedNodes(folder) }
       }
     } catch {
       Terminal.showProgress("")
@@ -159,20 +159,20 @@ struct Up: ParsableCommand {
     }
   }
 
-  private func companions(in file: String) throws -> [String] { try ComposeNodes(at: file).others }
+  private func nonNodeServiceNames(in file: String) throws -> [String] { try ComposeDindNodes(at: file).others }
 
   /// Adds nodes until the lab has the requested `--managers` and `--workers`. Returns whether any node was added.
-  private func grow(_ folder: LabFolder) throws -> Bool {
+  private func addRequestedNodes(_ folder: LabFolder) throws -> Bool {
     let plan = try folder.readPlan()
     if plan.isBare || managers == nil && workers == nil { return false }
-    let added = try LabGrowth(folder).grow(managers: managers ?? plan.managers, workers: workers ?? plan.workers)
+    let added = try LabNodeAdder(folder).addMissingNodes(managers: managers ?? plan.managers, workers: workers ?? plan.workers)
     if added.isEmpty { return false }
     Terminal.printLine("Lab \(plan.name) has grown: \(added.joined(separator: ", ")).")
     return true
   }
 
   /// Locks the lab, and creates its folder if there is none. An existing lab must match the options.
-  private func lockOrCreate(_ folder: LabFolder, for lessonFile: Lesson?, saved: SavedLab?) throws -> (
+  private func lockOrCreateLab(_ folder: LabFolder, for lessonFile: Lesson?, saved: SavedLab?) throws -> (
     LabLock, LabPlan, isNew: Bool
   ) {
     let lock = try folder.folders.lock()
@@ -192,9 +192,9 @@ struct Up: ParsableCommand {
     if let existing { try checkMatchesOptions(folder, existing, for: lessonFile) }
     let plan =
       try existing
-      ?? newPlan(
+      ?? makeLabPlan(
         folder, for: lessonFile, block: folder.folders.findFreeLoopbackBlock(),
-        seed: seed ?? lessonFile.map { LabSources.seed(of: $0.document) } ?? UInt64.random(in: 1...999_999_999))
+        seed: seed ?? lessonFile.map { LabFileLoader.transcriptSeed(of: $0.document) } ?? UInt64.random(in: 1...999_999_999))
     guard let hold = try folder.acquireLock(under: lock) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
     }
@@ -212,15 +212,15 @@ struct Up: ParsableCommand {
   /// Throws if the options describe a different lab from the existing one.
   private func checkMatchesOptions(_ folder: LabFolder, _ plan: LabPlan, for lessonFile: Lesson?) throws {
     let isSame =
-      try !describesLab || isLarger(than: plan)
-      || describeSameLab(plan, try newPlan(folder, for: lessonFile, block: plan.block, seed: plan.seed))
+      try !describesLab || onlyRequestsMoreNodes(than: plan)
+      || plansAreEquivalent(plan, try makeLabPlan(folder, for: lessonFile, block: plan.block, seed: plan.seed))
     if !isSame || (seed ?? plan.seed) != plan.seed {
       throw LabError.madeDifferently(folder.name, what: "\(plan.summary) and seed \(plan.seed)")
     }
   }
 
   /// Whether the options ask only for at least as many nodes as the lab has, in which case the lab grows.
-  private func isLarger(than plan: LabPlan) -> Bool {
+  private func onlyRequestsMoreNodes(than plan: LabPlan) -> Bool {
     let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
     return !plan.isBare && !bare && !empty && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
       && !real.areGiven && lesson == nil && asksForMore
@@ -242,37 +242,37 @@ struct Up: ParsableCommand {
     } catch { Terminal.writeError("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
   }
 
-  private func describeSameLab(_ existing: LabPlan, _ asked: LabPlan) -> Bool {
+  private func plansAreEquivalent(_ existing: LabPlan, _ asked: LabPlan) -> Bool {
     existing.nodes == asked.nodes && existing.managers == asked.managers && existing.catalog == asked.catalog
       && existing.real == asked.real
   }
 
   /// Builds the plan of a new lab from the options, a Compose file or a lesson.
-  func newPlan(_ folder: LabFolder, for lessonFile: Lesson?, block: Int, seed: UInt64) throws -> LabPlan {
+  func makeLabPlan(_ folder: LabFolder, for lessonFile: Lesson?, block: Int, seed: UInt64) throws -> LabPlan {
     let nodes: [LabPlan.Node]
     var managerCount = 0
     if let lessonFile {
       managerCount = lessonFile.managers
-      nodes = try plannedNodes(
-        lessonFile.machines().map { ($0.name, $0.address) },
-        started: lessonFile.machines().map { lessonFile.document.daemons[$0.name] ?? DaemonFlags() })
+      nodes = try makeNodePlans(
+        lessonFile.initialNodes().map { ($0.name, $0.address) },
+        started: lessonFile.initialNodes().map { lessonFile.document.daemons[$0.name] ?? DaemonFlags() })
     } else if let file {
-      let compose = try ComposeNodes(at: file)
-      nodes = try plannedNodes(compose.nodes.map { ($0.name, nil) }, started: compose.nodes.map(\.daemon))
+      let compose = try ComposeDindNodes(at: file)
+      nodes = try makeNodePlans(compose.nodes.map { ($0.name, nil) }, started: compose.nodes.map(\.daemon))
     } else if bare || empty {
-      nodes = try plannedNodes(node.map(splitNode))
+      nodes = try makeNodePlans(node.map(parseNodeArgument))
     } else {
       managerCount = managers ?? 1
       let names = LabPlan.defaultNodeNames(managers: managerCount, workers: workers ?? 3)
-      nodes = try plannedNodes(names.map { ($0, nil) })
+      nodes = try makeNodePlans(names.map { ($0, nil) })
     }
     return LabPlan(
       name: folder.name, seed: seed, nodes: nodes, managers: managerCount, speed: speed ?? 1, block: block,
-      catalog: try lessonFile.map { try images.catalog(of: $0.document, in: $0.path) } ?? images.catalog(),
-      real: try real.settings(for: folder))
+      catalog: try lessonFile.map { try images.loadPersonaCatalog(of: $0.document, in: $0.path) } ?? images.loadPersonaCatalog(),
+      real: try real.makeRealEngineSettings(for: folder))
   }
 
-  private func splitNode(_ text: String) throws -> (String, String?) {
+  private func parseNodeArgument(_ text: String) throws -> (String, String?) {
     guard let equals = text.firstIndex(of: "=") else { return (text, nil) }
     let address = String(text[text.index(after: equals)...])
     if IPv4Address(address) == nil {
@@ -282,10 +282,10 @@ struct Up: ParsableCommand {
   }
 
   /// Assigns addresses to the nodes that have none, and checks that the names are valid and unique.
-  private func plannedNodes(
+  private func makeNodePlans(
     _ named: [(name: String, address: String?)], started daemons: [DaemonFlags] = []
   ) throws -> [LabPlan.Node] {
-    let addresses = try NodeAddressAllocator(subnet: subnet ?? "192.168.99.0/24".widened(for: named.count))
+    let addresses = try NodeAddressAllocator(subnet: subnet ?? "192.168.99.0/24".subnetLargeEnough(for: named.count))
     var nodes: [LabPlan.Node] = []
     var seen: Set<String> = []
     for (index, entry) in named.enumerated() {
@@ -294,11 +294,11 @@ struct Up: ParsableCommand {
         throw LabError.malformed("two nodes are called \(entry.name): give each a name of its own.")
       }
       let own = index < daemons.count ? daemons[index] : DaemonFlags()
-      let daemon = try NodeFlags.flags(of: entry.name, added: dockerd, to: own)
+      let daemon = try DockerdOptionParser.daemonFlags(of: entry.name, added: dockerd, to: own)
       nodes.append(
         LabPlan.Node(name: entry.name, address: try entry.address ?? addresses.address(index), daemon: daemon))
     }
-    try NodeFlags.check(dockerd, name: nodes.map(\.name))
+    try DockerdOptionParser.validateNodePatterns(dockerd, name: nodes.map(\.name))
     return nodes
   }
 
@@ -332,7 +332,7 @@ struct Up: ParsableCommand {
     let docker = plan.isBare ? "docker swarm init" : "docker node ls"
     if Terminal.hasProgram("docker") {
       Terminal.printLine(
-        "  \(ShellDialect.ofCaller.evaluating("\(Terminal.program) env\(lab.nameArgument) \(first)")) && \(docker)")
+        "  \(ShellDialect.ofCaller.evalStatement("\(Terminal.program) env\(lab.nameArgument) \(first)")) && \(docker)")
     } else {
       Terminal.printLine("  \(Terminal.program) exec\(lab.nameArgument) \(first) \(docker)")
     }
@@ -341,5 +341,5 @@ struct Up: ParsableCommand {
 
 extension String {
   /// Returns this subnet, or a larger one if it has too few addresses for this many nodes.
-  fileprivate func widened(for count: Int) -> String { count <= 150 ? self : "10.99.0.0/16" }
+  fileprivate func subnetLargeEnough(for count: Int) -> String { count <= 150 ? self : "10.99.0.0/16" }
 }

@@ -5,17 +5,17 @@ import SimBase
 import World
 
 /// Injects, heals and lists faults.
-package struct ChaosVerb: ParsableCommand {
-  package static let configuration: CommandConfiguration = configuration(adding: [])
+package struct ChaosCommand: ParsableCommand {
+  package static let configuration: CommandConfiguration = makeConfiguration(adding: [])
 
   package init() {}
 
-  package static func configuration(adding more: [any ParsableCommand.Type]) -> CommandConfiguration {
+  package static func makeConfiguration(adding more: [any ParsableCommand.Type]) -> CommandConfiguration {
     CommandConfiguration(
       commandName: "chaos",
       abstract: "Inject, list and heal faults.",
-      discussion: faultTable + "\n\n" + examples, subcommands: [Inject.self, Listing.self] + more,
-      defaultSubcommand: Inject.self)
+      discussion: faultTable + "\n\n" + examples, subcommands: [InjectFaultCommand.self, ListFaultsCommand.self] + more,
+      defaultSubcommand: InjectFaultCommand.self)
   }
 
   /// The help text that lists the faults, their arguments and the syntax of targets. No line exceeds 80 columns.
@@ -40,12 +40,12 @@ package struct ChaosVerb: ParsableCommand {
       swarmlab chaos heal all
     """
 
-  struct Inject: ControlVerb {
+  struct InjectFaultCommand: ClusterControlSubcommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "fault", abstract: "Inject or heal a fault. The word `fault` is optional.",
       usage: "swarmlab chaos [--name <lab>] FAULT TARGET ... [--for DURATION]", discussion: faultTable)
 
-    @OptionGroup var lab: LabOption
+    @OptionGroup var lab: LabNameOption
     @Argument(parsing: .allUnrecognized, help: "The fault and its targets.") var words: [String] = []
 
     var command: ControlCommand { .fault(words) }
@@ -56,7 +56,7 @@ package struct ChaosVerb: ParsableCommand {
       }
     }
 
-    func text(of reply: ControlReply) throws -> String {
+    func outputText(of reply: ControlReply) throws -> String {
       guard case .fault(let outcome) = reply, let reason = outcome.reason else { return "" }
       let remark = "chaos \(words.joined(separator: " ")) changed nothing: \(reason)."
       if !outcome.isMoot { return remark + "\n" }
@@ -67,15 +67,15 @@ package struct ChaosVerb: ParsableCommand {
     }
   }
 
-  struct Listing: ControlVerb {
+  struct ListFaultsCommand: ClusterControlSubcommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "ls", abstract: "List the active faults, and the effect that each has had.")
 
-    @OptionGroup var lab: LabOption
+    @OptionGroup var lab: LabNameOption
 
     var command: ControlCommand { .listFaults }
 
-    func text(of reply: ControlReply) -> String {
+    func outputText(of reply: ControlReply) -> String {
       guard case .faultTable(let rows) = reply else { return "" }
       return FaultParser.text(ofListing: rows)
     }

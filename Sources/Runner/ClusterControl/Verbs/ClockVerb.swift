@@ -4,19 +4,19 @@ import OSSupport
 import SimBase
 
 /// Shows and sets a cluster's clock.
-package struct ClockVerb: ParsableCommand {
+package struct ClockCommand: ParsableCommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "clock", abstract: "Show, pause, speed up, advance or rewind a lab's virtual time.",
     discussion: "Examples:\n  swarmlab clock advance 5m\n  swarmlab clock rewind 30s",
-    subcommands: [Show.self, Pause.self, Resume.self, Speed.self, Advance.self, Step.self, Rewind.self],
-    defaultSubcommand: Show.self)
+    subcommands: [ClockStatusCommand.self, ClockPauseCommand.self, ClockResumeCommand.self, ClockSpeedCommand.self, ClockAdvanceCommand.self, ClockStepCommand.self, ClockRewindCommand.self],
+    defaultSubcommand: ClockStatusCommand.self)
 
   package init() {}
 
   /// The labels with which the lines of `statusText(of:)` begin.
   package static let lineLabels: [String] = ["virtual time  ", "pace          ", "slipped       "]
 
-  package static func text(of clock: ClockStatus) -> String {
+  package static func statusText(of clock: ClockStatus) -> String {
     let speed = clock.speed
     let factor = speed == speed.rounded() && speed < 1e15 ? String(Int64(speed)) : String(speed)
     var pace = clock.isPaused ? "paused (speed \(factor) when resumed)" : "\(factor)x wall time"
@@ -28,42 +28,42 @@ package struct ClockVerb: ParsableCommand {
     return zip(lineLabels, lines).map { $0 + $1 + "\n" }.joined()
   }
 
-  struct Show: ClockSubcommand {
+  struct ClockStatusCommand: ClockSubcommand {
     static let configuration: CommandConfiguration = .init(commandName: "status", abstract: "Show the clock.")
 
-    @OptionGroup var lab: LabOption
+    @OptionGroup var lab: LabNameOption
     @Flag(help: "Print JSON.") var json: Bool = false
 
     var command: ControlCommand { .clock(.status) }
 
-    func text(of reply: ControlReply) -> String {
+    func outputText(of reply: ControlReply) -> String {
       guard case .clock(let clock) = reply else { return "" }
-      return json ? clock.json.text + "\n" : ClockVerb.text(of: clock)
+      return json ? clock.json.text + "\n" : ClockCommand.statusText(of: clock)
     }
   }
 
-  struct Pause: ClockSubcommand {
+  struct ClockPauseCommand: ClockSubcommand {
     static let configuration: CommandConfiguration = .init(
       commandName: "pause", abstract: "Pause virtual time.")
 
-    @OptionGroup var lab: LabOption
+    @OptionGroup var lab: LabNameOption
 
     var command: ControlCommand { .clock(.pause) }
   }
 
-  struct Resume: ClockSubcommand {
+  struct ClockResumeCommand: ClockSubcommand {
     static let configuration: CommandConfiguration = .init(commandName: "resume", abstract: "Resume virtual time.")
 
-    @OptionGroup var lab: LabOption
+    @OptionGroup var lab: LabNameOption
 
     var command: ControlCommand { .clock(.resume) }
   }
 
-  struct Speed: ClockSubcommand {
+  struct ClockSpeedCommand: ClockSubcommand {
     static let configuration: CommandConfiguration = .init(
       commandName: "speed", abstract: "Set how fast virtual time passes.")
 
-    @OptionGroup var lab: LabOption
+    @OptionGroup var lab: LabNameOption
     @Argument(help: "Virtual seconds per real second, from 0.001 to 1000000, such as 10 or 10x.") var factor: String
 
     private var number: Double? { Double(factor.hasSuffix("x") ? String(factor.dropLast()) : factor) }
@@ -76,23 +76,23 @@ package struct ClockVerb: ParsableCommand {
     }
   }
 
-  struct Advance: ClockSubcommand {
+  struct ClockAdvanceCommand: ClockSubcommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "advance", abstract: "Advance virtual time as fast as possible. Ctrl+C stops early.")
 
-    @OptionGroup var lab: LabOption
+    @OptionGroup var lab: LabNameOption
     @Argument(help: "How far to advance, such as 30s, 5m, 2h45m or 3d.", transform: Duration.init(argument:))
     var duration: Duration
 
     var command: ControlCommand { .clock(.advance(duration)) }
   }
 
-  struct Rewind: ControlVerb {
+  struct ClockRewindCommand: ClusterControlSubcommand {
     static let configuration: CommandConfiguration = .init(
       commandName: "rewind", abstract: "Go back in time, by default to before the last command that changed the lab.",
       discussion: "Open connections are closed. The history reaches back to the lab's last start.")
 
-    @OptionGroup var lab: LabOption
+    @OptionGroup var lab: LabNameOption
     @Argument(help: "How far to go back, such as 30s or 5m.", transform: Duration.init(argument:)) var duration:
       Duration?
     @Option(help: Instant.argumentHelp("Go back to this instant"), transform: Instant.init(argument:)) var to: Instant?
@@ -108,20 +108,20 @@ package struct ClockVerb: ParsableCommand {
       }
     }
 
-    func text(of reply: ControlReply) -> String {
+    func outputText(of reply: ControlReply) -> String {
       guard case .rewound(let result) = reply else { return "" }
       let undone = result.firstUndone.map { " The first change that is undone: \($0.printable)." } ?? ""
       let warning = result.warning.map { "Warning: \($0.printable)\n" } ?? ""
       return "\(undo ? "Returned" : "Rewound") from \(result.origin) s.\(undone)\n" + warning
-        + "`swarmlab clock rewind\(lab.nameArgument) --undo` goes back there.\n" + ClockVerb.text(of: result.clock)
+        + "`swarmlab clock rewind\(lab.nameArgument) --undo` goes back there.\n" + ClockCommand.statusText(of: result.clock)
     }
   }
 
-  struct Step: ClockSubcommand {
+  struct ClockStepCommand: ClockSubcommand {
     static let configuration: CommandConfiguration = .init(
       commandName: "step", abstract: "Pause, and run the next simulation event.")
 
-    @OptionGroup var lab: LabOption
+    @OptionGroup var lab: LabNameOption
     @Argument(help: "The number of events to run.") var events: Int64 = 1
 
     var command: ControlCommand { .clock(.step(events)) }
@@ -149,11 +149,11 @@ extension Instant {
   }
 }
 
-protocol ClockSubcommand: ControlVerb {}
+protocol ClockSubcommand: ClusterControlSubcommand {}
 
 extension ClockSubcommand {
-  func text(of reply: ControlReply) -> String {
+  func outputText(of reply: ControlReply) -> String {
     guard case .clock(let clock) = reply else { return "" }
-    return ClockVerb.text(of: clock)
+    return ClockCommand.statusText(of: clock)
   }
 }

@@ -1,7 +1,7 @@
 import ArgumentParser
 import World
 
-package struct LoadVerb: ControlVerb {
+package struct LoadTestCommand: ClusterControlSubcommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "load", abstract: "Send requests at a fixed rate, and count the responses by status and task.",
     discussion: """
@@ -12,7 +12,7 @@ package struct LoadVerb: ControlVerb {
         swarmlab load http://manager1:8080/ --rate 10 --for 30s
       """)
 
-  @OptionGroup package var lab: LabOption
+  @OptionGroup package var lab: LabNameOption
   @Argument(help: "The URL, as http://NODE:PORT/PATH with a node's name or address. tcp://NODE:PORT only connects.")
   var url: String
   @Option(help: "Requests per second.") var rate: Int64 = 10
@@ -40,7 +40,7 @@ package struct LoadVerb: ControlVerb {
     do { _ = try LoadPlan(words) } catch { throw ValidationError(error.reason) }
   }
 
-  package func text(of reply: ControlReply) throws -> String {
+  package func outputText(of reply: ControlReply) throws -> String {
     if let code = reply.exitStatus, code != 0 { throw ExitCode(Int32(code)) }
     return ""
   }

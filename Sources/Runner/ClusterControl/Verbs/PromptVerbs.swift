@@ -5,13 +5,13 @@ import EngineTypes
 import OSSupport
 
 /// The `swarmlab` command at a prompt in a lab file or the dashboard, where it acts on that prompt's cluster.
-package struct PromptVerbs: ParsableCommand {
+package struct PromptRootCommand: ParsableCommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "swarmlab",
     abstract:
       "Act on this lab. `experiment` and `chaos storm` work here too. Run the other commands in your own terminal.",
-    discussion: ChaosVerb.faultTable,
-    subcommands: [ChaosVerb.self, ClockVerb.self, ExplainVerb.self, LoadVerb.self, WaitVerb.self])
+    discussion: ChaosCommand.faultTable,
+    subcommands: [ChaosCommand.self, ClockCommand.self, ExplainCommand.self, LoadTestCommand.self, VirtualTimeWaitCommand.self])
 
   package init() {}
 
@@ -22,7 +22,7 @@ package struct PromptVerbs: ParsableCommand {
   }
 
   /// Runs a command line, and returns its exit status. `names` are the values that `--name` may have for this lab.
-  package static func run(
+  package static func runCommandLine(
     _ words: [String], on backend: any ClusterBackend, named names: [String], for program: any CLIHost & BlockingWaiter,
     onlyLooking: Bool
   ) -> Int {
@@ -33,8 +33,8 @@ package struct PromptVerbs: ParsableCommand {
       if words.starts(with: ["chaos", "storm"]) {
         return try backend.perform(.storm(Array(words.dropFirst(2))), for: program).exitStatus ?? 2
       }
-      var parsed = try parseVerbs(words)
-      guard let verb = parsed as? any ControlVerb else {
+      var parsed = try parseCommandLine(words)
+      guard let verb = parsed as? any ClusterControlSubcommand else {
         try parsed.run()
         return 0
       }
@@ -45,7 +45,7 @@ package struct PromptVerbs: ParsableCommand {
         throw LabError.malformed(
           "\(words.joined(separator: " ")): a check must not change the lab; move this into its solution.")
       }
-      program.write(Array(try verb.promptText(of: backend.perform(verb.command, for: program)).utf8), to: .output)
+      program.write(Array(try verb.promptOutputText(of: backend.perform(verb.command, for: program)).utf8), to: .output)
       return 0
     } catch let error as LabError {
       program.write(Array("swarmlab: \(error)\n".utf8), to: .error)

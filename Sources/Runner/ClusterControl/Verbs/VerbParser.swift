@@ -4,7 +4,7 @@ import OSSupport
 extension ParsableCommand {
   /// Parses a command line of which this is the root. For an unknown subcommand the error lists the valid ones, where
   /// ArgumentParser would only report an unexpected argument.
-  package static func parseVerbs(_ words: [String]) throws -> any ParsableCommand {
+  package static func parseCommandLine(_ words: [String]) throws -> any ParsableCommand {
     var words = words
     let start = words.first == "help" ? 1 : 0
     guard let name = words.dropFirst(start).first, !name.hasPrefix("-") else { return try parseAsRoot(words) }

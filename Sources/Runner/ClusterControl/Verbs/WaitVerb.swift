@@ -1,11 +1,11 @@
 import ArgumentParser
 import SimBase
 
-package struct WaitVerb: ControlVerb {
+package struct VirtualTimeWaitCommand: ClusterControlSubcommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "wait", abstract: "Wait for a duration of virtual time.", discussion: "Example:\n  swarmlab wait 30s")
 
-  @OptionGroup package var lab: LabOption
+  @OptionGroup package var lab: LabNameOption
   @Argument(help: "How long to wait, such as 500ms, 5s, 2m, 1h30m or 3d.", transform: Duration.init(argument:))
   var duration: Duration
 
@@ -13,7 +13,7 @@ package struct WaitVerb: ControlVerb {
 
   package var command: ControlCommand { .wait(duration) }
 
-  package func text(of reply: ControlReply) -> String { "" }
+  package func outputText(of reply: ControlReply) -> String { "" }
 }
 
 extension Duration {

@@ -3,7 +3,7 @@ import World
 import YAML
 
 /// Reads an experiment's YAML file. docs/reference/experiments.md has the format.
-package struct ExperimentFile {
+package struct ExperimentFileParser {
   private let folder: String
   private var design: ExperimentSpec = ExperimentSpec()
 
@@ -16,8 +16,8 @@ package struct ExperimentFile {
   private static let listKeys: [String] = ["stacks", "probes", "update-to", "scenarios", "labels", "kinds"]
 
   /// Reads an experiment file, and returns one spec for each variant.
-  package static func designs(in path: String, _ input: InputReader) throws(ExperimentError) -> [ExperimentSpec] {
-    let text = try input.text(path)
+  package static func parseSpecs(in path: String, _ input: ExperimentInputReader) throws(ExperimentError) -> [ExperimentSpec] {
+    let text = try input.readText(path)
     do throws(YAMLFileError) {
       let documents = try YAMLField.parseDocuments(of: text, file: path)
       guard documents.count == 1, let root = documents.first else {
@@ -26,12 +26,12 @@ package struct ExperimentFile {
       if let services = try root.pairs().first(where: { $0.key == "services" }) {
         throw services.value.validationError("this is a stack file: write `swarmlab experiment -c \(path)`.")
       }
-      var base = ExperimentFile(folder: path.lastIndex(of: "/").map { String(path[...$0]) } ?? "")
-      try base.read(root, keys: keys)
+      var base = ExperimentFileParser(folder: path.lastIndex(of: "/").map { String(path[...$0]) } ?? "")
+      try base.readSettings(root, keys: keys)
       var designs: [ExperimentSpec] = []
       for (name, field) in try root.pairs().first(where: { $0.key == "variants" })?.value.pairs() ?? [] {
         var variant = base
-        try variant.read(field, keys: keys.filter { !["variants", "seeds"].contains($0) })
+        try variant.readSettings(field, keys: keys.filter { !["variants", "seeds"].contains($0) })
         variant.design.variant = name
         designs.append(variant.design)
       }
@@ -39,7 +39,7 @@ package struct ExperimentFile {
     } catch { throw .badInput(error.description) }
   }
 
-  private mutating func read(_ root: YAMLField, keys: [String]) throws(YAMLFileError) {
+  private mutating func readSettings(_ root: YAMLField, keys: [String]) throws(YAMLFileError) {
     let pairs = try root.pairs()
     for (key, value) in pairs where !keys.contains(key) { throw value.unknownKeyError(keys) }
     // In the order of `keys`: probes and scenarios take defaults from what comes before them.
@@ -47,27 +47,27 @@ package struct ExperimentFile {
       if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
       case "cluster": try readCluster(value)
-      case "stacks": design.stacks = try stacks(value)
+      case "stacks": design.stacks = try parseStacks(value)
       case "env": for (name, text) in try value.keyValueStrings() { design.variables[name] = text }
-      case "personas": design.personas = path(try value.stringValue())
-      case "startup" where value.isText: design.startups[""] = try duration(value)
-      case "startup": for (image, time) in try value.pairs() { design.startups[image] = try duration(time) }
+      case "personas": design.personas = resolvePath(try value.stringValue())
+      case "startup" where value.isText: design.startups[""] = try parseDuration(value)
+      case "startup": for (image, time) in try value.pairs() { design.startups[image] = try parseDuration(time) }
       case "seeds": design.seeds = try value.intValue(in: ExperimentSpec.seedCounts)
-      case "for": design.window = try duration(value, least: .seconds(1))
+      case "for": design.window = try parseDuration(value, least: .seconds(1))
       case "rate": design.rate = try value.intValue(in: ExperimentSpec.rates)
-      case "timeout": design.timeout = try duration(value, least: .milliseconds(1))
-      case "probes": design.probes = try value.elements().map(probe)
+      case "timeout": design.timeout = try parseDuration(value, least: .milliseconds(1))
+      case "probes": design.probes = try value.elements().map(parseProbe)
       case "thresholds": try readThresholds(value)
-      case "update-to": design.updateFiles = try value.stringValues().map(path)
-      case "scenarios": design.scenarios = try scenarios(value)
+      case "update-to": design.updateFiles = try value.stringValues().map(resolvePath)
+      case "scenarios": design.scenarios = try parseScenarios(value)
       default: break
       }
     }
   }
 
-  private func path(_ text: String) -> String { text.hasPrefix("/") ? text : folder + text }
+  private func resolvePath(_ text: String) -> String { text.hasPrefix("/") ? text : folder + text }
 
-  private func duration(_ field: YAMLField, least: Duration = .zero) throws(YAMLFileError) -> Duration {
+  private func parseDuration(_ field: YAMLField, least: Duration = .zero) throws(YAMLFileError) -> Duration {
     let duration = try field.durationValue()
     guard (least...ExperimentSpec.maxDuration).contains(duration) else {
       throw field.validationError("write a span from \(least) to 1h.")
@@ -89,7 +89,7 @@ package struct ExperimentFile {
         design.labels = []
         for (nodes, labels) in try value.pairs() {
           design.labels += try labels.keyValueStrings().map {
-            ExperimentSpec.Label(nodes: nodes, key: $0.key, value: $0.value, origin: labels.origin)
+            ExperimentSpec.NodeLabel(nodes: nodes, key: $0.key, value: $0.value, origin: labels.origin)
           }
         }
       default: throw value.unknownKeyError(["managers", "workers", "cpus", "memory", "labels"])
@@ -98,13 +98,13 @@ package struct ExperimentFile {
   }
 
   /// Parses a mapping from stack names to files, or a plain list of files for a stack named `s`.
-  private func stacks(_ field: YAMLField) throws(YAMLFileError) -> [ExperimentSpec.Stack] {
+  private func parseStacks(_ field: YAMLField) throws(YAMLFileError) -> [ExperimentSpec.Stack] {
     guard case .mapping = field.node.content else {
-      return [ExperimentSpec.Stack(name: "s", files: try field.stringValues().map(path))]
+      return [ExperimentSpec.Stack(name: "s", files: try field.stringValues().map(resolvePath))]
     }
     var stacks: [ExperimentSpec.Stack] = []
     for (name, files) in try field.pairs() {
-      stacks.append(ExperimentSpec.Stack(name: name, files: try files.stringValues().map(path)))
+      stacks.append(ExperimentSpec.Stack(name: name, files: try files.stringValues().map(resolvePath)))
     }
     return stacks
   }
@@ -119,8 +119,8 @@ package struct ExperimentFile {
     }
   }
 
-  private func probe(_ field: YAMLField) throws(YAMLFileError) -> Probe {
-    var probe = Probe(port: 0, rate: design.rate, timeout: design.timeout, origin: field.origin)
+  private func parseProbe(_ field: YAMLField) throws(YAMLFileError) -> AvailabilityProbe {
+    var probe = AvailabilityProbe(port: 0, rate: design.rate, timeout: design.timeout, origin: field.origin)
     for (key, value) in field.isText ? [("port", field)] : try field.pairs() where !value.isNull {
       switch key {
       case "port": probe.port = UInt16(try value.intValue(in: 1...65_535))
@@ -134,7 +134,7 @@ package struct ExperimentFile {
         probe.onlyConnects = probe.onlyConnects ?? false
       case "protocol": probe.onlyConnects = try value.parseChoice([("http", false), ("tcp", true)])
       case "rate": probe.rate = try value.intValue(in: ExperimentSpec.rates)
-      case "timeout": probe.timeout = try duration(value, least: .milliseconds(1))
+      case "timeout": probe.timeout = try parseDuration(value, least: .milliseconds(1))
       default: throw value.unknownKeyError(["port", "path", "host", "protocol", "rate", "timeout"])
       }
     }
@@ -144,7 +144,7 @@ package struct ExperimentFile {
 
   // MARK: Scenarios
 
-  private func scenarios(_ field: YAMLField) throws(YAMLFileError) -> [FaultScenario] {
+  private func parseScenarios(_ field: YAMLField) throws(YAMLFileError) -> [FaultScenario] {
     var scenarios: [FaultScenario] = []
     for element in try field.elements() {
       var scenario = FaultScenario(name: element.isText ? try element.stringValue() : "scenario \(scenarios.count + 1)")
@@ -153,9 +153,9 @@ package struct ExperimentFile {
         if value.isNull, key != "storm" { continue }
         switch key {
         case "name": scenario.name = try value.stringValue()
-        case "steps": scenario.steps = try value.elements().map(step)
-        case "storm": scenario.storm = try storm(value)
-        case "for": scenario.window = try duration(value, least: .seconds(1))
+        case "steps": scenario.steps = try value.elements().map(parseStep)
+        case "storm": scenario.storm = try parseStorm(value)
+        case "for": scenario.window = try parseDuration(value, least: .seconds(1))
         default: throw value.unknownKeyError(["name", "steps", "storm", "for"])
         }
       }
@@ -170,18 +170,18 @@ package struct ExperimentFile {
     return scenarios
   }
 
-  private func step(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Step {
+  private func parseStep(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Step {
     var step = FaultScenario.Step(action: .partition, origin: field.origin)
     var actions: [FaultScenario.Action] = []
     for (key, value) in field.isText ? [("fault", field)] : try field.pairs() where !value.isNull {
       switch key {
-      case "at": step.time = try duration(value)
-      case "after": step.delay = try duration(value)
-      case "when": step.trigger = try trigger(value)
+      case "at": step.time = try parseDuration(value)
+      case "after": step.delay = try parseDuration(value)
+      case "when": step.trigger = try parseTrigger(value)
       case "run": actions.append(.command(try value.stringValue()))
       case "update" where value.node.text == "force": actions.append(.update(nil))
       case "update":
-        var updated = try stacks(value)
+        var updated = try parseStacks(value)
         guard updated.count == 1 else { throw value.validationError("name one stack, with its new files.") }
         if case .mapping = value.node.content {} else { updated[0].name = design.stacks.first?.name ?? "s" }
         actions.append(.update(updated[0]))
@@ -198,7 +198,7 @@ package struct ExperimentFile {
     return step
   }
 
-  private func trigger(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Trigger {
+  private func parseTrigger(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Trigger {
     let words = try field.stringValue().split(separator: " ")
     if words.count == 3, words[1] == "below", let count = Int(words[2]) {
       return .below(service: String(words[0]), count: count)
@@ -211,17 +211,17 @@ package struct ExperimentFile {
     throw field.validationError("write one of: \(named.map(\.word).joined(separator: ", ")), SERVICE below COUNT.")
   }
 
-  private func storm(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Storm {
-    var storm = FaultScenario.Storm()
+  private func parseStorm(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.RandomFaultSettings {
+    var storm = FaultScenario.RandomFaultSettings()
     for (key, value) in try field.pairs() {
       if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
       case "faults": storm.count = try value.intValue(in: 1...1_000)
-      case "over": storm.duration = try duration(value, least: .seconds(1))
+      case "over": storm.duration = try parseDuration(value, least: .seconds(1))
       case "kinds":
         storm.kinds = []
         for kind in try value.elements() {
-          storm.kinds.append(try kind.parseChoice(FaultScenario.Storm.allKinds.map { ($0, $0) }))
+          storm.kinds.append(try kind.parseChoice(FaultScenario.RandomFaultSettings.allKinds.map { ($0, $0) }))
         }
       default: throw value.unknownKeyError(["faults", "over", "kinds"])
       }

@@ -79,23 +79,23 @@ package struct ExperimentOptions: ParsableArguments {
   }
 
   /// Returns a plan for each variant of the experiment.
-  package func plans(_ input: InputReader, isReal: Bool = false) throws(ExperimentError) -> [ExperimentPlan] {
+  package func makePlans(_ input: ExperimentInputReader, isReal: Bool = false) throws(ExperimentError) -> [ExperimentPlan] {
     var plans: [ExperimentPlan] = []
-    for var design in try file.map({ path throws(ExperimentError) in try ExperimentFile.designs(in: path, input) }) ?? [
+    for var design in try file.map({ path throws(ExperimentError) in try ExperimentFileParser.parseSpecs(in: path, input) }) ?? [
       ExperimentSpec()
     ] {
-      try applyCluster(to: &design)
-      try applyStack(to: &design)
-      try applyScenarios(to: &design)
+      try applyClusterOptions(to: &design)
+      try applyStackOptions(to: &design)
+      try applyScenarioOptions(to: &design)
       plans.append(try ExperimentPlan(design, input, isReal: isReal))
     }
     return plans
   }
 
-  private func applyCluster(to design: inout ExperimentSpec) throws(ExperimentError) {
-    design.managers = try Self.checked(managers, "--managers", in: ExperimentSpec.managerCounts) ?? design.managers
-    design.workers = try Self.checked(workers, "--workers", in: ExperimentSpec.workerCounts) ?? design.workers
-    design.cpus = try Self.checked(cpus, "--cpus", in: 1...1_024) ?? design.cpus
+  private func applyClusterOptions(to design: inout ExperimentSpec) throws(ExperimentError) {
+    design.managers = try Self.validateRange(managers, "--managers", in: ExperimentSpec.managerCounts) ?? design.managers
+    design.workers = try Self.validateRange(workers, "--workers", in: ExperimentSpec.workerCounts) ?? design.workers
+    design.cpus = try Self.validateRange(cpus, "--cpus", in: 1...1_024) ?? design.cpus
     if let memory {
       guard let bytes = ExperimentSpec.bytes(ofMemory: memory) else {
         throw .badInput("--memory \(memory): write a size such as 512M or 8G.")
@@ -107,11 +107,11 @@ package struct ExperimentOptions: ParsableArguments {
         throw .badInput("--label \(text): write the nodes first, as in 'worker1,worker2:zone=a' or 'worker*:disk=ssd'.")
       }
       design.labels.append(
-        ExperimentSpec.Label(nodes: String(match.1), key: String(match.2), value: String(match.3), origin: "--label"))
+        ExperimentSpec.NodeLabel(nodes: String(match.1), key: String(match.2), value: String(match.3), origin: "--label"))
     }
   }
 
-  private func applyStack(to design: inout ExperimentSpec) throws(ExperimentError) {
+  private func applyStackOptions(to design: inout ExperimentSpec) throws(ExperimentError) {
     if !composeFiles.isEmpty {
       design.stacks = [ExperimentSpec.Stack(name: design.stacks.first?.name ?? "s", files: composeFiles)]
     }
@@ -125,19 +125,19 @@ package struct ExperimentOptions: ParsableArguments {
     }
     for text in startup {
       let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
-      design.startups[parts.count == 2 ? parts[0] : ""] = try Self.duration(parts.last ?? "", "--startup", least: .zero)
+      design.startups[parts.count == 2 ? parts[0] : ""] = try Self.parseDuration(parts.last ?? "", "--startup", least: .zero)
     }
   }
 
-  private func applyScenarios(to design: inout ExperimentSpec) throws(ExperimentError) {
+  private func applyScenarioOptions(to design: inout ExperimentSpec) throws(ExperimentError) {
     if !updateTo.isEmpty { design.updateFiles = updateTo }
     if !fault.isEmpty { design.scenarios = [] }
     for line in fault where !design.scenarios.contains(where: { $0.name == line.trimmed() }) {
       design.scenarios.append(try FaultScenario(faults: line))
     }
-    design.window = try Self.duration(window, "--for", least: .seconds(1)) ?? design.window
-    design.timeout = try Self.duration(timeout, "--timeout", least: .milliseconds(1)) ?? design.timeout
-    design.rate = try Self.checked(rate, "--rate", in: ExperimentSpec.rates) ?? design.rate
+    design.window = try Self.parseDuration(window, "--for", least: .seconds(1)) ?? design.window
+    design.timeout = try Self.parseDuration(timeout, "--timeout", least: .milliseconds(1)) ?? design.timeout
+    design.rate = try Self.validateRange(rate, "--rate", in: ExperimentSpec.rates) ?? design.rate
     for index in design.probes.indices {
       if rate != nil { design.probes[index].rate = design.rate }
       if timeout != nil { design.probes[index].timeout = design.timeout }
@@ -148,12 +148,12 @@ package struct ExperimentOptions: ParsableArguments {
     } catch { throw .badInput("--\(error.reason).") }
   }
 
-  static func checked(_ value: Int?, _ flag: String, in range: ClosedRange<Int>) throws(ExperimentError) -> Int? {
+  static func validateRange(_ value: Int?, _ flag: String, in range: ClosedRange<Int>) throws(ExperimentError) -> Int? {
     guard let value, !range.contains(value) else { return value }
     throw .badInput("\(flag) \(value): write a number from \(range.lowerBound) to \(range.upperBound).")
   }
 
-  private static func duration(_ text: String?, _ flag: String, least: Duration) throws(ExperimentError) -> Duration? {
+  private static func parseDuration(_ text: String?, _ flag: String, least: Duration) throws(ExperimentError) -> Duration? {
     guard let text else { return nil }
     guard let duration = Duration(parsing: text), (least...ExperimentSpec.maxDuration).contains(duration) else {
       throw .badInput("\(flag) \(text): write a span from \(least) to 1h, such as 30s.")

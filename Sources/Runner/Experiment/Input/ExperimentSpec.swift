@@ -14,7 +14,7 @@ package struct ExperimentSpec: Sendable {
   }
 
   /// A label for the nodes whose names match a pattern.
-  package struct Label: Sendable {
+  package struct NodeLabel: Sendable {
     let nodes: String
     let key: String
     let value: String
@@ -35,7 +35,7 @@ package struct ExperimentSpec: Sendable {
   package var workers: Int = 3
   package var cpus: Int?
   package var memoryBytes: UInt64?
-  package var labels: [Label] = []
+  package var labels: [NodeLabel] = []
   package var stacks: [Stack] = []
   /// Variables for the stack files. They take precedence over the environment.
   package var variables: SortedMap<String, String> = [:]
@@ -45,7 +45,7 @@ package struct ExperimentSpec: Sendable {
   package var rate: Int = 10
   package var timeout: Duration = .seconds(1)
   /// The probes to run. If empty, every published port is probed.
-  package var probes: [Probe] = []
+  package var probes: [AvailabilityProbe] = []
   /// The scenarios to run. If empty, the standard set is used.
   package var scenarios: [FaultScenario] = []
   /// The stack files that the standard rolling update deploys. If empty, it forces an update of the same stack.
@@ -74,7 +74,7 @@ package struct ExperimentSpec: Sendable {
 }
 
 /// A stream of requests to a published port at a fixed rate, used to measure availability.
-package struct Probe: Sendable {
+package struct AvailabilityProbe: Sendable {
   package var port: UInt16
   package var path: String = "/"
   package var hostHeader: String?

@@ -31,14 +31,14 @@ package struct FaultScenario: Sendable {
   }
 
   /// Random faults, drawn from each run's seed.
-  struct Storm: Sendable {
+  struct RandomFaultSettings: Sendable {
     static let allKinds: [String] = ["kill", "power-cut", "stop", "cut", "freeze", "slow", "lossy", "kill-task"]
 
     var count: Int = 8
     var duration: Duration = .minutes(5)
     var kinds: [String] = allKinds
 
-    func steps(seed: UInt64, services: [String]) -> [Step] {
+    func generateSteps(seed: UInt64, services: [String]) -> [Step] {
       var rng = SeededRNG(seed: seed, label: "experiment/storm")
       return (0..<count).map { _ in rng.duration(in: .zero..<duration) }.sorted().map { time in
         let kind = rng.pick(kinds) ?? "kill"
@@ -56,7 +56,7 @@ package struct FaultScenario: Sendable {
 
   package var name: String
   var steps: [Step] = []
-  var storm: Storm?
+  var storm: RandomFaultSettings?
   var window: Duration?
 }
 

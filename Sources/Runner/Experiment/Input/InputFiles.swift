@@ -4,7 +4,7 @@ import SimBase
 
 /// A record of the user's files and environment variables that an experiment has read. It is enough to repeat the
 /// experiment on another thread or machine.
-package struct InputFiles: Sendable, Archivable {
+package struct RecordedExperimentInput: Sendable, Archivable {
   package var workingDirectory: String = "/"
   var files: SortedMap<String, [UInt8]> = [:]
   var folders: SortedMap<String, [String]> = [:]
@@ -21,8 +21,8 @@ package struct InputFiles: Sendable, Archivable {
 }
 
 /// Reads an experiment's input, either from the user's machine while recording it, or from an earlier recording.
-package final class InputReader {
-  package private(set) var recorded: InputFiles
+package final class ExperimentInputReader {
+  package private(set) var recorded: RecordedExperimentInput
   private let machine: (any CLIHost)?
   private var size: (String) -> Int? = { _ in 0 }
 
@@ -31,21 +31,21 @@ package final class InputReader {
   package init(_ machine: any CLIHost, size: @escaping (String) -> Int? = { _ in 0 }) {
     self.machine = machine
     self.size = size
-    recorded = InputFiles()
+    recorded = RecordedExperimentInput()
     recorded.workingDirectory = machine.workingDirectory
   }
 
-  package init(_ recorded: InputFiles) {
+  package init(_ recorded: RecordedExperimentInput) {
     machine = nil
     self.recorded = recorded
   }
 
-  func absolute(_ path: String) -> String {
+  func absolutePath(_ path: String) -> String {
     cleanPath(path.hasPrefix("/") ? path : recorded.workingDirectory + "/" + path)
   }
 
-  func read(_ path: String) throws(HostFileError) -> [UInt8] {
-    let path = absolute(path)
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
+    let path = absolutePath(path)
     if let bytes = recorded.files[path] { return bytes }
     guard let bytes = try machine?.readFile(path) else { throw HostFileError(reason: "no such file or directory") }
     recorded.files[path] = bytes
@@ -53,14 +53,14 @@ package final class InputReader {
   }
 
   /// Reads a file. Returns nil if it is larger than `limit` bytes, or is not a regular file.
-  func read(_ path: String, atMost limit: Int) -> [UInt8]? {
-    size(absolute(path)) ?? .max <= limit ? try? read(path) : nil
+  func readFile(_ path: String, atMost limit: Int) -> [UInt8]? {
+    size(absolutePath(path)) ?? .max <= limit ? try? readFile(path) : nil
   }
 
   /// Reads a YAML file as text, detecting its encoding. Throws if it is not Unicode.
-  func text(_ path: String) throws(ExperimentError) -> String {
+  func readText(_ path: String) throws(ExperimentError) -> String {
     let saved: DecodedTextFile
-    do { saved = DecodedTextFile(try read(path)) } catch { throw .badInput("cannot read \(path): \(error.reason).") }
+    do { saved = DecodedTextFile(try readFile(path)) } catch { throw .badInput("cannot read \(path): \(error.reason).") }
     if let line = saved.firstGuessedLine {
       throw .badInput("\(path):\(line): this line is not Unicode; save the file as UTF-8.")
     }
@@ -68,13 +68,13 @@ package final class InputReader {
   }
 
   /// Returns the names of a folder's entries, or nil if the folder does not exist.
-  func list(_ folder: String) -> [String]? {
-    let folder = absolute(folder)
+  func listFolder(_ folder: String) -> [String]? {
+    let folder = absolutePath(folder)
     if let machine, machine.isFolder(folder) { recorded.folders[folder] = machine.listDirectory(folder) }
     return recorded.folders[folder]
   }
 
-  func variable(_ name: String) -> String? {
+  func environmentVariable(_ name: String) -> String? {
     if let value = machine?.environmentVariable(name) { recorded.variables[name] = value }
     return recorded.variables[name]
   }

@@ -2,7 +2,7 @@ import SimBase
 import YAML
 
 /// Adds a file name, a line number and a remedy to docker's error message about a stack file.
-struct StackDiagnosis {
+struct StackErrorFormatter {
   let complaint: String
   let files: [(path: String, text: String)]
   let unsetVariables: [String]
@@ -10,13 +10,13 @@ struct StackDiagnosis {
   var message: String {
     if let variable = complaint.firstMatch(of: /required variable (\w+)/)?.1 {
       return
-        "\(location(ofVariable: String(variable)) ?? files[0].path): the required variable \(variable) is not set. "
+        "\(sourceLocation(ofVariable: String(variable)) ?? files[0].path): the required variable \(variable) is not set. "
         + "Export it, or add --env \(variable)=VALUE."
     }
     for (path, text) in files {
       do { _ = try YAMLField.parseDocuments(of: text, file: path) } catch { return error.description }
     }
-    let unset = unsetVariables.filter { location(ofVariable: $0) != nil }
+    let unset = unsetVariables.filter { sourceLocation(ofVariable: $0) != nil }
     let remedy =
       unset.isEmpty
       ? "`docker stack deploy` refuses it too; correct that entry."
@@ -24,7 +24,7 @@ struct StackDiagnosis {
     return "\(locationOfBestMatch): \(complaint.trimmed()). \(remedy)"
   }
 
-  func location(ofVariable name: String) -> String? {
+  func sourceLocation(ofVariable name: String) -> String? {
     for (path, text) in files {
       let index = text.split(separator: "\n", omittingEmptySubsequences: false).firstIndex { line in
         line.matches(of: /\$\{?(\w+)/).contains { $0.1 == name }
@@ -41,7 +41,7 @@ struct StackDiagnosis {
     func visit(_ field: YAMLField, score: Int) {
       for (key, value) in (try? field.pairs()) ?? [] {
         let score = score + (words.contains(key) ? 1 : 0)
-        if words.contains(key), score > best.score { best = (score, "\(field.file):\(field.line(ofKey: key))") }
+        if words.contains(key), score > best.score { best = (score, "\(field.file):\(field.lineNumber(ofKey: key))") }
         visit(value, score: score)
       }
       if case .sequence = field.node.content {
@@ -56,7 +56,7 @@ struct StackDiagnosis {
 }
 
 extension YAMLField {
-  fileprivate func line(ofKey key: String) -> Int {
+  fileprivate func lineNumber(ofKey key: String) -> Int {
     guard case .mapping(let pairs) = node.content else { return node.line }
     return pairs.first { $0.key.text == key }?.key.line ?? node.line
   }

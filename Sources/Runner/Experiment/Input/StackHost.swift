@@ -6,8 +6,8 @@ import SimServers
 /// The environment of the built-in docker CLI during an experiment: its files, its variables, and one engine.
 ///
 /// It never sees the user's Docker configuration. A secret, config or `env_file` that is missing gets a placeholder.
-final class StackHost: CLIHost {
-  private let input: InputReader
+final class ExperimentCLIHost: CLIHost {
+  private let input: ExperimentInputReader
   private let variables: SortedMap<String, String>
   private let engine: (any EngineClient)?
   /// File contents that docker reads in place of the user's files, by absolute path.
@@ -18,7 +18,7 @@ final class StackHost: CLIHost {
 
   /// Without an `engine`, the host only reads stack files, and records the missing files and variables.
   init(
-    _ input: InputReader, variables: SortedMap<String, String>, substitutes: SortedMap<String, [UInt8]> = [:],
+    _ input: ExperimentInputReader, variables: SortedMap<String, String>, substitutes: SortedMap<String, [UInt8]> = [:],
     engine: (any EngineClient)? = nil
   ) {
     self.input = input
@@ -28,7 +28,7 @@ final class StackHost: CLIHost {
   }
 
   /// Runs a docker command. If it fails, throws the last line of its standard error.
-  func docker(_ words: [String]) throws(ExperimentError) {
+  func runDocker(_ words: [String]) throws(ExperimentError) {
     errors = []
     if DockerCommandLine.run(words, in: self) == 0 { return }
     let complaint = String(decoding: errors, as: UTF8.self).split(separator: "\n").last ?? ""
@@ -36,17 +36,17 @@ final class StackHost: CLIHost {
   }
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
-    if let bytes = substitutes[input.absolute(path)] { return bytes }
-    do { return try input.read(path) } catch {
-      if engine != nil || input.list(path) != nil { throw error }
+    if let bytes = substitutes[input.absolutePath(path)] { return bytes }
+    do { return try input.readFile(path) } catch {
+      if engine != nil || input.listFolder(path) != nil { throw error }
       missingFiles.append(path)
-      substitutes[input.absolute(path)] = PlaceholderFile.contents
+      substitutes[input.absolutePath(path)] = PlaceholderFile.contents
       return PlaceholderFile.contents
     }
   }
 
   func environmentVariable(_ name: String) -> String? {
-    let value = variables[name] ?? input.variable(name)
+    let value = variables[name] ?? input.environmentVariable(name)
     if value == nil, !unsetVariables.contains(name) { unsetVariables.append(name) }
     return value
   }

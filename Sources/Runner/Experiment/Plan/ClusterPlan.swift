@@ -15,7 +15,7 @@ package struct ClusterPlan: Sendable {
   }
 
   /// A service's placement constraint, such as `node.labels.zone == a`.
-  private struct Rule {
+  private struct PlacementConstraint {
     let subject: String
     let value: String
     let wantsEqual: Bool
@@ -60,10 +60,10 @@ package struct ClusterPlan: Sendable {
     sizeFlags =
       (design.cpus.map { ["--lab-cpus=\($0)"] } ?? []) + (design.memoryBytes.map { ["--lab-memory=\($0)"] } ?? [])
     let rules = services.map {
-      ($0["deploy"]["placement"]["constraints"].array ?? []).compactMap { Rule($0.string ?? "") }
+      ($0["deploy"]["placement"]["constraints"].array ?? []).compactMap { PlacementConstraint($0.string ?? "") }
     }
     let firstNames = nodes.map(\.name)
-    if supplies { for own in rules { supplyHostname(for: own, among: rules.flatMap { $0 }) } }
+    if supplies { for own in rules { assignRequiredHostname(for: own, among: rules.flatMap { $0 }) } }
     for label in design.labels {
       let meant = nodes.indices.filter { index in
         label.nodes.split(separator: ",").contains { pattern in
@@ -79,34 +79,34 @@ package struct ClusterPlan: Sendable {
     }
     let given = design.labels.map { "node.labels." + $0.key }
     // Services with one replica first: a label that pins one of them is usually on one node only.
-    for index in services.indices.sorted(by: { (Self.replicas(services[$0]), $0) < (Self.replicas(services[$1]), $1) })
+    for index in services.indices.sorted(by: { (Self.replicaCount(services[$0]), $0) < (Self.replicaCount(services[$1]), $1) })
     {
-      supplyLabels(
-        for: rules[index], replicas: Self.replicas(services[index]), besides: given, among: rules.flatMap { $0 })
+      addRequiredLabels(
+        for: rules[index], replicas: Self.replicaCount(services[index]), besides: given, among: rules.flatMap { $0 })
     }
-    for service in services where supplies { supplyGenericResources(for: service) }
+    for service in services where supplies { addRequiredGenericResources(for: service) }
     findZones(services)
-    describeLabels(besides: given)
+    recordLabelAssumptions(besides: given)
   }
 
   /// The nodes with their addresses and engine flags.
   package var machines: [WorldPlan.NodePlan] {
     zip(nodes, LabNodes.formed(managers: managers, workers: nodes.count - managers).all).map {
-      WorldPlan.NodePlan(name: $0.name, ip: $1.address, daemon: daemon(of: $0))
+      WorldPlan.NodePlan(name: $0.name, ip: $1.address, daemon: daemonFlags(of: $0))
     }
   }
 
-  private func daemon(of node: Node) -> DaemonFlags {
+  private func daemonFlags(of node: Node) -> DaemonFlags {
     let labels = node.engineLabels.map { "--label=\($0)=\($1)" }
     return (try? DaemonFlags(sizeFlags + labels + node.genericResources.map { "--node-generic-resource=\($0)=\($1)" }))
       ?? DaemonFlags()
   }
 
-  private static func replicas(_ service: JSON) -> Int {
+  private static func replicaCount(_ service: JSON) -> Int {
     service["deploy"]["mode"] == "global" ? .max : Int(service["deploy"]["replicas"].int ?? 1)
   }
 
-  private mutating func supplyHostname(for rules: [Rule], among all: [Rule]) {
+  private mutating func assignRequiredHostname(for rules: [PlacementConstraint], among all: [PlacementConstraint]) {
     func isAskedFor(_ node: Node) -> Bool {
       all.contains { $0.subject == "node.hostname" && $0.wantsEqual && $0.allows(node) }
     }
@@ -123,8 +123,8 @@ package struct ClusterPlan: Sendable {
 
   /// Adds the node labels that a service's constraints require. A single replica gets one node. Other services get
   /// all eligible nodes, or an equal share of them if the stacks require several values of a label.
-  private mutating func supplyLabels(for rules: [Rule], replicas: Int, besides given: [String], among all: [Rule]) {
-    func isOpen(_ rule: Rule) -> Bool { rule.wantsEqual && rule.label != nil && !given.contains(rule.subject) }
+  private mutating func addRequiredLabels(for rules: [PlacementConstraint], replicas: Int, besides given: [String], among all: [PlacementConstraint]) {
+    func isOpen(_ rule: PlacementConstraint) -> Bool { rule.wantsEqual && rule.label != nil && !given.contains(rule.subject) }
     let wanted = rules.filter(isOpen)
     let fitting = nodes.indices.filter { index in rules.allSatisfy { isOpen($0) || $0.allows(nodes[index]) } }
     let values = wanted.map { rule in Set(all.filter { $0.subject == rule.subject }.map(\.value)).count }.max()
@@ -142,7 +142,7 @@ package struct ClusterPlan: Sendable {
     }
   }
 
-  private mutating func supplyGenericResources(for service: JSON) {
+  private mutating func addRequiredGenericResources(for service: JSON) {
     for entry in service["deploy"]["resources"]["reservations"]["generic_resources"].array ?? [] {
       guard let kind = entry["discrete_resource_spec"]["kind"].string, !kind.contains("="),
         let count = entry["discrete_resource_spec"]["value"].int, count > nodes[0].genericResources[kind] ?? 0
@@ -168,7 +168,7 @@ package struct ClusterPlan: Sendable {
     }
   }
 
-  private mutating func describeLabels(besides given: [String]) {
+  private mutating func recordLabelAssumptions(besides given: [String]) {
     var holders = SortedMap<String, [String]>()
     for node in nodes {
       for (key, value) in node.labels where !given.contains("node.labels." + key) {

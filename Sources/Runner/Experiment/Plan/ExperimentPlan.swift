@@ -7,27 +7,27 @@ import SimBase
 package struct ExperimentPlan: Sendable {
   package let design: ExperimentSpec
   package let cluster: ClusterPlan
-  package let images: ImagePlan
+  package let images: SimulatedImagePlan
   package private(set) var scenarios: [FaultScenario] = []
   /// Whether the experiment runs on real engines, with real images.
   let isReal: Bool
   let supplies: StackPrerequisites
   /// The names of the long-running services. Jobs and services with zero replicas are excluded.
   let services: [String]
-  private(set) var probes: [Probe] = []
+  private(set) var probes: [AvailabilityProbe] = []
   private(set) var assumptions: [String] = []
   /// The lines of the report's "Not covered" section.
   private(set) var gaps: [String] = []
-  private let files: InputFiles
+  private let files: RecordedExperimentInput
   private let substitutes: SortedMap<String, [UInt8]>
 
-  package init(_ design: ExperimentSpec, _ input: InputReader, isReal: Bool = false) throws(ExperimentError) {
+  package init(_ design: ExperimentSpec, _ input: ExperimentInputReader, isReal: Bool = false) throws(ExperimentError) {
     if design.stacks.allSatisfy(\.files.isEmpty) {
       throw .badInput("there is no stack: add -c stack.yml, or `stacks:` to the experiment's file.")
     }
     self.design = design
     self.isReal = isReal
-    let host = StackHost(input, variables: design.variables)
+    let host = ExperimentCLIHost(input, variables: design.variables)
     let update =
       design.updateFiles.isEmpty ? nil : ExperimentSpec.Stack(name: design.stacks[0].name, files: design.updateFiles)
     let later = design.scenarios.flatMap(\.steps).compactMap {
@@ -36,14 +36,14 @@ package struct ExperimentPlan: Sendable {
     var stacks: [(description: StackDescription, folder: String)] = []
     var unset: [String] = []
     for stack in design.stacks + later + [update].compactMap({ $0 }) {
-      stacks.append((try Self.read(stack, in: host, input, unset: &unset), input.absolute(stack.files[0] + "/..")))
+      stacks.append((try Self.loadStack(stack, in: host, input, unset: &unset), input.absolutePath(stack.files[0] + "/..")))
     }
     let all = stacks.flatMap(\.description.services.values)
     let first = SortedMap(stacks.prefix(design.stacks.count).flatMap(\.description.services))
     cluster = try ClusterPlan(design, services: all, supplies: !isReal)
     supplies = StackPrerequisites(for: stacks, input, reachesNodes: !isReal)
     let names = isReal ? [] : all.compactMap { $0["image"].string }
-    images = try ImagePlan(design, images: names, outsideServers: supplies.servers, input)
+    images = try SimulatedImagePlan(design, images: names, outsideServers: supplies.servers, input)
     services = first.filter {
       $0.value["deploy"]["mode"].string?.hasSuffix("job") != true && $0.value["deploy"]["replicas"] != 0
     }.map(\.key)
@@ -60,7 +60,7 @@ package struct ExperimentPlan: Sendable {
     if design.scenarios.isEmpty, cluster.zoneKeys.isEmpty {
       gaps.append("no zone is lost, as the nodes have none: add --label 'worker1,manager1:zone=a' and so on")
     }
-    try checkTriggers()
+    try validateTriggers()
     if update != nil, !design.scenarios.isEmpty {
       scenarios.append(FaultScenario(name: "rolling update", steps: [.init(action: .update(update))]))
     }
@@ -71,33 +71,33 @@ package struct ExperimentPlan: Sendable {
     design.variant.isEmpty ? scenario.name : "\(design.variant): \(scenario.name)"
   }
 
-  func host(on engine: any EngineClient) -> StackHost {
-    StackHost(InputReader(files), variables: design.variables, substitutes: substitutes, engine: engine)
+  func makeCLIHost(on engine: any EngineClient) -> ExperimentCLIHost {
+    ExperimentCLIHost(ExperimentInputReader(files), variables: design.variables, substitutes: substitutes, engine: engine)
   }
 
-  private static func read(
-    _ stack: ExperimentSpec.Stack, in host: StackHost, _ input: InputReader, unset: inout [String]
+  private static func loadStack(
+    _ stack: ExperimentSpec.Stack, in host: ExperimentCLIHost, _ input: ExperimentInputReader, unset: inout [String]
   ) throws(ExperimentError) -> StackDescription {
     var texts: [(path: String, text: String)] = []
-    for path in stack.files { texts.append((path, try input.text(path))) }
+    for path in stack.files { texts.append((path, try input.readText(path))) }
     if texts.isEmpty { throw .badInput("the stack \(stack.name) has no file.") }
-    for (path, text) in texts { host.substitutes[input.absolute(path)] = Array(text.utf8) }
+    for (path, text) in texts { host.substitutes[input.absolutePath(path)] = Array(text.utf8) }
     do throws(CLIError) {
       let description = try StackDescription(stack.name, files: stack.files, in: host)
       for object in description.secrets.values + description.configs.values {
         if let path = object["file"].string { _ = try host.contents(of: path) }
       }
-      let places = StackDiagnosis(complaint: "", files: texts, unsetVariables: [])
-      unset += host.unsetVariables.filter { places.location(ofVariable: $0) != nil }
+      let places = StackErrorFormatter(complaint: "", files: texts, unsetVariables: [])
+      unset += host.unsetVariables.filter { places.sourceLocation(ofVariable: $0) != nil }
       return description
     } catch {
       throw .badInput(
-        StackDiagnosis(complaint: error.message, files: texts, unsetVariables: host.unsetVariables).message)
+        StackErrorFormatter(complaint: error.message, files: texts, unsetVariables: host.unsetVariables).message)
     }
   }
 
   private mutating func chooseProbes(_ services: [(key: String, value: JSON)]) throws(ExperimentError) {
-    var published: [Probe] = []
+    var published: [AvailabilityProbe] = []
     for (name, service) in services {
       for port in service["ports"].array ?? [] {
         guard let number = port["published"].int.flatMap({ UInt16(exactly: $0) }), number > 0,
@@ -107,13 +107,13 @@ package struct ExperimentPlan: Sendable {
           continue
         }
         published.append(
-          Probe(
+          AvailabilityProbe(
             port: number, rate: design.rate, timeout: design.timeout, service: name, isHostMode: port["mode"] == "host")
         )
       }
     }
     if design.probes.isEmpty {
-      let all = Probe.ofTraefikRoutes(in: services, through: published) + published
+      let all = AvailabilityProbe.probesForTraefikRoutes(in: services, through: published) + published
       probes = all.indices.filter { index in !all[..<index].contains { $0.name == all[index].name } }.map { all[$0] }
     }
     for var probe in design.probes {
@@ -146,7 +146,7 @@ package struct ExperimentPlan: Sendable {
     return all + [scenario("rolling update", .update(update))]
   }
 
-  private func checkTriggers() throws(ExperimentError) {
+  private func validateTriggers() throws(ExperimentError) {
     for step in scenarios.flatMap(\.steps) {
       guard case .below(let name, _)? = step.trigger, !services.contains(name) else { continue }
       throw .badInput(

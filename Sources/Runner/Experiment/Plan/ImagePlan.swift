@@ -6,8 +6,8 @@ import Workloads
 import YAML
 
 /// The simulated images that replace the real images of an experiment's stacks.
-package struct ImagePlan: Sendable {
-  struct StandIn: Sendable {
+package struct SimulatedImagePlan: Sendable {
+  struct StandInImage: Sendable {
     enum Kind: String {
       case generic = "generic stand-in"
       case builtIn = "built-in model"
@@ -23,19 +23,19 @@ package struct ImagePlan: Sendable {
   static let genericStartup: Duration = .seconds(2)
 
   package private(set) var catalog: PersonaCatalog
-  private(set) var standIns: [StandIn] = []
+  private(set) var standIns: [StandInImage] = []
   private(set) var assumptions: [String] = []
 
-  init(_ design: ExperimentSpec, images: [String], outsideServers: [String], _ input: InputReader)
+  init(_ design: ExperimentSpec, images: [String], outsideServers: [String], _ input: ExperimentInputReader)
     throws(ExperimentError)
   {
     var files: [PersonaFile] = []
     if let path = design.personas {
-      let names = input.list(path)?.filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }.map { path + "/" + $0 }
+      let names = input.listFolder(path)?.filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }.map { path + "/" + $0 }
       if names?.isEmpty == true {
         throw .badInput("\(path): there is no .yml or .yaml file in it to read images from.")
       }
-      for name in names ?? [path] { files.append(PersonaFile(name: name, text: try input.text(name))) }
+      for name in names ?? [path] { files.append(PersonaFile(name: name, text: try input.readText(name))) }
     }
     do { catalog = try PersonaCatalog(files) } catch { throw .badInput(error.description) }
     catalog.outsideServers = outsideServers
@@ -46,15 +46,15 @@ package struct ImagePlan: Sendable {
         continue
       }
       let isOwn = library.own.contains { $0.name == persona.name }
-      let builtInKind: StandIn.Kind = persona.usesGenericServer ? .generic : .builtIn
-      let kind: StandIn.Kind = isOwn ? .persona : builtInKind
+      let builtInKind: StandInImage.Kind = persona.usesGenericServer ? .generic : .builtIn
+      let kind: StandInImage.Kind = isOwn ? .persona : builtInKind
       let names = [image, reference.familiarName, reference.lastComponent]
       unused.subtract(names)
       let startup =
         names.lazy.compactMap { design.startups[$0] }.first
         ?? (kind == .generic ? design.startups[""] ?? Self.genericStartup : nil)
       if let startup { catalog.startups[persona.name] = startup }
-      standIns.append(StandIn(image: image, kind: kind, startup: startup ?? persona.startup))
+      standIns.append(StandInImage(image: image, kind: kind, startup: startup ?? persona.startup))
       let host = String(reference.domain.prefix { $0 != ":" })
       if !host.contains(".") || IPv4Address(host) != nil {
         catalog.preloaded.append(image)

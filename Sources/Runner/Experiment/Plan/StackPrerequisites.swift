@@ -21,7 +21,7 @@ struct StackPrerequisites: Sendable {
   private static let copyLimit: (files: Int, bytes: Int) = (200, 256 << 10)
 
   /// Collects the stacks' prerequisites. `reachesNodes` is false for real nodes, whose files are never changed.
-  init(for stacks: [(description: StackDescription, folder: String)], _ input: InputReader, reachesNodes: Bool) {
+  init(for stacks: [(description: StackDescription, folder: String)], _ input: ExperimentInputReader, reachesNodes: Bool) {
     let descriptions = stacks.map(\.description)
     func external(_ section: KeyPath<StackDescription, SortedMap<String, JSON>>, besides known: [String] = [])
       -> [String]
@@ -39,11 +39,11 @@ struct StackPrerequisites: Sendable {
       + configs.map { "external config \($0) holds a placeholder" }
     guard reachesNodes else { return }
     assumptions += external(\.volumes).map { "external volume \($0) is local to each node, and empty" }
-    supplyBindSources(of: stacks, input)
-    supplyServers(of: descriptions)
+    createBindSources(of: stacks, input)
+    collectExternalServers(of: descriptions)
   }
 
-  private mutating func supplyServers(of stacks: [StackDescription]) {
+  private mutating func collectExternalServers(of stacks: [StackDescription]) {
     func options(_ object: JSON) -> SortedMap<String, String> {
       SortedMap((object.fields ?? []).map { ($0.key, $0.value.string ?? $0.value.text) })
     }
@@ -61,8 +61,8 @@ struct StackPrerequisites: Sendable {
     assumptions += servers.map { "the server \($0) is outside the lab, and always answers" }
   }
 
-  private mutating func supplyBindSources(
-    of stacks: [(description: StackDescription, folder: String)], _ input: InputReader
+  private mutating func createBindSources(
+    of stacks: [(description: StackDescription, folder: String)], _ input: ExperimentInputReader
   ) {
     var tree = EngineDisk.freshMachine
     for (stack, folder) in stacks {
@@ -78,7 +78,7 @@ struct StackPrerequisites: Sendable {
         }
         // Only files in the stack file's folder are assumed to exist on the nodes too.
         var budget = Self.copyLimit
-        if path.hasPrefix(folder + "/") || path == folder, Self.copy(path, from: input, to: &tree, within: &budget) {
+        if path.hasPrefix(folder + "/") || path == folder, Self.copyUserFiles(path, from: input, to: &tree, within: &budget) {
           let part = budget.files < 0 || budget.bytes < 0 ? "part of " : ""
           assumptions.append("bind source \(path) is on every node, a copy of \(part)yours")
           continue
@@ -94,18 +94,18 @@ struct StackPrerequisites: Sendable {
   }
 
   /// Copies a file or folder into `tree`, within the budget. Returns whether anything readable exists at the path.
-  private static func copy(
-    _ path: String, from input: InputReader, to tree: inout FileTree, within budget: inout (files: Int, bytes: Int)
+  private static func copyUserFiles(
+    _ path: String, from input: ExperimentInputReader, to tree: inout FileTree, within budget: inout (files: Int, bytes: Int)
   ) -> Bool {
     budget.files -= 1
-    if let names = input.list(path) {
+    if let names = input.listFolder(path) {
       try? tree.makeDirectory(path, parents: true, at: .zero)
       for name in names where !name.hasPrefix(".") && budget.files >= 0 && budget.bytes >= 0 {
-        _ = copy(path + "/" + name, from: input, to: &tree, within: &budget)
+        _ = copyUserFiles(path + "/" + name, from: input, to: &tree, within: &budget)
       }
       return true
     }
-    guard let bytes = input.read(path, atMost: budget.bytes) else { return false }
+    guard let bytes = input.readFile(path, atMost: budget.bytes) else { return false }
     budget.bytes -= bytes.count
     try? tree.write(path, bytes, at: .zero)
     return true

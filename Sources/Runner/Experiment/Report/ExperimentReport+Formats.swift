@@ -30,7 +30,7 @@ extension ExperimentReport {
     return [
       "verdict": .string(verdict.rawValue), "reasons": .strings(conclusion.reasons), "seeds": .int(Int64(seeds.count)),
       "scenarios": .array(sections.map(\.json)), "findings": .array(findings),
-      "assumed": .strings(merged(\.assumptions)),
+      "assumed": .strings(mergeVariantLines(\.assumptions)),
       "images": .array(images), "imageAdvice": .string(imageAdvice), "notCovered": .strings(gaps),
     ]
   }
@@ -81,7 +81,7 @@ extension ExperimentReport {
   }
 }
 
-extension ExperimentReport.Section {
+extension ExperimentReport.ScenarioSection {
   fileprivate var json: JSON {
     let probes = ports.map { row -> JSON in
       [

@@ -25,11 +25,11 @@ extension ExperimentReport {
       \(conclusion.reasons.prefix(3).map { "<br>" + $0.markupEscaped }.joined())</div>
       <h2>Availability in the worst run, and the outage of every seed</h2>
       <p class="legend"><i class="up"></i>working <i class="short"></i>fewer replicas <i class="down"></i>down, or losing requests</p>
-      \(sections.map { $0.charts(longestOutage: longest) }.joined(separator: "\n"))
+      \(sections.map { $0.renderChartsHTML(longestOutage: longest) }.joined(separator: "\n"))
       <h2>Findings</h2>\(findings.isEmpty ? "<p>None.</p>" : "<ol>\(findings.joined())</ol>")
       <h2>Results</h2><table><thead>\(cells(table[0], "th"))</thead><tbody>\(table.dropFirst().map { cells($0, "td") }.joined())</tbody></table>
       <p>\(Self.tableNote.markupEscaped)</p>\(list("Reasons for the verdict", conclusion.reasons))
-      \(list("Assumed", merged(\.assumptions)))\(list("Images", imageLines + [imageAdvice]))\(list("Not covered", gaps))
+      \(list("Assumed", mergeVariantLines(\.assumptions)))\(list("Images", imageLines + [imageAdvice]))\(list("Not covered", gaps))
       </main></body></html>
 
       """
@@ -47,10 +47,10 @@ extension ExperimentReport {
     """
 }
 
-extension ExperimentReport.Section {
+extension ExperimentReport.ScenarioSection {
   /// Returns an SVG chart with a row for each affected port and service: the worst run's timeline on the left, and a
   /// dot for each seed on the right.
-  fileprivate func charts(longestOutage: Double) -> String {
+  fileprivate func renderChartsHTML(longestOutage: Double) -> String {
     guard let run = worstRun else { return "" }
     let hurt = (ports + services).filter { $0.outage.max > 0 || $0.samples.contains { !$0.measure.shortages.isEmpty } }
     let rows = hurt.isEmpty ? Array((ports + services).prefix(1)) : hurt

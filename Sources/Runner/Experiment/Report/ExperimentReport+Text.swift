@@ -46,7 +46,7 @@ extension ExperimentReport {
       lines.isEmpty ? [] : [([title] + lines).joined(separator: "\n  ")]
     }
     parts +=
-      list("Assumed", merged(\.assumptions)) + list("Images", imageLines + [imageAdvice])
+      list("Assumed", mergeVariantLines(\.assumptions)) + list("Images", imageLines + [imageAdvice])
       + list("Not covered", gaps)
     parts.append(([conclusion.summary] + conclusion.reasons).joined(separator: "\n  "))
     return (parts.joined(separator: "\n\n") + "\n").printable
@@ -62,6 +62,6 @@ extension ExperimentReport {
   }
 }
 
-extension ExperimentReport.Weakness {
-  var provenance: String { "Seen in \(counted(runs, "run")); this is from \"\(scenario)\", seed \(seed)." }
+extension ExperimentReport.AggregatedFinding {
+  var provenance: String { "Seen in \(formatCount(runs, "run")); this is from \"\(scenario)\", seed \(seed)." }
 }

@@ -18,12 +18,12 @@ package struct ExperimentReport {
   }
 
   /// The measurements of one probe or one service in one scenario.
-  struct Row {
+  struct MeasurementRow {
     let name: String
     let service: String
     let isPort: Bool
     /// A measurement for each seed that gave a result.
-    let samples: [(seed: UInt64, measure: RunResult.Measure)]
+    let samples: [(seed: UInt64, measure: ScenarioResult.AvailabilityMeasurement)]
 
     var outage: Percentiles { Percentiles(samples.map { $0.measure.outages.length.inSeconds }) }
     var lost: Percentiles { Percentiles(samples.map { Double($0.measure.lost) }) }
@@ -31,14 +31,14 @@ package struct ExperimentReport {
     var endless: Int { samples.count(where: \.measure.endsInOutage) }
   }
 
-  struct Section {
+  struct ScenarioSection {
     let plan: ExperimentPlan
     let scenario: FaultScenario
     let title: String
     /// The runs that gave a result.
-    let runs: [RunResult]
-    let ports: [Row]
-    let services: [Row]
+    let runs: [ScenarioResult]
+    let ports: [MeasurementRow]
+    let services: [MeasurementRow]
     /// The reason why some or all runs gave no result.
     let undecided: String?
     /// For each port or service that exceeded a threshold, a description of its worst run.
@@ -48,14 +48,14 @@ package struct ExperimentReport {
       if !breaches.isEmpty { return .failed }
       return undecided == nil ? .passed : .cannotTell
     }
-    var worstRun: RunResult? { runs.reversed().max { $0.longestOutage < $1.longestOutage } }
+    var worstRun: ScenarioResult? { runs.reversed().max { $0.longestOutage < $1.longestOutage } }
 
     /// How many of a storm's faults were skipped, with the first as an example; nil if none was.
     var skippedStepsSummary: String? {
       guard let first = runs.first(where: { !$0.skippedSteps.isEmpty }) else { return nil }
       let skipped = runs.reduce(0) { $0 + $1.skippedSteps.count }
       let drawn = runs.count * (scenario.storm?.count ?? 0)
-      return "\(title): skipped \(skipped) of \(counted(drawn, "fault")), first in seed \(first.seed): "
+      return "\(title): skipped \(skipped) of \(formatCount(drawn, "fault")), first in seed \(first.seed): "
         + first.skippedSteps[0]
     }
 
@@ -72,8 +72,8 @@ package struct ExperimentReport {
   }
 
   /// A finding aggregated over all runs, with the run that shows it best.
-  struct Weakness {
-    let finding: Finding
+  struct AggregatedFinding {
+    let finding: ExperimentFinding
     let variant: String
     let scenario: String
     let seed: UInt64
@@ -84,15 +84,15 @@ package struct ExperimentReport {
   let plans: [ExperimentPlan]
   let seeds: [UInt64]
   /// A section for each scenario, worst first.
-  let sections: [Section]
-  let weaknesses: [Weakness]
+  let sections: [ScenarioSection]
+  let weaknesses: [AggregatedFinding]
 
   /// Aggregates the results of all seeds into a report. `command` maps a scenario's title and a seed to the command
   /// line that opens that run as a lab.
   package init(plans: [ExperimentPlan], results: [SeedResult], command: (String, UInt64) -> String) {
     let scenarios = plans.flatMap { plan in plan.scenarios.map { (plan, $0) } }
     let unsorted = scenarios.enumerated().map { index, pair in
-      Section(pair.1, of: pair.0, results.map { $0.runs[index] })
+      ScenarioSection(pair.1, of: pair.0, results.map { $0.runs[index] })
     }
     let severities = unsorted.map(\.severity)
     sections = unsorted.indices.sorted {
@@ -100,7 +100,7 @@ package struct ExperimentReport {
     }.map { unsorted[$0] }
     self.plans = plans
     seeds = results.compactMap(\.runs.first?.seed)
-    var weaknesses: [Weakness] = []
+    var weaknesses: [AggregatedFinding] = []
     for section in sections {
       for run in section.runs.sorted(by: { ($1.longestOutage, $0.seed) < ($0.longestOutage, $1.seed) }) {
         for finding in run.findings {
@@ -112,7 +112,7 @@ package struct ExperimentReport {
             continue
           }
           weaknesses.append(
-            Weakness(
+            AggregatedFinding(
               finding: finding, variant: variant, scenario: section.title, seed: run.seed, runs: 1,
               command: command(section.title, run.seed)))
         }
@@ -126,7 +126,7 @@ package struct ExperimentReport {
   }
 
   /// Merges the lines of all variants without duplicates. A line that not all variants have gets its variant's name.
-  func merged(_ lines: (ExperimentPlan) -> [String]) -> [String] {
+  func mergeVariantLines(_ lines: (ExperimentPlan) -> [String]) -> [String] {
     var seen = Set<String>()
     return plans.flatMap { plan in
       lines(plan).map { line in plans.allSatisfy { lines($0).contains(line) } ? line : "\(plan.design.variant): \(line)"
@@ -136,14 +136,14 @@ package struct ExperimentReport {
 
   /// The lines of the report's "Not covered" section.
   var gaps: [String] {
-    merged { plan in
+    mergeVariantLines { plan in
       plan.gaps
         + sections.filter { $0.plan.design.variant == plan.design.variant }.flatMap { $0.runs.first?.gaps ?? [] }
     } + sections.compactMap(\.skippedStepsSummary)
   }
 
   var imageLines: [String] {
-    merged {
+    mergeVariantLines {
       $0.images.standIns.map { "\($0.image): \($0.kind.rawValue), listens \($0.startup.tenths) s after its start" }
     }
   }
@@ -156,10 +156,10 @@ package struct ExperimentReport {
   }
 
   var headline: String {
-    let clusters = merged { ["\(counted($0.design.managers, "manager")) and \(counted($0.design.workers, "worker"))"] }
-    let stacks = merged { $0.design.stacks.flatMap(\.files) }
+    let clusters = mergeVariantLines { ["\(formatCount($0.design.managers, "manager")) and \(formatCount($0.design.workers, "worker"))"] }
+    let stacks = mergeVariantLines { $0.design.stacks.flatMap(\.files) }
     return
-      "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(counted(sections.count, "scenario")), \(counted(seeds.count, "seed")) each."
+      "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(formatCount(sections.count, "scenario")), \(formatCount(seeds.count, "seed")) each."
   }
 
   /// The verdict's summary line and its distinct reasons.
@@ -181,11 +181,11 @@ package struct ExperimentReport {
   }
 }
 
-extension ExperimentReport.Section {
-  fileprivate init(_ scenario: FaultScenario, of plan: ExperimentPlan, _ all: [RunResult]) {
+extension ExperimentReport.ScenarioSection {
+  fileprivate init(_ scenario: FaultScenario, of plan: ExperimentPlan, _ all: [ScenarioResult]) {
     let runs = all.filter { $0.undecided == nil }
-    func rows(_ measures: KeyPath<RunResult, [RunResult.Measure]>) -> [ExperimentReport.Row] {
-      var samples = SortedMap<String, [(seed: UInt64, measure: RunResult.Measure)]>()
+    func rows(_ measures: KeyPath<ScenarioResult, [ScenarioResult.AvailabilityMeasurement]>) -> [ExperimentReport.MeasurementRow] {
+      var samples = SortedMap<String, [(seed: UInt64, measure: ScenarioResult.AvailabilityMeasurement)]>()
       for run in runs {
         for measure in run[keyPath: measures] { samples[measure.name, default: []].append((run.seed, measure)) }
       }
@@ -222,7 +222,7 @@ extension ExperimentReport.Section {
   }
 
   /// The rows to show, worst first: ports that lost requests, and other services that were down or did not recover.
-  var affectedRows: [ExperimentReport.Row] {
+  var affectedRows: [ExperimentReport.MeasurementRow] {
     let shown = ports.filter { $0.lost.max > 0 }
     let others = services.filter { row in
       !shown.contains { $0.service == row.name } && (row.outage.max > 0 || recoveryTime(of: row.name) == nil)
@@ -254,4 +254,4 @@ extension Double {
   var tenths: String { Duration.milliseconds(Int64((self * 1_000).rounded())).tenths }
 }
 
-func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+func formatCount(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }

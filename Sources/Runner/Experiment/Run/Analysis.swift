@@ -5,7 +5,7 @@ import SimKernel
 import World
 
 /// A weakness of the stack or cluster that an experiment run has revealed.
-struct Finding: Sendable, Archivable {
+struct ExperimentFinding: Sendable, Archivable {
   /// The type of weakness. The raw values appear in JSON reports, and docs/reference/experiments.md lists them.
   enum Kind: String, Sendable {
     case lostQuorum = "lost-quorum"
@@ -42,14 +42,14 @@ struct Finding: Sendable, Archivable {
 }
 
 /// What a scenario's steps did to the cluster: the lost nodes, the hung services, and whether an update ran.
-struct StepEffects {
+struct ScenarioImpact {
   var lostNodes: Set<String> = []
   /// The node label, such as `zone=a`, by which a fault selected its nodes; nil if no fault used a label.
   var zone: String?
   var hungServices: Set<String> = []
   var isUpdate: Bool = false
 
-  mutating func record(_ fault: Fault, selectors: [String], in cluster: any FaultContext) {
+  mutating func recordFault(_ fault: Fault, selectors: [String], in cluster: any FaultContext) {
     switch fault {
     case .kill, .powerCut, .stop, .wipe, .cut, .freeze:
       lostNodes.formUnion(fault.hosts.map(cluster.hostname))
@@ -61,33 +61,33 @@ struct StepEffects {
 }
 
 /// Derives an experiment run's findings from its measured outages. No finding rests on the stack file alone.
-struct Analysis {
+struct OutageAnalysis {
   let plan: ExperimentPlan
   let steady: SteadyState
   /// The swarm's state at the end of the run; nil if it had no leader.
-  let after: SwarmView?
-  let result: RunResult
+  let after: SwarmStateSnapshot?
+  let result: ScenarioResult
   let observation: ScenarioMonitor
-  let causes: StepEffects
+  let causes: ScenarioImpact
   /// Returns the reasons why a service lacks replicas at the end, as `swarmlab explain` reports them.
   let explain: (_ service: String) -> [String]
 
-  var findings: [Finding] {
+  var findings: [ExperimentFinding] {
     let rules = [
-      singleReplica, replicasTogether, notReplaced, slowHealthCheck, emptyVolume, earlyTraffic, hostPort, update,
+      detectSingleReplica, detectColocatedReplicas, detectUnreplacedTasks, detectSlowHealthCheck, detectEmptyVolume, detectTrafficBeforeListening, detectMovedHostPort, detectUpdateProblem,
     ]
     return (after == nil ? [lostQuorum] : []) + result.services.flatMap { service in rules.compactMap { $0(service) } }
   }
 
-  private func spec(of service: RunResult.Measure) -> JSON {
+  private func serviceSpec(of service: ScenarioResult.AvailabilityMeasurement) -> JSON {
     (after ?? steady.view).services[service.name]?["Spec"] ?? .null
   }
 
-  private func downtime(of service: RunResult.Measure) -> String {
+  private func downtimeText(of service: ScenarioResult.AvailabilityMeasurement) -> String {
     service.endsInOutage ? "for good" : "for \(service.outages.length.tenths) s"
   }
 
-  private var lostQuorum: Finding {
+  private var lostQuorum: ExperimentFinding {
     let count = plan.cluster.managers
     let lost = plan.cluster.nodes.filter { $0.isManager && causes.lostNodes.contains($0.name) }
     let remedy =
@@ -99,31 +99,31 @@ struct Analysis {
         "Run \(max(count + 2 - (1 - count % 2), lost.count * 2 + 1)) managers, or keep so many from failing together."
       }
     let cause = lost.isEmpty ? "" : " with \(lost.count) of \(count) managers"
-    return Finding(
+    return ExperimentFinding(
       kind: .lostQuorum, evidence: "The swarm lost its quorum\(cause): no task could be replaced or updated.",
       remedy: remedy)
   }
 
-  private func singleReplica(_ service: RunResult.Measure) -> Finding? {
-    guard steady.replicas[service.name] == 1, !service.outages.isEmpty, spec(of: service)["Mode"]["Global"].isNull
+  private func detectSingleReplica(_ service: ScenarioResult.AvailabilityMeasurement) -> ExperimentFinding? {
+    guard steady.replicas[service.name] == 1, !service.outages.isEmpty, serviceSpec(of: service)["Mode"]["Global"].isNull
     else { return nil }
-    return Finding(
+    return ExperimentFinding(
       kind: .singleReplica, service: service.name,
-      evidence: "\(service.name) has one replica, and was down \(downtime(of: service)).",
+      evidence: "\(service.name) has one replica, and was down \(downtimeText(of: service)).",
       remedy: "Set `deploy.replicas: 2` or more, if the program can run twice.")
   }
 
   /// Reports a service whose replicas were all on the failed nodes.
-  private func replicasTogether(_ service: RunResult.Measure) -> Finding? {
-    let nodes = steady.view.nodes(of: service.name)
+  private func detectColocatedReplicas(_ service: ScenarioResult.AvailabilityMeasurement) -> ExperimentFinding? {
+    let nodes = steady.view.runningNodeNames(of: service.name)
     guard steady.replicas[service.name] ?? 0 > 1, !service.outages.isEmpty, !service.endsInOutage,
       causes.lostNodes.isSuperset(of: nodes)
     else { return nil }
     let key = causes.zone?.prefix { $0 != "=" }
-    return Finding(
+    return ExperimentFinding(
       kind: .replicasTogether, service: service.name,
       evidence:
-        "All replicas of \(service.name) were \(causes.zone.map { "in " + $0 } ?? "on " + nodes.joined(separator: ", ")), so it was down \(downtime(of: service)).",
+        "All replicas of \(service.name) were \(causes.zone.map { "in " + $0 } ?? "on " + nodes.joined(separator: ", ")), so it was down \(downtimeText(of: service)).",
       remedy: key.map { "Add `deploy.placement.preferences: [{spread: node.labels.\($0)}]`." }
         ?? (nodes.count == 1
           ? "Set `deploy.placement.max_replicas_per_node`, below the number of replicas."
@@ -131,15 +131,15 @@ struct Analysis {
   }
 
   /// Reports a service that still lacked replicas at the end, although the swarm had a leader.
-  private func notReplaced(_ service: RunResult.Measure) -> Finding? {
+  private func detectUnreplacedTasks(_ service: ScenarioResult.AvailabilityMeasurement) -> ExperimentFinding? {
     guard let after, service.endsShort, !observation.isProgressing else { return nil }
     let name = service.name
-    let spec = spec(of: service)
-    func finding(_ kind: Finding.Kind, _ evidence: String, _ remedy: String) -> Finding {
-      Finding(kind: kind, service: name, evidence: evidence, remedy: remedy)
+    let spec = serviceSpec(of: service)
+    func finding(_ kind: ExperimentFinding.Kind, _ evidence: String, _ remedy: String) -> ExperimentFinding {
+      ExperimentFinding(kind: kind, service: name, evidence: evidence, remedy: remedy)
     }
     let pending = after.tasks(of: name).last { $0.isWanted && $0.state == "pending" }?.error
-    func noCapacity(_ error: String, _ remedy: String) -> Finding {
+    func noCapacity(_ error: String, _ remedy: String) -> ExperimentFinding {
       let messages = ["There was no capacity to reschedule \(name): \(error)."] + explain(name)
       return finding(.noCapacity, messages.joined(separator: " "), remedy)
     }
@@ -155,10 +155,10 @@ struct Analysis {
       return noCapacity(pending, shortage.1)
     }
     let constraints = spec["TaskTemplate"]["Placement"]["Constraints"].array?.compactMap(\.string) ?? []
-    if !constraints.isEmpty, pending != nil || !spec["Mode"]["Global"].isNull && after.nodes(of: name).isEmpty {
+    if !constraints.isEmpty, pending != nil || !spec["Mode"]["Global"].isNull && after.runningNodeNames(of: name).isEmpty {
       return finding(
         .pinned,
-        "\(name) is pinned to \(steady.view.nodes(of: name).joined(separator: ", ")) by `\(constraints.joined(separator: "`, `"))`, and could not move.",
+        "\(name) is pinned to \(steady.view.runningNodeNames(of: name).joined(separator: ", ")) by `\(constraints.joined(separator: "`, `"))`, and could not move.",
         "Remove the constraint, or let more nodes meet it (--label). If it is there for a volume, move that to shared storage."
       )
     }
@@ -183,17 +183,17 @@ struct Analysis {
     return finding(.tasksFail, "New tasks of \(name) failed: \(error).", remedy)
   }
 
-  private func slowHealthCheck(_ service: RunResult.Measure) -> Finding? {
+  private func detectSlowHealthCheck(_ service: ScenarioResult.AvailabilityMeasurement) -> ExperimentFinding? {
     guard causes.hungServices.contains(service.name), service.shortages.length > .minutes(1),
       after?.lastError(of: service.name)?.includes("unhealthy") == true
     else { return nil }
-    return Finding(
+    return ExperimentFinding(
       kind: .slowHealthCheck, service: service.name,
       evidence: "A task of \(service.name) hung, and it took \(service.shortages.length.tenths) s to replace it.",
       remedy: "Lower `healthcheck.interval` and `timeout`, which are 30 s each unless set, or `retries`.")
   }
 
-  private func localVolumes(_ object: JSON?) -> [String] {
+  private func localVolumeNames(_ object: JSON?) -> [String] {
     (object?["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"].array ?? []).filter { mount in
       let driver = mount["VolumeOptions"]["DriverConfig"]
       let isShared =
@@ -203,16 +203,16 @@ struct Analysis {
     }.compactMap { $0["Source"].string }
   }
 
-  private func emptyVolume(_ service: RunResult.Measure) -> Finding? {
-    for volume in localVolumes(steady.view.services[service.name]) {
-      let holders = steady.view.services.filter { localVolumes($0.value).contains(volume) }.flatMap {
-        steady.view.nodes(of: $0.key)
+  private func detectEmptyVolume(_ service: ScenarioResult.AvailabilityMeasurement) -> ExperimentFinding? {
+    for volume in localVolumeNames(steady.view.services[service.name]) {
+      let holders = steady.view.services.filter { localVolumeNames($0.value).contains(volume) }.flatMap {
+        steady.view.runningNodeNames(of: $0.key)
       }
-      guard let node = after?.nodes(of: service.name).first(where: { !holders.contains($0) }) else { continue }
-      return Finding(
+      guard let node = after?.runningNodeNames(of: service.name).first(where: { !holders.contains($0) }) else { continue }
+      return ExperimentFinding(
         kind: .emptyVolume, service: service.name,
         evidence:
-          "\(service.name) came back on \(node) with an empty volume \(volume); its data stayed on \(steady.view.nodes(of: service.name).joined(separator: ", ")).",
+          "\(service.name) came back on \(node) with an empty volume \(volume); its data stayed on \(steady.view.runningNodeNames(of: service.name).joined(separator: ", ")).",
         remedy:
           "Put the volume on shared storage (`driver_opts: {type: nfs, o: addr=SERVER, device: \":/path\"}`), or pin the service to its node and accept the outage."
       )
@@ -220,7 +220,7 @@ struct Analysis {
     return nil
   }
 
-  private func requestsLostBeforeListening(at service: RunResult.Measure) -> Int {
+  private func requestsLostBeforeListening(at service: ScenarioResult.AvailabilityMeasurement) -> Int {
     let times = result.services.firstIndex { $0.name == service.name }.map { observation.notListeningTimes[$0] } ?? []
     return zip(steady.probes, observation.losses).reduce(0) { count, pair in
       count
@@ -232,31 +232,31 @@ struct Analysis {
     }
   }
 
-  private func earlyTraffic(_ service: RunResult.Measure) -> Finding? {
+  private func detectTrafficBeforeListening(_ service: ScenarioResult.AvailabilityMeasurement) -> ExperimentFinding? {
     let count = requestsLostBeforeListening(at: service)
     if count == 0 { return nil }
-    return Finding(
+    return ExperimentFinding(
       kind: .earlyTraffic, service: service.name,
       evidence: "\(count) requests were sent to a new task of \(service.name) before its server listened.",
       remedy: "Add a `healthcheck` that asks the server: a task gets no traffic until it has passed.")
   }
 
-  private func hostPort(_ service: RunResult.Measure) -> Finding? {
+  private func detectMovedHostPort(_ service: ScenarioResult.AvailabilityMeasurement) -> ExperimentFinding? {
     let isLost = zip(steady.probes, result.ports).contains {
       $0.isHostMode && $0.service == service.name && $1.endsInOutage
     }
     guard isLost, !service.endsShort else { return nil }
-    return Finding(
+    return ExperimentFinding(
       kind: .hostPortMoved, service: service.name,
       evidence: "\(service.name) publishes a port in host mode, and moved to a node that its clients do not ask.",
       remedy: "Publish the port with `mode: ingress`, or run the service with `deploy.mode: global`.")
   }
 
-  private func update(_ service: RunResult.Measure) -> Finding? {
+  private func detectUpdateProblem(_ service: ScenarioResult.AvailabilityMeasurement) -> ExperimentFinding? {
     guard causes.isUpdate else { return nil }
     let status = after?.services[service.name]?["UpdateStatus"] ?? .null
     if let state = status["State"].string, state == "paused" || state.hasPrefix("rollback") {
-      return Finding(
+      return ExperimentFinding(
         kind: .updateFailed, service: service.name,
         evidence:
           "The update of \(service.name) failed (\(state)): \(after?.lastError(of: service.name) ?? status["Message"].string ?? "").",
@@ -264,10 +264,10 @@ struct Analysis {
           + (state == "paused" ? ", and set `deploy.update_config.failure_action: rollback`." : "."))
     }
     // Two tasks at once must not write to one volume, so stop-first is right for such a service.
-    guard !service.outages.isEmpty, causes.lostNodes.isEmpty, localVolumes(steady.view.services[service.name]).isEmpty,
-      spec(of: service)["UpdateConfig"]["Order"] != "start-first"
+    guard !service.outages.isEmpty, causes.lostNodes.isEmpty, localVolumeNames(steady.view.services[service.name]).isEmpty,
+      serviceSpec(of: service)["UpdateConfig"]["Order"] != "start-first"
     else { return nil }
-    return Finding(
+    return ExperimentFinding(
       kind: .updateStopsFirst, service: service.name,
       evidence:
         "The update stopped every task of \(service.name) before a new one ran, for \(service.outages.length.tenths) s.",

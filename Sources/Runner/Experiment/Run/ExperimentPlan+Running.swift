@@ -5,18 +5,18 @@ extension ExperimentPlan {
   /// otherwise once for each scenario.
   ///
   /// `prepare` returns a formed swarm of the plan's nodes. `done` is called after each scenario.
-  package func run(seed: UInt64, prepare: () throws -> any Testbed, done: () -> Void) rethrows -> [RunResult] {
-    var results: [RunResult] = []
+  package func runAllScenarios(seed: UInt64, prepare: () throws -> any ExperimentBackend, done: () -> Void) rethrows -> [ScenarioResult] {
+    var results: [ScenarioResult] = []
     while results.count < scenarios.count {
       let testbed = try prepare()
       let steady: SteadyState
       do { steady = try SteadyState(of: self, on: testbed, seed: seed) } catch {
-        return results + scenarios.dropFirst(results.count).map { _ in RunResult(seed: seed, undecided: error.reason) }
+        return results + scenarios.dropFirst(results.count).map { _ in ScenarioResult(seed: seed, undecided: error.reason) }
       }
-      let restore = results.count + 1 < scenarios.count ? testbed.checkpoint() : nil
+      let restore = results.count + 1 < scenarios.count ? testbed.makeRestorePoint() : nil
       repeat {
         let run = ScenarioRun(scenarios[results.count], of: self, from: steady, on: testbed, seed: seed)
-        do { results.append(try run.run()) } catch { results.append(RunResult(seed: seed, undecided: error.reason)) }
+        do { results.append(try run.run()) } catch { results.append(ScenarioResult(seed: seed, undecided: error.reason)) }
         done()
         restore?()
       } while restore != nil && results.count < scenarios.count
@@ -25,9 +25,9 @@ extension ExperimentPlan {
   }
 
   /// Deploys the stacks and runs one scenario, calling `beforeFirstFault` just before the first fault is injected.
-  package func run(
-    _ scenario: FaultScenario, seed: UInt64, on testbed: any Testbed, beforeFirstFault: @escaping () -> Void
-  ) throws(ExperimentError) -> RunResult {
+  package func runScenario(
+    _ scenario: FaultScenario, seed: UInt64, on testbed: any ExperimentBackend, beforeFirstFault: @escaping () -> Void
+  ) throws(ExperimentError) -> ScenarioResult {
     let run = ScenarioRun(
       scenario, of: self, from: try SteadyState(of: self, on: testbed, seed: seed), on: testbed, seed: seed)
     run.beforeFirstFault = beforeFirstFault

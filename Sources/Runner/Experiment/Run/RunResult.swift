@@ -2,7 +2,7 @@ import SimBase
 import World
 
 /// The result of one scenario on one seed. Times are relative to the scenario's start.
-package struct RunResult: Sendable, Archivable {
+package struct ScenarioResult: Sendable, Archivable {
   /// A step that was performed, written as a command that a user can type.
   package struct PerformedStep: Sendable, Archivable {
     package var time: Duration = .zero
@@ -21,7 +21,7 @@ package struct RunResult: Sendable, Archivable {
   }
 
   /// The availability measured for one port by its probe, or for one service by counting its replicas.
-  struct Measure: Sendable, Archivable {
+  struct AvailabilityMeasurement: Sendable, Archivable {
     var name: String = ""
     var service: String = ""
     /// The intervals in which a port lost requests, or a service had no serving replica.
@@ -54,9 +54,9 @@ package struct RunResult: Sendable, Archivable {
   package var undecided: String?
   var window: Duration = .zero
   var hadEffect: Bool = false
-  var ports: [Measure] = []
-  var services: [Measure] = []
-  var findings: [Finding] = []
+  var ports: [AvailabilityMeasurement] = []
+  var services: [AvailabilityMeasurement] = []
+  var findings: [ExperimentFinding] = []
   var gaps: [String] = []
 
   package init() {}
@@ -84,7 +84,7 @@ package struct RunResult: Sendable, Archivable {
 
 /// The results of one seed: one for each scenario of each variant, in their order.
 package struct SeedResult: Sendable, Archivable {
-  package var runs: [RunResult] = []
+  package var runs: [ScenarioResult] = []
 
   package init() {}
 

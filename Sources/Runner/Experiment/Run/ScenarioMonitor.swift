@@ -5,12 +5,12 @@ import World
 
 /// Watches a scenario: keeps the probes on a surviving node, and records lost requests and missing replicas.
 final class ScenarioMonitor {
-  struct Loss {
+  struct LostRequest {
     let time: Duration
     let outcome: ProbeOutcome
   }
 
-  private struct Sender {
+  private struct ActiveProbe {
     let entry: HostID
     let began: Duration
     let running: any RunningProbe
@@ -18,33 +18,33 @@ final class ScenarioMonitor {
 
   /// The node from which the cluster is observed: the first that no fault has hit. Managers come first.
   private(set) var observer: HostID = HostID(0)
-  private(set) var census: Census
+  private(set) var census: ReplicaCounts
   /// The lost requests of each probe.
-  private(set) var losses: [[Loss]]
+  private(set) var losses: [[LostRequest]]
   /// For each service, the times in which a task got traffic before it listened.
   private(set) var notListeningTimes: [[Outage]]
   /// The last time at which a request was lost, a replica or the leader was missing, or a recovery was in progress.
   private(set) var lastDisruption: Duration = .zero
   private(set) var lastLoss: Duration?
-  private let testbed: any Testbed
+  private let testbed: any ExperimentBackend
   private let steady: SteadyState
   private let began: Instant
-  private var senders: [Sender?]
-  private var services: [RunResult.Measure]
+  private var senders: [ActiveProbe?]
+  private var services: [ScenarioResult.AvailabilityMeasurement]
   private var desired: [Int]
   private var avoided: Set<HostID>?
   private var lastSample: Duration = .zero
   private let names: [String]
 
-  init(of steady: SteadyState, on testbed: any Testbed) {
+  init(of steady: SteadyState, on testbed: any ExperimentBackend) {
     (self.steady, self.testbed, began) = (steady, testbed, testbed.now)
     names = steady.replicas.keys
     desired = steady.replicas.values
-    services = names.map { RunResult.Measure(name: $0, service: $0) }
+    services = names.map { ScenarioResult.AvailabilityMeasurement(name: $0, service: $0) }
     senders = steady.probes.map { _ in nil }
     losses = steady.probes.map { _ in [] }
     notListeningTimes = names.map { _ in [] }
-    census = testbed.census(of: names, from: observer)
+    census = testbed.countReplicas(of: names, from: observer)
   }
 
   var elapsed: Duration { testbed.now - began }
@@ -52,25 +52,25 @@ final class ScenarioMonitor {
   /// Whether a recovery or an update is in progress.
   var isProgressing: Bool { census.isUpdating || census.services.contains { $0.notListening + $0.awaitingHealth > 0 } }
 
-  func serving(_ service: String) -> Int { names.firstIndex(of: service).map { census.services[$0].serving } ?? 0 }
+  func servingReplicaCount(_ service: String) -> Int { names.firstIndex(of: service).map { census.services[$0].serving } ?? 0 }
 
   /// Starts the probes, or moves them away from nodes that a fault is about to hit, as a load balancer would.
-  func avoid(_ victims: Set<HostID>) {
+  func moveProbesOffNodes(_ victims: Set<HostID>) {
     if exchange(&avoided, with: victims) == victims { return }
     observer = testbed.firstNodeNames.indices.map { HostID($0) }.first { !victims.contains($0) } ?? observer
     collectLosses()
     for (index, probe) in steady.probes.enumerated() {
-      let entry = steady.entry(of: probe, sparing: victims, on: testbed)
+      let entry = steady.entryNode(of: probe, sparing: victims, on: testbed)
       if let sender = senders[index], !victims.contains(sender.entry) || sender.entry == entry { continue }
       senders[index]?.running.stop()
-      senders[index] = Sender(entry: entry, began: elapsed, running: testbed.startProbe(probe, at: entry))
+      senders[index] = ActiveProbe(entry: entry, began: elapsed, running: testbed.startProbe(probe, at: entry))
     }
   }
 
-  func sample() {
+  func sampleAvailability() {
     let previous = lastSample
     let now = elapsed
-    census = testbed.census(of: names, from: observer)
+    census = testbed.countReplicas(of: names, from: observer)
     lastSample = now
     for (index, count) in census.services.enumerated() {
       desired[index] = count.desired ?? desired[index]
@@ -88,17 +88,17 @@ final class ScenarioMonitor {
     for (index, sender) in senders.enumerated() {
       guard let sender else { continue }
       for (number, outcome) in sender.running.takeLosses() {
-        losses[index].append(Loss(time: sender.began + steady.probes[index].interval * Int64(number), outcome: outcome))
+        losses[index].append(LostRequest(time: sender.began + steady.probes[index].interval * Int64(number), outcome: outcome))
         (lastDisruption, lastLoss) = (elapsed, elapsed)
       }
     }
   }
 
-  func stop() { for sender in senders { sender?.running.stop() } }
+  func stopProbes() { for sender in senders { sender?.running.stop() } }
 
   /// Waits for the requests in flight, and returns the measurements.
-  func finish() throws(ExperimentError) -> RunResult {
-    var result = RunResult()
+  func finishMeasurements() throws(ExperimentError) -> ScenarioResult {
+    var result = ScenarioResult()
     result.window = lastSample
     result.services = services
     result.gaps = steady.gaps
@@ -108,7 +108,7 @@ final class ScenarioMonitor {
       let times = all.map(\.time).filter { $0 < lastSample }
       let outages = Outage.episodes(of: times, interval: probe.interval)
       result.ports.append(
-        RunResult.Measure(
+        ScenarioResult.AvailabilityMeasurement(
           name: probe.name, service: probe.routedTo ?? probe.service, outages: outages,
           endsInOutage: outages.last.map { lastSample - $0.end < .seconds(1) } ?? false,
           requests: Int((lastSample + probe.interval - .nanoseconds(1)).nanoseconds / probe.interval.nanoseconds),

@@ -13,13 +13,13 @@ final class ScenarioRun {
   private let plan: ExperimentPlan
   private let scenario: FaultScenario
   private let steady: SteadyState
-  private let testbed: any Testbed
+  private let testbed: any ExperimentBackend
   private let seed: UInt64
   private let observation: ScenarioMonitor
   private lazy var prompts: PromptSessions = PromptSessions(on: testbed)
-  private var performedSteps: [RunResult.PerformedStep] = []
+  private var performedSteps: [ScenarioResult.PerformedStep] = []
   private var skippedSteps: [String] = []
-  private var causes: StepEffects = StepEffects()
+  private var causes: ScenarioImpact = ScenarioImpact()
   private var drained: Set<HostID> = []
   /// The nodes that are drained or affected by a fault, to which the probes must not connect.
   private var victims: Set<HostID> = []
@@ -37,7 +37,7 @@ final class ScenarioRun {
   private static let stablePeriod: Duration = .seconds(15)
 
   init(
-    _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on testbed: any Testbed, seed: UInt64
+    _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on testbed: any ExperimentBackend, seed: UInt64
   ) {
     self.scenario = scenario
     self.plan = plan
@@ -48,28 +48,28 @@ final class ScenarioRun {
     firstLeader = observation.census.leader
   }
 
-  func run() throws(ExperimentError) -> RunResult {
+  func run() throws(ExperimentError) -> ScenarioResult {
     defer {
-      observation.stop()
+      observation.stopProbes()
       prompts.close()
     }
-    let steps = scenario.storm?.steps(seed: seed, services: steady.replicas.keys) ?? scenario.steps
+    let steps = scenario.storm?.generateSteps(seed: seed, services: steady.replicas.keys) ?? scenario.steps
     for step in steps {
       try wait(for: step)
-      try perform(step)
+      try performStep(step)
       busyUntil = max(busyUntil, observation.elapsed)
     }
-    try watch { isOver }
-    var result = try observation.finish()
+    try monitorCluster { isOver }
+    var result = try observation.finishMeasurements()
     result.seed = seed
     result.performedSteps = performedSteps
     result.skippedSteps = skippedSteps
     result.hadEffect = hadEffect || testbed.haveFaultsHadEffect
-    let after = observation.census.leader.flatMap { try? SwarmView(on: testbed, at: $0, nodeNames: steady.nodeNames) }
+    let after = observation.census.leader.flatMap { try? SwarmStateSnapshot(on: testbed, at: $0, nodeNames: steady.nodeNames) }
     result.findings =
-      Analysis(
+      OutageAnalysis(
         plan: plan, steady: steady, after: after, result: result, observation: observation, causes: causes,
-        explain: testbed.causes
+        explain: testbed.missingReplicaCauses
       ).findings
     return result
   }
@@ -89,53 +89,53 @@ final class ScenarioRun {
     return since >= Self.usualWindow && !observation.isProgressing || since >= Self.longestRecovery
   }
 
-  private func watch(until isDone: () -> Bool) throws(ExperimentError) {
+  private func monitorCluster(until isDone: () -> Bool) throws(ExperimentError) {
     while !isDone() {
-      observation.avoid(victims)
+      observation.moveProbesOffNodes(victims)
       try testbed.advanceTime(until: testbed.now + testbed.samplingInterval)
-      observation.sample()
+      observation.sampleAvailability()
     }
   }
 
   private func wait(for step: FaultScenario.Step) throws(ExperimentError) {
-    try watch { observation.elapsed >= step.time }
+    try monitorCluster { observation.elapsed >= step.time }
     if let trigger = step.trigger {
       let since = observation.elapsed
       let limit = window ?? observation.elapsed + Self.longestRecovery
-      try watch { observation.elapsed > since && holds(trigger, since: since) || observation.elapsed >= limit }
-      if !holds(trigger, since: since) {
+      try monitorCluster { observation.elapsed > since && isTriggerMet(trigger, since: since) || observation.elapsed >= limit }
+      if !isTriggerMet(trigger, since: since) {
         throw .cannotTell("\(step.origin ?? ""): what this step waits for did not happen")
       }
     }
     let due = observation.elapsed + step.delay
-    try watch { observation.elapsed >= due }
+    try monitorCluster { observation.elapsed >= due }
     if let window, observation.elapsed >= window {
       throw .cannotTell("\(step.origin ?? scenario.name): the scenario ends before this step; give it a longer `for`")
     }
   }
 
-  private func holds(_ trigger: FaultScenario.Trigger, since: Duration) -> Bool {
+  private func isTriggerMet(_ trigger: FaultScenario.Trigger, since: Duration) -> Bool {
     switch trigger {
     case .noLeader: observation.census.leader == nil
     case .newLeader: observation.census.leader != nil && observation.census.leader != firstLeader
     case .updating: observation.census.isUpdating
     case .recovered: observation.elapsed - max(since, observation.lastDisruption) >= .seconds(2)
     case .requestsFail: observation.lastLoss.map { $0 > since } ?? false
-    case .below(let service, let count): observation.serving(service) < count
+    case .below(let service, let count): observation.servingReplicaCount(service) < count
     }
   }
 
   // MARK: Steps
 
-  private func perform(_ step: FaultScenario.Step) throws(ExperimentError) {
+  private func performStep(_ step: FaultScenario.Step) throws(ExperimentError) {
     if case .command = step.action {} else { beforeFirstFault.take()?() }
     firstLeader = observation.census.leader ?? firstLeader
     do throws(ExperimentError) {
       switch step.action {
-      case .fault(let words): try inject(words)
-      case .partition: try inject(partition)
-      case .drain(let selector): try drain(selector)
-      case .update(let stack): try update(to: stack)
+      case .fault(let words): try injectFaults(words)
+      case .partition: try injectFaults(partition)
+      case .drain(let selector): try drainNodes(selector)
+      case .update(let stack): try updateStack(to: stack)
       case .command(let line): try runCommand(line)
       }
     } catch {
@@ -148,17 +148,17 @@ final class ScenarioRun {
   }
 
   private func recordStep(_ command: String) {
-    performedSteps.append(RunResult.PerformedStep(time: observation.elapsed, command: command))
+    performedSteps.append(ScenarioResult.PerformedStep(time: observation.elapsed, command: command))
   }
 
-  private func actions(_ words: [String]) throws(ExperimentError) -> [FaultParser.TimedFault] {
+  private func parseFaults(_ words: [String]) throws(ExperimentError) -> [FaultParser.TimedFault] {
     do { return try FaultParser.parse(words, in: testbed.faultContext) } catch {
       throw .cannotTell("`\(words.joined(separator: " "))` hits nothing: \(error.reason)")
     }
   }
 
-  private func inject(_ words: [String]) throws(ExperimentError) {
-    let actions = try actions(words)
+  private func injectFaults(_ words: [String]) throws(ExperimentError) {
+    let actions = try parseFaults(words)
     if let reason = FaultOutcome(of: actions, in: testbed.faultContext).reason {
       throw .cannotTell("`\(words.joined(separator: " "))` changes nothing: \(reason)")
     }
@@ -168,9 +168,9 @@ final class ScenarioRun {
         FaultParser.commandText(for: action.fault, in: testbed.faultContext)
         + (action.duration.map { " --for \($0)" } ?? "")
       recordStep("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
-      do { try testbed.inject(action) } catch { throw .cannotTell("\(error)") }
+      do { try testbed.injectFault(action) } catch { throw .cannotTell("\(error)") }
       busyUntil = max(busyUntil, observation.elapsed + (action.duration ?? .zero))
-      causes.record(action.fault, selectors: action.selectors, in: testbed.faultContext)
+      causes.recordFault(action.fault, selectors: action.selectors, in: testbed.faultContext)
       switch action.fault {
       case .task(let fault, _, _, _) where !fault.isPersistent: hadEffect = true
       case .kill, .powerCut, .stop, .wipe, .cut, .partition: break
@@ -193,7 +193,7 @@ final class ScenarioRun {
       default: if !fault.isRemedy { victims.formUnion(fault.hosts) }
       }
     }
-    observation.avoid(victims)
+    observation.moveProbesOffNodes(victims)
   }
 
   private var partition: [String] {
@@ -213,24 +213,24 @@ final class ScenarioRun {
     observation.census.leader.flatMap { victims.contains($0) ? nil : $0 } ?? observation.observer
   }
 
-  private func drain(_ selector: String?) throws(ExperimentError) {
+  private func drainNodes(_ selector: String?) throws(ExperimentError) {
     func load(_ name: String) -> Int { steady.view.tasks.count { $0.isRunning && $0.node == name } }
     let busiest = testbed.firstNodeNames.reversed().max { load($0) < load($1) } ?? ""
-    let hosts = try actions(["cut", selector ?? busiest]).flatMap(\.fault.hosts)
+    let hosts = try parseFaults(["cut", selector ?? busiest]).flatMap(\.fault.hosts)
     drained.formUnion(hosts)
     moveProbesAway(from: [])
     for name in hosts.map({ testbed.firstNodeNames[$0.index] }) {
       let id = steady.nodeNames.first { $0.value == name }?.key ?? name
       recordStep("swarmlab docker node update --availability drain \(name)")
-      try plan.host(on: testbed.client(at: manager)).docker(["node", "update", "--availability", "drain", id])
+      try plan.makeCLIHost(on: testbed.makeEngineClient(at: manager)).runDocker(["node", "update", "--availability", "drain", id])
       causes.lostNodes.insert(name)
     }
     hadEffect = true
   }
 
-  private func update(to stack: ExperimentSpec.Stack?) throws(ExperimentError) {
+  private func updateStack(to stack: ExperimentSpec.Stack?) throws(ExperimentError) {
     moveProbesAway(from: [])
-    let host = plan.host(on: testbed.client(at: manager))
+    let host = plan.makeCLIHost(on: testbed.makeEngineClient(at: manager))
     hadEffect = true
     causes.isUpdate = true
     if let stack {
@@ -242,7 +242,7 @@ final class ScenarioRun {
     }
     for name in steady.replicas.keys {
       recordStep("swarmlab docker service update --detach --force \(name)")
-      try host.docker(["service", "update", "--detach", "--force", name])
+      try host.runDocker(["service", "update", "--detach", "--force", name])
     }
   }
 
@@ -252,8 +252,8 @@ final class ScenarioRun {
     recordStep(line)
     let session = prompts.session(at: .node(testbed.firstNodeNames[manager.index]))
     var outcome: (output: [UInt8], status: Int?)?
-    testbed.scheduler.start { outcome = session.run(line, limit: Self.longestRecovery) }
-    try watch { outcome != nil }
+    testbed.scheduler.startTask { outcome = session.run(line, limit: Self.longestRecovery) }
+    try monitorCluster { outcome != nil }
     hadEffect = true
     hasOnlyImmediateEffects = false
     moveProbesAway(from: [])

@@ -3,21 +3,21 @@ import SimBase
 
 /// The result of trying a probe before any fault.
 struct ProbeTrial {
-  let probe: Probe
+  let probe: AvailabilityProbe
   /// The outcome of the first lost request; nil if none was lost.
   let loss: ProbeOutcome?
 }
 
 extension SteadyState {
   /// Tries the probes before any fault. Returns the usable probes, and a report line for each that is limited or dropped.
-  func usable(_ all: [Probe], on testbed: any Testbed) throws(ExperimentError) -> (probes: [Probe], gaps: [String]) {
+  func findUsableProbes(_ all: [AvailabilityProbe], on testbed: any ExperimentBackend) throws(ExperimentError) -> (probes: [AvailabilityProbe], gaps: [String]) {
     var trials: [ProbeTrial] = []
-    for probe in all { trials.append(try trial(of: probe, on: testbed)) }
+    for probe in all { trials.append(try runTrial(of: probe, on: testbed)) }
     return try Self.selectProbes(from: trials)
   }
 
   /// Decides which probes to use, given their trials. Throws if a port fails for a reason that cannot be ignored.
-  static func selectProbes(from trials: [ProbeTrial]) throws(ExperimentError) -> (probes: [Probe], gaps: [String]) {
+  static func selectProbes(from trials: [ProbeTrial]) throws(ExperimentError) -> (probes: [AvailabilityProbe], gaps: [String]) {
     var probes = trials.filter { $0.loss == nil }.map(\.probe)
     var gaps: [String] = []
     for trial in trials {
@@ -55,14 +55,14 @@ extension SteadyState {
   }
 
   /// Tries a probe once for each replica, with HTTP and, if the port does not speak that, with a bare connection.
-  private func trial(of probe: Probe, on testbed: any Testbed) throws(ExperimentError) -> ProbeTrial {
+  private func runTrial(of probe: AvailabilityProbe, on testbed: any ExperimentBackend) throws(ExperimentError) -> ProbeTrial {
     var probe = probe
     var loss: ProbeOutcome?
     for onlyConnects in probe.onlyConnects.map({ [$0] }) ?? [false, true] {
       probe.onlyConnects = onlyConnects
       var strict = probe
       strict.needsSuccess = true
-      let running = testbed.startProbe(strict, at: entry(of: probe, sparing: [], on: testbed))
+      let running = testbed.startProbe(strict, at: entryNode(of: probe, sparing: [], on: testbed))
       defer { running.stop() }
       try testbed.advanceTime(
         until: testbed.now + probe.timeout + probe.interval * Int64(min(20, replicas[probe.service] ?? 1)))

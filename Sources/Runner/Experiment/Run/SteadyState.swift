@@ -11,56 +11,56 @@ struct SteadyState {
   /// The replica count of each running service. Services whose tasks have completed are left out.
   private(set) var replicas: SortedMap<String, Int> = [:]
   /// The usable probes, each with `onlyConnects` determined by a trial.
-  private(set) var probes: [Probe] = []
+  private(set) var probes: [AvailabilityProbe] = []
   /// One report line for each port or route that turned out not to be measurable.
   private(set) var gaps: [String] = []
   private(set) var nodeNames: SortedMap<String, String> = [:]
-  let view: SwarmView
+  let view: SwarmStateSnapshot
 
   private static let timeout: Duration = .minutes(10)
   private static let stablePeriod: Duration = .seconds(10)
   private static let traefikPeriod: Duration = .seconds(15)
   private static let manager: HostID = HostID(0)
 
-  init(of plan: ExperimentPlan, on testbed: any Testbed, seed: UInt64) throws(ExperimentError) {
+  init(of plan: ExperimentPlan, on testbed: any ExperimentBackend, seed: UInt64) throws(ExperimentError) {
     nodeNames = try Self.labelNodes(plan, on: testbed)
-    try Self.deploy(plan, on: testbed)
+    try Self.deployStacks(plan, on: testbed)
     replicas = try Self.awaitReplicas(of: plan.services, on: testbed, nodeNames: nodeNames)
     // A random delay makes faults meet every phase of the swarm's timers.
     var rng = SeededRNG(seed: seed, label: "experiment/phase")
     let discovery: Duration = plan.probes.contains(where: \.needsSuccess) ? Self.traefikPeriod : .zero
     try testbed.advanceTime(until: testbed.now + discovery + rng.duration(in: .zero ..< .seconds(5)))
-    view = try SwarmView(on: testbed, at: Self.manager, nodeNames: nodeNames)
-    (probes, gaps) = try usable(plan.probes, on: testbed)
+    view = try SwarmStateSnapshot(on: testbed, at: Self.manager, nodeNames: nodeNames)
+    (probes, gaps) = try findUsableProbes(plan.probes, on: testbed)
     // The report has a section of its own on images.
     gaps += testbed.unmodelled.filter { !$0.hasSuffix(SimulationGap.standIn) }
   }
 
   /// Returns the node to which a probe connects: the first that is not in `victims` and, in host mode, runs a task.
-  func entry(of probe: Probe, sparing victims: Set<HostID>, on testbed: any Testbed) -> HostID {
+  func entryNode(of probe: AvailabilityProbe, sparing victims: Set<HostID>, on testbed: any ExperimentBackend) -> HostID {
     let names = testbed.firstNodeNames
-    let holders = view.nodes(of: probe.service)
+    let holders = view.runningNodeNames(of: probe.service)
     let candidates = names.indices.filter { !probe.isHostMode || holders.contains(names[$0]) }.map { HostID($0) }
     return candidates.first { !victims.contains($0) } ?? candidates.first ?? Self.manager
   }
 
   /// Adds the planned labels to the nodes. Returns the nodes' names by ID.
-  private static func labelNodes(_ plan: ExperimentPlan, on testbed: any Testbed) throws(ExperimentError) -> SortedMap<
+  private static func labelNodes(_ plan: ExperimentPlan, on testbed: any ExperimentBackend) throws(ExperimentError) -> SortedMap<
     String, String
   > {
     var names = SortedMap<String, String>()
-    for node in try testbed.call("GET", "/nodes", at: manager).array ?? [] {
+    for node in try testbed.callEngineAPI("GET", "/nodes", at: manager).array ?? [] {
       let id = node["ID"].string ?? ""
       let name = node["Description"]["Hostname"].string ?? ""
       names[id] = name
       guard let labels = plan.cluster.nodes.first(where: { $0.name == name })?.labels, !labels.isEmpty else { continue }
-      let host = plan.host(on: testbed.client(at: manager))
-      try host.docker(["node", "update", id] + labels.flatMap { ["--label-add", "\($0)=\($1)"] })
+      let host = plan.makeCLIHost(on: testbed.makeEngineClient(at: manager))
+      try host.runDocker(["node", "update", id] + labels.flatMap { ["--label-add", "\($0)=\($1)"] })
     }
     return names
   }
 
-  private static func deploy(_ plan: ExperimentPlan, on testbed: any Testbed) throws(ExperimentError) {
+  private static func deployStacks(_ plan: ExperimentPlan, on testbed: any ExperimentBackend) throws(ExperimentError) {
     for node in testbed.firstNodeNames where !plan.supplies.files.isEmpty {
       do { try testbed.apply(plan.supplies.files, to: node) } catch { throw .cannotTell("\(error)") }
     }
@@ -71,19 +71,19 @@ struct SteadyState {
       ("configs", plan.supplies.configs, .init("Data", data)),
     ]
     for (kind, names, field) in objects where !names.isEmpty {
-      let existing = try testbed.call("GET", "/" + kind, at: manager).array?.map {
+      let existing = try testbed.callEngineAPI("GET", "/" + kind, at: manager).array?.map {
         $0["Name"].string ?? $0["Spec"]["Name"].string
       }
       for name in names where existing?.contains(name) != true {
-        try testbed.call("POST", "/\(kind)/create", .object([.init("Name", .string(name)), field]), at: manager)
+        try testbed.callEngineAPI("POST", "/\(kind)/create", .object([.init("Name", .string(name)), field]), at: manager)
       }
     }
-    for stack in plan.design.stacks { try plan.host(on: testbed.client(at: manager)).deploy(stack) }
+    for stack in plan.design.stacks { try plan.makeCLIHost(on: testbed.makeEngineClient(at: manager)).deploy(stack) }
   }
 
   /// Waits until every service has had all its replicas for `stablePeriod`. Returns each service's replica count.
   private static func awaitReplicas(
-    of services: [String], on testbed: any Testbed, nodeNames: SortedMap<String, String>
+    of services: [String], on testbed: any ExperimentBackend, nodeNames: SortedMap<String, String>
   ) throws(ExperimentError) -> SortedMap<String, Int> {
     var services = services
     let began = testbed.now
@@ -91,13 +91,13 @@ struct SteadyState {
     var nextLook = testbed.now + .seconds(20)
     while true {
       try testbed.advanceTime(until: testbed.now + .milliseconds(500))
-      let counts = zip(services, testbed.census(of: services, from: manager).services)
+      let counts = zip(services, testbed.countReplicas(of: services, from: manager).services)
       let short = counts.filter { $0.1.serving != $0.1.desired || $0.1.serving == 0 }
       if !short.isEmpty { calmSince = testbed.now }
       if testbed.now - calmSince >= stablePeriod { return SortedMap(counts.map { ($0, $1.serving) }) }
       if testbed.now < nextLook { continue }
       nextLook = testbed.now + .seconds(20)
-      let view = try SwarmView(on: testbed, at: manager, nodeNames: nodeNames)
+      let view = try SwarmStateSnapshot(on: testbed, at: manager, nodeNames: nodeNames)
       for (name, count) in short {
         let tasks = view.tasks(of: name)
         if !tasks.isEmpty, tasks.allSatisfy({ $0.state == "complete" && !$0.isWanted }) {
@@ -110,15 +110,15 @@ struct SteadyState {
             || testbed.now - began > timeout
         else { continue }
         throw .cannotTell(
-          "no steady state: \(name) has \(count.serving) of \(count.desired ?? 0) replicas: \(reason(view, name))"
-            + testbed.causes(of: name).map { "\n  - " + $0 }.joined())
+          "no steady state: \(name) has \(count.serving) of \(count.desired ?? 0) replicas: \(explainMissingReplicas(view, name))"
+            + testbed.missingReplicaCauses(of: name).map { "\n  - " + $0 }.joined())
       }
       if services.isEmpty { throw .cannotTell("no steady state: the tasks of every service have ended") }
       if testbed.now - began > timeout * 2 { throw .cannotTell("no steady state: replicas keep coming and going") }
     }
   }
 
-  private static func reason(_ view: SwarmView, _ service: String) -> String {
+  private static func explainMissingReplicas(_ view: SwarmStateSnapshot, _ service: String) -> String {
     if view.tasks(of: service).isEmpty {
       return "no node meets its constraints. Give the nodes what it needs with --label"
     }
@@ -136,8 +136,8 @@ struct SteadyState {
   }
 }
 
-extension StackHost {
+extension ExperimentCLIHost {
   func deploy(_ stack: ExperimentSpec.Stack) throws(ExperimentError) {
-    try docker(["stack", "deploy", "--detach"] + stack.files.flatMap { ["-c", $0] } + [stack.name])
+    try runDocker(["stack", "deploy", "--detach"] + stack.files.flatMap { ["-c", $0] } + [stack.name])
   }
 }

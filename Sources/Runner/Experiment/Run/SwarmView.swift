@@ -3,7 +3,7 @@ import SimBase
 import SimKernel
 
 /// The services and tasks that a manager knows at one moment.
-struct SwarmView {
+struct SwarmStateSnapshot {
   struct Task {
     let id: String
     let service: String
@@ -22,11 +22,11 @@ struct SwarmView {
   let tasks: [Task]
 
   /// Fetches the services and tasks from a manager. `nodeNames` maps node IDs to names.
-  init(on testbed: any Testbed, at manager: HostID, nodeNames: SortedMap<String, String>) throws(ExperimentError) {
-    let objects = try testbed.call("GET", "/services", at: manager).array ?? []
+  init(on testbed: any ExperimentBackend, at manager: HostID, nodeNames: SortedMap<String, String>) throws(ExperimentError) {
+    let objects = try testbed.callEngineAPI("GET", "/services", at: manager).array ?? []
     services = SortedMap(objects.map { ($0["Spec"]["Name"].string ?? "", $0) })
     let names = SortedMap(services.map { ($0.value["ID"].string ?? "", $0.key) })
-    let all = try testbed.call("GET", "/tasks", at: manager).array ?? []
+    let all = try testbed.callEngineAPI("GET", "/tasks", at: manager).array ?? []
     tasks = all.sorted { $0["Version"]["Index"].int ?? 0 < $1["Version"]["Index"].int ?? 0 }.map { task in
       Task(
         id: task["ID"].string ?? "", service: names[task["ServiceID"].string ?? ""] ?? "",
@@ -38,7 +38,7 @@ struct SwarmView {
   func tasks(of service: String) -> [Task] { tasks.filter { $0.service == service } }
 
   /// Returns the sorted, distinct names of the nodes that run a service's tasks.
-  func nodes(of service: String) -> [String] { Set(tasks(of: service).filter(\.isRunning).map(\.node)).sorted() }
+  func runningNodeNames(of service: String) -> [String] { Set(tasks(of: service).filter(\.isRunning).map(\.node)).sorted() }
 
   /// Returns the latest error of a service's tasks, preferring tasks whose desired state is running or ready.
   func lastError(of service: String) -> String? {

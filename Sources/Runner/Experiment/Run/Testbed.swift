@@ -7,7 +7,7 @@ import SimKernel
 import World
 
 /// A cluster that an experiment can measure. Its nodes are numbered as in the experiment's plan.
-package protocol Testbed: ClusterBackend {
+package protocol ExperimentBackend: ClusterBackend {
   var faultContext: any FaultContext { get }
   /// How often the replicas are counted during a scenario.
   var samplingInterval: Duration { get }
@@ -17,14 +17,14 @@ package protocol Testbed: ClusterBackend {
   var unmodelled: [String] { get }
 
   /// Returns the reasons why a service lacks replicas, as `swarmlab explain` reports them. Empty on real engines.
-  func causes(of service: String) -> [String]
-  func inject(_ order: FaultParser.TimedFault) throws(LabError)
+  func missingReplicaCauses(of service: String) -> [String]
+  func injectFault(_ order: FaultParser.TimedFault) throws(LabError)
   /// Counts the working replicas of each service that are reachable from the `observer` node.
-  func census(of services: [String], from observer: HostID) -> Census
+  func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts
   /// Starts sending requests from outside the cluster to a node's port, until the probe is stopped.
-  func startProbe(_ probe: Probe, at entry: HostID) -> any RunningProbe
+  func startProbe(_ probe: AvailabilityProbe, at entry: HostID) -> any RunningProbe
   /// Returns a function that restores the current state, or nil if the backend cannot rewind.
-  func checkpoint() -> (() -> Void)?
+  func makeRestorePoint() -> (() -> Void)?
 }
 
 package protocol RunningProbe: AnyObject {
@@ -34,8 +34,8 @@ package protocol RunningProbe: AnyObject {
 }
 
 /// A count of the replicas that actually work, which may differ from the state that the managers report.
-package struct Census: Equatable {
-  package struct Service: Equatable {
+package struct ReplicaCounts: Equatable {
+  package struct ServiceCounts: Equatable {
     /// The desired number of replicas; nil if no leader is reachable.
     package var desired: Int?
     package var serving: Int = 0
@@ -47,19 +47,19 @@ package struct Census: Equatable {
   }
 
   /// The counts of each service, in the order of the requested names.
-  package var services: [Service]
+  package var services: [ServiceCounts]
   /// The leader, if it has a majority.
   package var leader: HostID?
   package var isUpdating: Bool = false
 
-  package init(services count: Int) { services = Array(repeating: Service(), count: count) }
+  package init(services count: Int) { services = Array(repeating: ServiceCounts(), count: count) }
 }
 
 /// Lets the experiment's own docker commands wait on the backend's clock.
-final class TestbedWaiter: BlockingWaiter {
-  private let testbed: any Testbed
+final class ExperimentClockWaiter: BlockingWaiter {
+  private let testbed: any ExperimentBackend
 
-  init(_ testbed: any Testbed) { self.testbed = testbed }
+  init(_ testbed: any ExperimentBackend) { self.testbed = testbed }
 
   var date: Timestamp { testbed.date }
 
@@ -71,21 +71,21 @@ final class TestbedWaiter: BlockingWaiter {
   func sleep(_ duration: Duration) { testbed.scheduler.wait(atMost: duration) { [testbed] in testbed.failure != nil } }
 }
 
-extension Testbed {
-  func client(at host: HostID) -> BlockingClient {
+extension ExperimentBackend {
+  func makeEngineClient(at host: HostID) -> BlockingClient {
     let place = LabLocation.node(firstNodeNames[host.index])
-    return BlockingClient(TestbedWaiter(self)) { request throws(EngineUnreachableError) in
+    return BlockingClient(ExperimentClockWaiter(self)) { request throws(EngineUnreachableError) in
       try self.open(request, at: place)
     }
   }
 
   /// Sends an Engine API request to a node, and returns the JSON response. Throws on a status of 400 or above.
   @discardableResult
-  func call(_ method: String, _ path: String, _ body: JSON? = nil, at host: HostID) throws(ExperimentError) -> JSON {
+  func callEngineAPI(_ method: String, _ path: String, _ body: JSON? = nil, at host: HostID) throws(ExperimentError) -> JSON {
     let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
     let request = EngineRequest(method, "/v1.51" + path, headers: headers, body: Array((body?.text ?? "").utf8))
     let response: EngineResponse
-    do { response = try client(at: host).send(request) } catch {
+    do { response = try makeEngineClient(at: host).send(request) } catch {
       throw .cannotTell("\(method) \(path): \(error.reason)")
     }
     let answer = (try? JSON.parse(response.body)) ?? .null

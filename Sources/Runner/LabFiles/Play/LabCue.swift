@@ -2,14 +2,14 @@ import OSSupport
 import SimBase
 
 /// One step of `lab play`: showing prose, running a command, writing a file, or starting or checking an exercise.
-struct LabCue {
+struct PlaybackStep {
   enum Kind {
     /// Prose, up to the next item or section.
     case passage([String])
     /// A command of the transcript.
     case command(LabCommand)
     /// Writes a file, whose contents the preceding passage has shown.
-    case file(LabFile)
+    case file(LabFileBlock)
     /// Starts an exercise. The steps of its solution follow, and then its verdict.
     case exercise(LabCheck)
     /// A command of a solution.
@@ -33,26 +33,26 @@ struct LabCue {
 
 extension LabDocument {
   /// The lab's steps in playing order, with each solution placed at its check.
-  var cues: [LabCue] {
-    var cues: [LabCue] = []
+  var cues: [PlaybackStep] {
+    var cues: [PlaybackStep] = []
     var unread = prose[...]
     func read(before end: Int) {
       while let first = unread.first, first < end {
         let stop = min(end, sections.first { $0.line > first }?.line ?? end)
         let lines = unread.prefix { $0 < stop }.map { source.lines[$0 - 1].text.printable }
         unread.removeFirst(lines.count)
-        cues.append(LabCue(kind: .passage(lines), line: first))
+        cues.append(PlaybackStep(kind: .passage(lines), line: first))
       }
     }
-    func add(_ kinds: [LabCue.Kind], line: Int) {
+    func add(_ kinds: [PlaybackStep.Kind], line: Int) {
       read(before: line)
-      cues += kinds.map { LabCue(kind: $0, line: line) }
+      cues += kinds.map { PlaybackStep(kind: $0, line: line) }
     }
     for item in items {
       switch item {
       case .command(let command): add([.command(command)], line: command.line)
       case .check(let check):
-        let solutionCues = (solution(of: check)?.commands ?? []).map(LabCue.Kind.solution)
+        let solutionCues = (solution(of: check)?.commands ?? []).map(PlaybackStep.Kind.solution)
         add([.exercise(check)] + solutionCues + [.verdict(check)], line: check.line)
       case .file(let file):
         let closingFence = file.line + file.text.utf8.count { $0 == UInt8(ascii: "\n") } + 1
@@ -66,7 +66,7 @@ extension LabDocument {
   }
 
   /// Returns the heading and all presenter notes of the section that contains a line.
-  func notes(around line: Int) -> [String] {
+  func presenterNotes(around line: Int) -> [String] {
     let count = sections.count { $0.line <= line }
     let lines = (count > 0 ? sections[count - 1].line : 0)..<(count < sections.count ? sections[count].line : .max)
     let heading = count > 0 ? "\(count)/\(sections.count) \(sections[count - 1].title)" : title

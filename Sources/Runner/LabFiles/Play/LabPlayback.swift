@@ -17,7 +17,7 @@ public final class LabPlayback {
     var isRecovered = false
   }
 
-  private let cues: [LabCue]
+  private let cues: [PlaybackStep]
   /// The index of the step that comes next.
   private(set) var position = 0
   /// Whether the steps are played on a running lab.
@@ -47,7 +47,7 @@ public final class LabPlayback {
   /// Plays all steps silently on a separate cluster, and returns the differences from the lab file.
   public func rehearse() throws -> [String] {
     let rehearsal = try fresh()
-    rehearsed = cues.map { Self.play($0, on: rehearsal) }
+    rehearsed = cues.map { Self.playStep($0, on: rehearsal) }
     return rehearsed.compactMap(\.difference?.printable)
   }
 
@@ -55,7 +55,7 @@ public final class LabPlayback {
   public func skip(to step: LabSection) { skip(to: cues.firstIndex { $0.line >= step.line } ?? cues.count) }
 
   /// Returns the next step, or nil at the end. Calls `showNotes` if the step begins a new section.
-  func nextCue() -> LabCue? {
+  func nextPlaybackStep() -> PlaybackStep? {
     guard position < cues.count else { return nil }
     if notes != prompted { showNotes(notes) }
     prompted = notes
@@ -63,20 +63,20 @@ public final class LabPlayback {
   }
 
   /// The heading and the presenter notes of the current section.
-  var notes: [String] { runner.document.notes(around: position < cues.count ? cues[position].line : .max) }
+  var notes: [String] { runner.document.presenterNotes(around: position < cues.count ? cues[position].line : .max) }
 
   /// Returns a command's text as it will run, without its prompt.
-  func script(of command: LabCommand) -> String {
-    (live ?? runner).script(of: command).printable
+  func displayedScript(of command: LabCommand) -> String {
+    (live ?? runner).resolvedScript(of: command).printable
   }
 
   /// Plays the next step.
-  func advance() throws -> Outcome {
+  func playNextStep() throws -> Outcome {
     let cue = cues[position]
-    var outcome = Self.play(cue, on: live ?? runner, isLive: isLive)
-    if hasStrayed, !isLive, !rehearsed.isEmpty, !isAsRehearsed(outcome) {
+    var outcome = Self.playStep(cue, on: live ?? runner, isLive: isLive)
+    if hasStrayed, !isLive, !rehearsed.isEmpty, !matchesRehearsal(outcome) {
       try rewind(to: position)
-      outcome = Self.play(cue, on: runner)
+      outcome = Self.playStep(cue, on: runner)
       outcome.isRecovered = true
     }
     position += 1
@@ -108,19 +108,19 @@ public final class LabPlayback {
       own.script = line.dropFirst(first.count).trimmed()
     }
     hasStrayed = true
-    return (live ?? runner).run(own).actual.map(\.printable)
+    return (live ?? runner).runCommand(own).actual.map(\.printable)
   }
 
   /// Evaluates the current exercise's check, and skips its solution if the check passes.
-  func attempt(_ check: LabCheck) -> CheckResult {
+  func attemptExercise(_ check: LabCheck) -> CheckResult {
     // Even read-only commands take virtual time, and so change the history.
     hasStrayed = true
-    let finding = (live ?? runner).evaluate(check)
+    let finding = (live ?? runner).evaluateCheck(check)
     while finding.isPassed, position < cues.count, cues[position].line == check.line { position += 1 }
     return finding
   }
 
-  private func isAsRehearsed(_ outcome: Outcome) -> Bool {
+  private func matchesRehearsal(_ outcome: Outcome) -> Bool {
     // A command that matches the lab file is accepted, even if it differs from the rehearsal within a `...`.
     if case .command = cues[position].kind, outcome.difference == nil { return true }
     var unifier = OutputMatcher()
@@ -135,26 +135,26 @@ public final class LabPlayback {
   }
 
   private func skip(to index: Int) {
-    for cue in cues[position..<index] where !isLive { _ = Self.play(cue, on: runner) }
+    for cue in cues[position..<index] where !isLive { _ = Self.playStep(cue, on: runner) }
     position = index
   }
 
-  private static func play(_ cue: LabCue, on runner: LabRunner, isLive: Bool = false) -> Outcome {
+  private static func playStep(_ cue: PlaybackStep, on runner: LabRunner, isLive: Bool = false) -> Outcome {
     switch cue.kind {
     case .passage: return Outcome()
-    case .file(let file): return Outcome(lines: runner.write(file).map { [$0] } ?? [])
+    case .file(let file): return Outcome(lines: runner.writeFile(file).map { [$0] } ?? [])
     case .command(let command):
-      let step = runner.run(command)
+      let step = runner.runCommand(command)
       // A running lab has a different history, so only an unexpected exit status counts as a difference.
-      let isForeseen = isLive ? command.ends(with: step.status) : step.verdict != .failed
+      let isForeseen = isLive ? command.acceptsExit(with: step.status) : step.verdict != .failed
       return Outcome(lines: step.actual, difference: isForeseen ? nil : step.text)
     case .exercise(let check):
       // `lab test` also evaluates the check here, so playback has exactly the history that was tested.
-      if !isLive { _ = runner.evaluate(check) }
+      if !isLive { _ = runner.evaluateCheck(check) }
       return Outcome()
-    case .solution(let command): return Outcome(lines: runner.run(command).actual)
+    case .solution(let command): return Outcome(lines: runner.runCommand(command).actual)
     case .verdict(let check):
-      let finding = runner.evaluate(check)
+      let finding = runner.evaluateCheck(check)
       let difference = "\(runner.report.file):\(check.line): not done after its solution: \(finding.text)"
       return Outcome(lines: [finding.text], difference: finding.isPassed ? nil : difference)
     }

@@ -6,7 +6,7 @@ import SimBase
 ///
 /// Any other input line runs as a command on the same machine. At an exercise, an empty line evaluates the check, and
 /// `solve` runs the solution. Output is shown but not compared. When the input ends, the rest plays without pauses.
-public struct LabPlayer {
+public struct LineModeLabPlayer {
   private let performance: LabPlayback
   private let show: (String) -> Void
   private let listen: () -> String?
@@ -21,31 +21,31 @@ public struct LabPlayer {
 
   /// Plays the lab to its end, or until the user types `quit`.
   public mutating func play() throws {
-    while !hasQuit, let cue = performance.nextCue() {
+    while !hasQuit, let cue = performance.nextPlaybackStep() {
       switch cue.kind {
       case .passage(let lines): lines.forEach(show)
-      case .command(let command): offer(command)
-      case .solution(let command): showTyped(command)
+      case .command(let command): promptForCommand(command)
+      case .solution(let command): showCommandLine(command)
       case .file, .exercise, .verdict: break
       }
-      if !hasQuit { try performance.advance().lines.forEach(show) }
-      if case .exercise(let check) = cue.kind { offer(check) }
+      if !hasQuit { try performance.playNextStep().lines.forEach(show) }
+      if case .exercise(let check) = cue.kind { promptForExercise(check) }
     }
   }
 
-  private func showTyped(_ command: LabCommand) {
-    show("\(command.place.prompt.printable) \(performance.script(of: command))")
+  private func showCommandLine(_ command: LabCommand) {
+    show("\(command.place.prompt.printable) \(performance.displayedScript(of: command))")
   }
 
-  private mutating func offer(_ command: LabCommand) {
+  private mutating func promptForCommand(_ command: LabCommand) {
     while true {
-      showTyped(command)
+      showCommandLine(command)
       guard let line = readInputLine(), !line.isEmpty else { return }
       performance.runAdHocCommand(line, at: command.place).forEach(show)
     }
   }
 
-  private mutating func offer(_ check: LabCheck) {
+  private mutating func promptForExercise(_ check: LabCheck) {
     let place = check.goals[0].command.place
     show("Your turn at \(place.prompt.printable) Enter checks, `solve` shows the way.")
     while let line = readInputLine(), line != "solve" {
@@ -53,7 +53,7 @@ public struct LabPlayer {
         performance.runAdHocCommand(line, at: place).forEach(show)
         continue
       }
-      let finding = performance.attempt(check)
+      let finding = performance.attemptExercise(check)
       show(finding.text.printable)
       if finding.isPassed { return }
     }

@@ -8,7 +8,7 @@ import SimBase
 /// still reading.
 public struct LabPresenter {
   /// How a presentation ended.
-  public enum Ending: Sendable {
+  public enum ExitReason: Sendable {
     /// The lab was played through.
     case finished
     /// The presenter pressed Ctrl+D or typed `quit`.
@@ -27,7 +27,7 @@ public struct LabPresenter {
 
   private let performance: LabPlayback
   private var stage: PresenterTerminal
-  private var ending: Ending?
+  private var ending: ExitReason?
   /// The machine whose prompt was shown last.
   private var place = LabLocation.laptop
   private var ownLines: [String] = []
@@ -39,52 +39,52 @@ public struct LabPresenter {
   }
 
   /// Rehearses the lab, shows the differences from the lab file, and then presents it.
-  public mutating func play() throws -> Ending {
+  public mutating func play() throws -> ExitReason {
     let differences = try performance.rehearse()
     let verdict =
       differences.isEmpty
       ? "all goes as the file says." : "\(differences.count) of the steps will differ from the file (-), as above (+)."
-    stage.show(differences + ["Rehearsed\(performance.isLive ? " on a fresh cluster" : ""): \(verdict)"], .remark)
-    stage.show(Self.legend, .faint)
+    stage.printLines(differences + ["Rehearsed\(performance.isLive ? " on a fresh cluster" : ""): \(verdict)"], .remark)
+    stage.printLines(Self.legend, .faint)
     while ending == nil {
-      if let cue = performance.nextCue() {
-        try present(cue)
-      } else if try pause("The end. Enter leaves.", endsAtAnyKey: false) {
+      if let cue = performance.nextPlaybackStep() {
+        try presentStep(cue)
+      } else if try waitForKey("The end. Enter leaves.", endsAtAnyKey: false) {
         ending = .finished
       }
     }
-    stage.show([])
+    stage.printLines([])
     return ending ?? .finished
   }
 
-  private mutating func present(_ cue: LabCue) throws {
+  private mutating func presentStep(_ cue: PlaybackStep) throws {
     switch cue.kind {
     case .passage(let passage):
-      let lines = MarkdownRenderer(stage: stage).lines(of: passage)
+      let lines = MarkdownRenderer(stage: stage).renderLines(of: passage)
       if !lines.isEmpty {
-        guard try pause("…", endsAtAnyKey: true) else { return }
-        stage.show((stage.endsWithGap ? [] : [""]) + lines + [""])
+        guard try waitForKey("…", endsAtAnyKey: true) else { return }
+        stage.printLines((stage.endsWithGap ? [] : [""]) + lines + [""])
       }
-      try advance()
-    case .command(let command), .solution(let command): if try type(command) { try advance() }
+      try playStepAndShowOutput()
+    case .command(let command), .solution(let command): if try typeCommand(command) { try playStepAndShowOutput() }
     case .exercise(let check): try runExercise(check)
-    case .file, .verdict: try advance()
+    case .file, .verdict: try playStepAndShowOutput()
     }
   }
 
-  private mutating func advance() throws {
-    let outcome = try performance.advance()
-    if outcome.isRecovered { stage.show(["Back on the rehearsed history: what was improvised is undone."], .remark) }
+  private mutating func playStepAndShowOutput() throws {
+    let outcome = try performance.playNextStep()
+    if outcome.isRecovered { stage.printLines(["Back on the rehearsed history: what was improvised is undone."], .remark) }
     show(output: outcome.lines)
     if performance.isLive, outcome.difference != nil {
-      stage.show(["Not as the file has it. \(Self.wayBack)"], .remark)
+      stage.printLines(["Not as the file has it. \(Self.wayBack)"], .remark)
     }
   }
 
   /// Waits for a key. Returns true to continue, and false if the presenter stepped back or quit.
-  private mutating func pause(_ sign: String, endsAtAnyKey: Bool) throws -> Bool {
+  private mutating func waitForKey(_ sign: String, endsAtAnyKey: Bool) throws -> Bool {
     while true {
-      stage.type("", after: sign, .faint)
+      stage.drawInputLine("", after: sign, .faint)
       switch stage.keys.next() {
       case .enter, .forward: return true
       case .letter(let letter) where letter != "!" && endsAtAnyKey: return true
@@ -95,20 +95,20 @@ public struct LabPresenter {
   }
 
   /// Types a command as keys are pressed. Returns true when it is entered, and false on stepping back or quitting.
-  private mutating func type(_ command: LabCommand) throws -> Bool {
+  private mutating func typeCommand(_ command: LabCommand) throws -> Bool {
     place = command.place
-    let script = LabCommand.withoutRemark(performance.script(of: command))
+    let script = LabCommand.removingTestDirective(performance.displayedScript(of: command))
     var count = 0
     while true {
-      stage.type(String(script.prefix(count)), after: place.prompt.printable)
+      stage.drawInputLine(String(script.prefix(count)), after: place.prompt.printable)
       switch stage.keys.next() {
       case .letter(let letter) where letter != "!": count = min(script.count, count + Self.lettersPerKey)
       case .backspace: count = max(0, count - Self.lettersPerKey)
       case .tab: count = script.count
       case .forward where count < script.count: count = script.count
       case .enter, .forward:
-        stage.type(script, after: place.prompt.printable)
-        stage.enter()
+        stage.drawInputLine(script, after: place.prompt.printable)
+        stage.finishInputLine()
         return true
       case let key: if try handleGlobalKey(by: key) { return false }
       }
@@ -118,15 +118,15 @@ public struct LabPresenter {
   /// Runs an exercise interactively, until it is solved or the presenter asks for the solution.
   private mutating func runExercise(_ check: LabCheck) throws {
     let start = performance.position
-    try advance()
+    try playStepAndShowOutput()
     place = check.goals[0].command.place
-    stage.show(["Your turn: keys are your own now. Enter checks, Tab shows the way."], .remark)
+    stage.printLines(["Your turn: keys are your own now. Enter checks, Tab shows the way."], .remark)
     while ending == nil {
       switch readLine() {
       case ("solve", _), (_, .tab), (_, .forward): return
       case ("", .enter):
-        let finding = performance.attempt(check)
-        stage.show([finding.text.printable])
+        let finding = performance.attemptExercise(check)
+        stage.printLines([finding.text.printable])
         if finding.isPassed { return }
       case (let line, .enter): runAdHocCommand(line)
       case (_, let key): if try handleGlobalKey(by: key, from: start) { return }
@@ -139,15 +139,15 @@ public struct LabPresenter {
     switch key {
     case .quit: ending = .quit
     case .interrupt: ending = .interrupted
-    case .notes: stage.show(performance.notes, .remark)
+    case .notes: stage.printLines(performance.notes, .remark)
     case .letter("!"): if case (let line, .enter) = readLine(), !line.isEmpty { runAdHocCommand(line) }
     case .back:
       do {
         let hasMoved = try performance.goBack(before: cue ?? performance.position)
-        stage.show([hasMoved ? "A step back." : "This is the first step."], .remark)
+        stage.printLines([hasMoved ? "A step back." : "This is the first step."], .remark)
         return hasMoved
       } catch let refusal as LabError where performance.isLive {
-        stage.show(refusal.description.split(separator: "\n").map(String.init), .remark)
+        stage.printLines(refusal.description.split(separator: "\n").map(String.init), .remark)
       }
     case .letter, .enter, .tab, .backspace, .forward, .recall, .clear, .cancel, .other: break
     }
@@ -159,7 +159,7 @@ public struct LabPresenter {
     var line = ""
     var earlier = ownLines
     while true {
-      stage.type(line, after: "!" + place.prompt.printable, .remark)
+      stage.drawInputLine(line, after: "!" + place.prompt.printable, .remark)
       switch stage.keys.next() {
       case .letter("!") where line.isEmpty: break
       case .letter(let letter): line.append(letter)
@@ -175,7 +175,7 @@ public struct LabPresenter {
   }
 
   private mutating func runAdHocCommand(_ line: String) {
-    stage.enter()
+    stage.finishInputLine()
     ownLines.append(line)
     if line == "quit" { ending = .quit } else { show(output: performance.runAdHocCommand(line, at: place)) }
   }
@@ -183,7 +183,7 @@ public struct LabPresenter {
   /// Shows a command's output without the intermediate progress lines, which a terminal would have overwritten.
   private mutating func show(output: [String]) {
     let last = output.lastIndex { $0.hasPrefix("overall progress:") }
-    stage.show(
-      output.indices.filter { last == nil || $0 == last || !LineScanner.isProgress(output[$0]) }.map { output[$0] })
+    stage.printLines(
+      output.indices.filter { last == nil || $0 == last || !OutputLineNormalizer.isProgressLine(output[$0]) }.map { output[$0] })
   }
 }

@@ -3,14 +3,14 @@ import SimBase
 
 /// Renders a lab's Markdown for a terminal: wraps paragraphs, aligns tables, and turns markup into styles.
 struct MarkdownRenderer {
-  private typealias Letter = (character: Character, style: PresenterTerminal.Style)
+  private typealias StyledCharacter = (character: Character, style: PresenterTerminal.Style)
 
   let stage: PresenterTerminal
   /// The wrapping width in columns. It is at most 100, because longer lines are hard to read.
   private var width: Int { min(stage.columns, 100) }
 
   /// Renders a passage as terminal lines, without leading or trailing empty lines.
-  func lines(of passage: [String]) -> [String] {
+  func renderLines(of passage: [String]) -> [String] {
     var shown: [String] = []
     var rest = passage[...]
     func take(while belongs: (String) -> Bool) -> [String] {
@@ -24,18 +24,18 @@ struct MarkdownRenderer {
       } else if line.hasPrefix("```") {
         let marks = line.prefix { $0 == "`" }
         let kind = line.dropFirst(marks.count).trimmed()
-        if kind.hasPrefix("file ") { shown.append(stage.styled(kind.dropFirst(5) + ":", .strong)) }
-        shown += take { !$0.hasPrefix(marks) }.map { "    " + stage.styled($0, .code) }
+        if kind.hasPrefix("file ") { shown.append(stage.applyingStyle(kind.dropFirst(5) + ":", .strong)) }
+        shown += take { !$0.hasPrefix(marks) }.map { "    " + stage.applyingStyle($0, .code) }
         _ = rest.popFirst()
       } else if Self.isHeading(line) {
-        let title = letters(line.drop { $0 == "#" }.trimmed(), .strong)
-        shown += wrapped(title) + [String(repeating: "─", count: min(width, size(title)))]
+        let title = parseInlineMarkup(line.drop { $0 == "#" }.trimmed(), .strong)
+        shown += wrapParagraph(title) + [String(repeating: "─", count: min(width, columnWidth(title)))]
       } else if line.hasPrefix("|") {
-        shown += table([line] + take { $0.hasPrefix("|") })
+        shown += renderTable([line] + take { $0.hasPrefix("|") })
       } else {
-        let bullet = Self.bullet(of: line)
+        let bullet = Self.listMarker(of: line)
         let paragraph = [String(line.dropFirst(bullet.count))] + take(while: Self.continuesParagraph)
-        shown += wrapped(letters(paragraph.map { $0.trimmed() }.joined(separator: " ")), after: bullet)
+        shown += wrapParagraph(parseInlineMarkup(paragraph.map { $0.trimmed() }.joined(separator: " ")), after: bullet)
       }
     }
     return shown.last == "" ? shown.dropLast() : shown
@@ -44,7 +44,7 @@ struct MarkdownRenderer {
   private static func isHeading(_ line: String) -> Bool { line.hasPrefix("#") && line.drop { $0 == "#" }.first == " " }
 
   /// Returns the marker of a list item or quotation, such as `  - `, `1. ` or `> `. Returns "" for other lines.
-  private static func bullet(of line: String) -> String {
+  private static func listMarker(of line: String) -> String {
     let indent = line.prefix { $0 == " " }
     let mark = line.dropFirst(indent.count).prefix { $0 != " " }
     let isBullet = ["-", "*", ">"].contains(mark) || (mark.hasSuffix(".") && UInt8(mark.dropLast()) != nil)
@@ -53,40 +53,40 @@ struct MarkdownRenderer {
 
   private static func continuesParagraph(_ line: String) -> Bool {
     !(line.trimmed().isEmpty || line.hasPrefix("```") || line.hasPrefix("|") || isHeading(line))
-      && bullet(of: line).isEmpty
+      && listMarker(of: line).isEmpty
   }
 
-  private func wrapped(_ letters: [Letter], after bullet: String = "") -> [String] {
-    var rows: [[Letter]] = []
+  private func wrapParagraph(_ letters: [StyledCharacter], after bullet: String = "") -> [String] {
+    var rows: [[StyledCharacter]] = []
     for word in letters.split(whereSeparator: { $0.character == " " }).map(Array.init) {
-      if let row = rows.last, bullet.count + size(row) + 1 + size(word) <= width {
+      if let row = rows.last, bullet.count + columnWidth(row) + 1 + columnWidth(word) <= width {
         rows[rows.count - 1] += [(" ", word[0].style)] + word
       } else {
         rows.append(word)
       }
     }
-    return rows.enumerated().map { ($0.offset == 0 ? bullet : "".padded(to: bullet.count)) + text($0.element) }
+    return rows.enumerated().map { ($0.offset == 0 ? bullet : "".padded(to: bullet.count)) + renderStyledText($0.element) }
   }
 
-  private func table(_ lines: [String]) -> [String] {
+  private func renderTable(_ lines: [String]) -> [String] {
     let rows = lines.filter { !$0.allSatisfy("|-: ".contains) }.enumerated().map { row, line in
-      line.trimmed().split(separator: "|").map { letters($0.trimmed(), row == 0 ? .strong : .plain) }
+      line.trimmed().split(separator: "|").map { parseInlineMarkup($0.trimmed(), row == 0 ? .strong : .plain) }
     }
     let widths = (0..<(rows.map(\.count).max() ?? 0)).map { column in
-      rows.map { column < $0.count ? size($0[column]) : 0 }.max() ?? 0
+      rows.map { column < $0.count ? columnWidth($0[column]) : 0 }.max() ?? 0
     }
     return rows.map { cells in
       let padded = zip(cells.dropLast(), widths).map { cell, width -> String in
-        let gap: Int = width - size(cell) + 3
-        return text(cell) + "".padded(to: gap)
+        let gap: Int = width - columnWidth(cell) + 3
+        return renderStyledText(cell) + "".padded(to: gap)
       }
-      return padded.joined() + text(cells.last ?? [])
+      return padded.joined() + renderStyledText(cells.last ?? [])
     }
   }
 
   /// Parses inline Markdown into styled characters. Unclosed markup stays literal, and a link becomes its text.
-  private func letters(_ text: String, _ style: PresenterTerminal.Style = .plain) -> [Letter] {
-    var found: [Letter] = []
+  private func parseInlineMarkup(_ text: String, _ style: PresenterTerminal.Style = .plain) -> [StyledCharacter] {
+    var found: [StyledCharacter] = []
     var rest = text[...]
     func enclosed(_ opening: String, _ closing: String) -> String? {
       let inside = rest.dropFirst(opening.count)
@@ -98,11 +98,11 @@ struct MarkdownRenderer {
       if let code = enclosed("`", "`") {
         found += code.map { ($0, .code) }
       } else if let strong = enclosed("**", "**") {
-        found += letters(strong, .strong)
+        found += parseInlineMarkup(strong, .strong)
       } else if let stressed = enclosed("*", "*") {
-        found += letters(stressed, .stressed)
+        found += parseInlineMarkup(stressed, .stressed)
       } else if rest.first == "[", rest.drop(while: { $0 != "]" }).hasPrefix("]("), let words = enclosed("[", "](") {
-        found += letters(words, style)
+        found += parseInlineMarkup(words, style)
         rest = rest.drop { $0 != ")" }.dropFirst()
       } else {
         found.append((rest.removeFirst(), style))
@@ -111,14 +111,14 @@ struct MarkdownRenderer {
     return found
   }
 
-  private func size(_ letters: [Letter]) -> Int { displayWidth(String(letters.map(\.character))) }
+  private func columnWidth(_ letters: [StyledCharacter]) -> Int { displayWidth(String(letters.map(\.character))) }
 
-  private func text(_ letters: [Letter]) -> String {
+  private func renderStyledText(_ letters: [StyledCharacter]) -> String {
     var text = ""
     var rest = letters[...]
     while let style = rest.first?.style {
       let run = rest.prefix { $0.style == style }
-      text += stage.styled(String(run.map(\.character)), style)
+      text += stage.applyingStyle(String(run.map(\.character)), style)
       rest.removeFirst(run.count)
     }
     return text

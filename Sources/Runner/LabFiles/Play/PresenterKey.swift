@@ -42,7 +42,7 @@ struct PresenterKeyReader {
     case 0x0A, 0x0D: return .enter
     case 0x0E: return .notes
     case 0x15: return .clear
-    case 0x1B: return escaped()
+    case 0x1B: return readEscapeSequence()
     case ..<0x20: return .other
     default:
       // In UTF-8 the first byte has as many leading ones as the character has bytes.
@@ -51,7 +51,7 @@ struct PresenterKeyReader {
     }
   }
 
-  private mutating func escaped() -> PresenterKey {
+  private mutating func readEscapeSequence() -> PresenterKey {
     let second = read(false)
     guard second == UInt8(ascii: "[") || second == UInt8(ascii: "O") else {
       held = second

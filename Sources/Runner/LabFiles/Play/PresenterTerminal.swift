@@ -30,28 +30,28 @@ public struct PresenterTerminal {
 
   var columns: Int { max(measure(), 1) }
 
-  func styled(_ text: String, _ style: Style) -> String {
+  func applyingStyle(_ text: String, _ style: Style) -> String {
     hasStyles && style != .plain ? "\u{1B}[\(style.rawValue)m\(text)\u{1B}[0m" : text
   }
 
   /// Prints finished lines, replacing the line that was being typed.
-  mutating func show(_ lines: [String], _ style: Style = .plain) {
-    write(erasure + lines.map { styled($0, style) + "\n" }.joined())
+  mutating func printLines(_ lines: [String], _ style: Style = .plain) {
+    write(erasure + lines.map { applyingStyle($0, style) + "\n" }.joined())
     typed = ""
     endsWithGap = lines.last?.isEmpty ?? endsWithGap
   }
 
   /// Redraws the line that is being typed.
-  mutating func type(_ text: String, after prompt: String, _ style: Style = .prompt) {
+  mutating func drawInputLine(_ text: String, after prompt: String, _ style: Style = .prompt) {
     let text = text.map { $0 == "\t" ? "    " : String($0) }.joined()
     let line = "\(prompt) \(text)"
     let hasGrown = !typed.isEmpty && line.hasPrefix(typed)
-    write(hasGrown ? String(line.dropFirst(typed.count)) : "\(erasure)\(styled(prompt, style)) \(text)")
+    write(hasGrown ? String(line.dropFirst(typed.count)) : "\(erasure)\(applyingStyle(prompt, style)) \(text)")
     typed = line
   }
 
   /// Ends the typed line, and leaves it on the screen.
-  mutating func enter() {
+  mutating func finishInputLine() {
     write("\n")
     typed = ""
     endsWithGap = false

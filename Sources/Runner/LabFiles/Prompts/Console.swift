@@ -2,7 +2,7 @@ import ClusterControl
 import EngineTypes
 
 /// The terminal of a shell session: it collects the output, and tells programs whether the session is interactive.
-package final class Console {
+package final class SessionConsole {
   /// A callback that receives all output written to the console, as it is written.
   package var show: ([UInt8]) -> Void = { _ in }
   /// The terminal's size; nil if the session is not interactive.
@@ -32,6 +32,6 @@ package final class Console {
       printed = []
       wasDrawnOn = false
     }
-    return wasDrawnOn || size != nil ? Screen.text(of: printed) : printed
+    return wasDrawnOn || size != nil ? TerminalEmulator.finalText(of: printed) : printed
   }
 }

@@ -41,17 +41,17 @@ package final class MachineFiles {
 
   /// Writes a file, creating its parent folders. Returns an error message on failure.
   package func write(_ bytes: [UInt8], to path: String) -> String? {
-    sync()
+    syncWithNode()
     do {
       try tree.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: backend.now)
       try tree.write(path, bytes, at: backend.now)
     } catch { return error.message }
-    push()
+    pushLocalWrites()
     return error.take()?.description
   }
 
   /// Sends the local writes to the node.
-  func push() {
+  func pushLocalWrites() {
     guard isView else { return }
     let changes = tree.takeWrites()
     tree.recordWrites()
@@ -60,8 +60,8 @@ package final class MachineFiles {
   }
 
   /// Sends the local writes to the node, and then fetches the node's current files.
-  package func sync() {
-    push()
+  package func syncWithNode() {
+    pushLocalWrites()
     guard place != .laptop, let fresh = backend.files(of: place.name), !tree.isCopy(of: fresh) else { return }
     replace(with: fresh)
     tree.recordWrites()

@@ -2,7 +2,7 @@ import Shell
 import SimBase
 
 /// A parsed `docker exec [-it] NODE CMD …` or `docker-machine ssh NODE CMD …`, typed on the laptop for a lab node.
-struct NodeExec {
+struct NodeExecInvocation {
   var node: String
   var command: [String]
   var environment: [String] = []
@@ -46,7 +46,7 @@ struct NodeExec {
   }
 
   /// Returns the shell process that runs the command, based on the configuration of the node's shell.
-  func process(like prompt: ShellProcess.Configuration) -> ShellProcess {
+  func makeShellProcess(like prompt: ShellProcess.Configuration) -> ShellProcess {
     var configuration = prompt
     configuration.isSession = false
     configuration.directory = directory ?? "/"

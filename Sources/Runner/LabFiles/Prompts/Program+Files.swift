@@ -3,7 +3,7 @@ import DockerCLI
 import Shell
 import SimBase
 
-extension Program {
+extension BuiltInProgramProcess {
   private var files: MachineFiles { shell.files }
 
   var workingDirectory: String { command.directory }

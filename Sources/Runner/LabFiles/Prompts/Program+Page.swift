@@ -8,13 +8,13 @@ extension LabLocation {
   package static let pagePrograms: [String] = ["help", "nano", "vi", "vim"]
 }
 
-extension Program {
-  func runPageProgram(_ name: String, _ arguments: [String]) -> Int {
+extension BuiltInProgramProcess {
+  func runDashboardProgram(_ name: String, _ arguments: [String]) -> Int {
     name == "help"
-      ? printMessage(helpText) : edit(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, as: name)
+      ? printMessage(helpText) : openInEditor(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, as: name)
   }
 
-  private func edit(_ paths: [String], as name: String) -> Int {
+  private func openInEditor(_ paths: [String], as name: String) -> Int {
     if paths.isEmpty { return printMessage("\(name): name the file to edit: \(name) FILE\n", status: 1) }
     let console = shell.console
     defer { console.editedFile = nil }
@@ -22,7 +22,7 @@ extension Program {
       console.editedFile = (shell.place, FileTree.absolutePath(path, from: command.directory))
       backend.scheduler.wait { console.editedFile == nil || self.isInterrupted }
     }
-    shell.files.sync()
+    shell.files.syncWithNode()
     return isInterrupted ? 130 : 0
   }
 
@@ -34,7 +34,7 @@ extension Program {
       This is swarmlab's built-in shell on \(shell.place.name). Tab completes, and Ctrl+C interrupts.
 
       Docker: \(list(docker))
-      The lab: swarmlab \(PromptVerbs.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
+      The lab: swarmlab \(PromptRootCommand.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
       Editor: vi FILE, nano FILE
       Network: \(list(all.intersection(NetTool.names)))
       Others: \(list(all.subtracting(docker).subtracting(NetTool.names)))

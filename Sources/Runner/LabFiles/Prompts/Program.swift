@@ -11,7 +11,7 @@ import SimBase
 import Workloads
 
 /// A running built-in program, started by a prompt's shell. It can access only its machine's files and the backend.
-final class Program {
+final class BuiltInProgramProcess {
   let id: ExternalProcessID
   let command: ExternalCommand
   let shell: ShellDriver
@@ -33,7 +33,7 @@ final class Program {
     self.command = command
     self.shell = shell
     if shell.console.size == nil { return }
-    if shell.isKeyboard(of: id) { terminals.append(.input) }
+    if shell.hasKeyboardInput(of: id) { terminals.append(.input) }
     if shell.goesToTerminal(.output, of: self) { terminals.append(.output) }
     if shell.goesToTerminal(.error, of: self) { terminals.append(.error) }
   }
@@ -50,21 +50,21 @@ final class Program {
     let rest = Array(words.dropFirst())
     let prompts = shell.prompts
     if isVerb {
-      return PromptVerbs.run(
+      return PromptRootCommand.runCommandLine(
         rest, on: backend, named: [prompts.labName].compactMap { $0 }, for: self, onlyLooking: shell.console.isReadOnly)
     }
-    if place == .laptop, let exec = NodeExec(words), backend.firstNodeNames.contains(exec.node) { return run(exec) }
+    if place == .laptop, let exec = NodeExecInvocation(words), backend.firstNodeNames.contains(exec.node) { return runOnNode(exec) }
     // The runner has already charged the start-up time of a command's first program. Each further one pays its own.
     prompts.startedPrograms += 1
     if prompts.startedPrograms > 1 { scheduler.wait(atMost: PromptSessions.startTime) { self.isInterrupted } }
     if isInterrupted { return 130 }
-    shell.files.sync()
-    if shell.console.size != nil, LabLocation.pagePrograms.contains(name) { return runPageProgram(name, rest) }
-    if !place.programs.contains(name), !isOnNode(name) { return nil }
-    defer { shell.files.push() }
-    if backend.runsInCluster(words) { return runTool() }
+    shell.files.syncWithNode()
+    if shell.console.size != nil, LabLocation.pagePrograms.contains(name) { return runDashboardProgram(name, rest) }
+    if !place.programs.contains(name), !isInstalledOnNode(name) { return nil }
+    defer { shell.files.pushLocalWrites() }
+    if backend.runsInCluster(words) { return runNetworkTool() }
     switch name {
-    case "docker": return docker(rest)
+    case "docker": return runDocker(rest)
     case "docker-compose": return Int(ComposeCommandLine.run(rest, as: .standalone, in: self))
     case "docker-machine": return Int(MachineCommandLine.run(rest, engine: Self.laptopAddress, in: self))
     case "curl": return Int(CurlCommandLine.run(rest, in: self))
@@ -73,37 +73,37 @@ final class Program {
     default:
       // Programs that inspect the node, such as `ip` and `ps`, run inside it, as with `swarmlab exec`.
       let folder = ["-w", command.directory]
-      return place == .laptop ? nil : docker(["-H", Self.laptopAddress, "exec"] + folder + [place.name] + words)
+      return place == .laptop ? nil : runDocker(["-H", Self.laptopAddress, "exec"] + folder + [place.name] + words)
     }
   }
 
   /// Returns whether the program is an init script on the node, or was installed there by a package.
-  private func isOnNode(_ name: String) -> Bool {
+  private func isInstalledOnNode(_ name: String) -> Bool {
     NodeAdminCommands.parseAdminCommand(words) != nil || PackageManager.hasInstalled(name, in: shell.files.tree)
   }
 
-  private func docker(_ words: [String]) -> Int {
+  private func runDocker(_ words: [String]) -> Int {
     Int(DockerCommandLine.run(words, in: self, plugins: [ComposeCommandLine.plugin]))
   }
 
-  private func runTool() -> Int {
+  private func runNetworkTool() -> Int {
     do { return try backend.perform(.tool(words, at: place), for: self).exitStatus ?? 1 } catch {
       return printMessage("swarmlab: \(error)\n", status: Int(error.exitCode))
     }
   }
 
   /// Runs a command in a new shell on a node.
-  private func run(_ exec: NodeExec) -> Int {
+  private func runOnNode(_ exec: NodeExecInvocation) -> Int {
     let node = shell.prompts.session(at: .node(exec.node))
     var settings = node.place.shellSettings(on: backend, for: shell.console)
     settings.isTerminal = exec.takesInput && terminals.contains(.input)
-    let console = exec.takesInput && terminals.contains(.output) ? shell.console : Console()
+    let console = exec.takesInput && terminals.contains(.output) ? shell.console : SessionConsole()
     console.isReadOnly = shell.console.isReadOnly
     let inner = ShellDriver(
-      exec.process(like: settings), at: node.place, files: node.files, console: console, among: shell.prompts
+      exec.makeShellProcess(like: settings), at: node.place, files: node.files, console: console, among: shell.prompts
     ) { [self] in write($1, to: $0 == .error ? .error : .output) }
     inner.send(.start)
-    scheduler.start { [self] in
+    scheduler.startTask { [self] in
       while exec.takesInput, let bytes = readInput() { inner.send(.bytes(bytes)) }
       inner.send(.endOfInput)
     }
@@ -127,13 +127,13 @@ final class Program {
   func interrupt() {
     isInterrupted = true
     if cleansUpAfterInterrupt { return }
-    scheduler.start { [self] in
+    scheduler.startTask { [self] in
       scheduler.wait(atMost: .seconds(1)) { self.isAbandoned }
-      abandon()
+      forceStop()
     }
   }
 
-  func abandon() {
+  func forceStop() {
     isInterrupted = true
     isAbandoned = true
     for exchange in exchanges { exchange.close() }
@@ -146,22 +146,22 @@ final class Program {
   /// given address, or else the first node. The laptop uses its own engine if the lab began without nodes, or if
   /// `docker cp` names a node.
   func makeEngineClient(for address: String?) throws(EngineUnreachableError) -> any EngineClient {
-    if address == Self.laptopAddress { return client(of: .laptop) }
-    if place != .laptop { return client(of: place) }
+    if address == Self.laptopAddress { return makeEngineClient(of: .laptop) }
+    if place != .laptop { return makeEngineClient(of: place) }
     if let address, address.hasPrefix("tcp://"), let ip = IPv4Address(String(address.dropFirst(6).prefix { $0 != ":" }))
     {
       guard let node = backend.nodes.first(where: { $0.address == ip.description }) else {
         throw EngineUnreachableError(reason: "dial tcp \(ip): connect: no route to host")
       }
-      return client(of: .node(node.name))
+      return makeEngineClient(of: .node(node.name))
     }
     let first = backend.firstNodeNames
     let copiesToNode = words.contains("cp") && first.contains { node in words.contains { $0.hasPrefix(node + ":") } }
-    guard !copiesToNode, let node = first.first, backend.nodeNames.contains(node) else { return client(of: .laptop) }
-    return client(of: .node(node))
+    guard !copiesToNode, let node = first.first, backend.nodeNames.contains(node) else { return makeEngineClient(of: .laptop) }
+    return makeEngineClient(of: .node(node))
   }
 
-  private func client(of place: LabLocation) -> any EngineClient {
+  private func makeEngineClient(of place: LabLocation) -> any EngineClient {
     BlockingClient(self) { [self] request throws(EngineUnreachableError) in
       let mayAsk =
         !isInterrupted || cleansUpAfterInterrupt || request.method == "GET"
@@ -174,7 +174,7 @@ final class Program {
   }
 }
 
-extension Program: BlockingWaiter {
+extension BuiltInProgramProcess: BlockingWaiter {
   var date: Timestamp { backend.date }
 
   func wait(until condition: @escaping () -> Bool) -> Bool {
@@ -195,7 +195,7 @@ extension Program: BlockingWaiter {
 
 // MARK: Standard streams
 
-extension Program: CLIHost {
+extension BuiltInProgramProcess: CLIHost {
   var terminalSize: (columns: Int, rows: Int)? { shell.console.size }
 
   /// Whether the command asks for a TTY, like `docker exec -it`. Its input is then a terminal, even in a lab file.
@@ -225,14 +225,14 @@ extension Program: CLIHost {
     shell.send(.wrote(id, stream == .error ? .error : .output, bytes))
   }
 
-  func feed(_ bytes: [UInt8]) {
+  func appendInput(_ bytes: [UInt8]) {
     if isAbandoned { return }
     let wasFull = fed.count >= Self.inputBuffer
     fed += bytes
     fedCount += bytes.count
     if fedCount > ShellProcess.maxMemory {
       shell.console.write(Array("Killed\n".utf8))
-      abandon()
+      forceStop()
     } else if !wasFull, fed.count >= Self.inputBuffer {
       shell.send(.pausesInput(id))
     }
@@ -247,7 +247,7 @@ extension Program: CLIHost {
   }
 
   func sendInput(to stream: any EngineStream) {
-    scheduler.start { [self] in
+    scheduler.startTask { [self] in
       while !isInterrupted, let more = readInput() {
         stream.write(more)
         // Large writes take virtual time. Otherwise an endless input would never let the container start.

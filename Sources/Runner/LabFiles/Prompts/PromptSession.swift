@@ -19,7 +19,7 @@ package struct PromptState: Equatable {
 /// An interactive shell session on one machine, which keeps its state between commands.
 package final class PromptSession {
   package let place: LabLocation
-  package let console: Console = Console()
+  package let console: SessionConsole = SessionConsole()
   package private(set) var files: MachineFiles
   /// The session's shell. Nil before the first command, and after Ctrl+D, because a shell's input can end only once.
   package private(set) var shell: ShellDriver?
@@ -56,7 +56,7 @@ package final class PromptSession {
   }
 
   /// Returns a second session on the same files. Its variables and working directory are not persisted.
-  package func sibling() -> PromptSession {
+  package func makeSessionSharingFiles() -> PromptSession {
     let sibling = PromptSession(at: place, state, among: prompts)
     sibling.files = files
     return sibling
@@ -67,7 +67,7 @@ package final class PromptSession {
     let copy = PromptSession(at: place, state, among: prompts)
     copy.console.isReadOnly = true
     if place != .laptop { copy.files = files }
-    if let process = shell?.process, process.isFinished, console.size == nil { copy.shell = copy.driver(of: process) }
+    if let process = shell?.process, process.isFinished, console.size == nil { copy.shell = copy.makeShellDriver(of: process) }
     return copy
   }
 
@@ -90,14 +90,14 @@ package final class PromptSession {
       console.write(Array((lack + "\n").utf8))
       return (console.takeOutput(), 1)
     }
-    let shell = shell ?? newShell()
+    let shell = shell ?? startShell()
     self.shell = shell
     isBusy = true
     hasInputEnded = false
     prompts.startedPrograms = 0
     shell.run(script)
-    var status = shell.waitForEnd(limit: limit)
-    files.push()
+    var status = shell.waitForExit(limit: limit)
+    files.pushLocalWrites()
     if let error = files.error.take() {
       console.write(Array("swarmlab: \(error)\n".utf8))
       status = 1
@@ -110,16 +110,16 @@ package final class PromptSession {
     return (console.takeOutput(), status)
   }
 
-  private func newShell() -> ShellDriver {
+  private func startShell() -> ShellDriver {
     var settings = place.shellSettings(on: prompts.backend, for: console)
     settings.directory = directory
-    let shell = driver(of: ShellProcess(script: stored.variables + stored.functions.joined(separator: "\n"), settings))
+    let shell = makeShellDriver(of: ShellProcess(script: stored.variables + stored.functions.joined(separator: "\n"), settings))
     shell.send(console.size == nil ? .endOfInput : .start)
     if shell.status == nil { shell.kill() }
     return shell
   }
 
-  private func driver(of process: ShellProcess) -> ShellDriver {
+  private func makeShellDriver(of process: ShellProcess) -> ShellDriver {
     ShellDriver(process, at: place, files: files, console: console, among: prompts) { [console] in console.write($1) }
   }
 }
@@ -129,7 +129,7 @@ extension LabLocation {
 
   var firstDirectory: String { self == .laptop ? "/home/you/lab" : home }
 
-  func shellSettings(on backend: any ClusterBackend, for console: Console) -> ShellProcess.Configuration {
+  func shellSettings(on backend: any ClusterBackend, for console: SessionConsole) -> ShellProcess.Configuration {
     let environment: SortedMap<String, String> = [
       "COLUMNS": "200", "HOME": home, "SHELL": "/bin/bash", "HOSTNAME": name,
       "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "TERM": "dumb",

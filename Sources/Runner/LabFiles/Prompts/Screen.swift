@@ -1,25 +1,25 @@
 /// A minimal terminal emulator that computes the final text of output, such as progress bars, that overwrites itself.
 ///
 /// It supports the sequences that Docker uses: cursor up, down and to a column, and erase line. Colours are dropped.
-package struct Screen {
+package struct TerminalEmulator {
   private var lines: [[UInt8]] = [[]]
   private var row = 0
   private var column = 0
 
   /// Returns the text that remains on the screen after the bytes are written.
-  package static func text(of bytes: [UInt8]) -> [UInt8] {
+  package static func finalText(of bytes: [UInt8]) -> [UInt8] {
     guard bytes.contains(0x1B) || bytes.contains(0x0D) else { return bytes }
-    var screen = Screen()
+    var screen = TerminalEmulator()
     var rest = bytes[...]
-    while let byte = rest.popFirst() { screen.process(byte, &rest) }
+    while let byte = rest.popFirst() { screen.processByte(byte, &rest) }
     return Array(screen.lines.joined(separator: [0x0A]))
   }
 
-  private mutating func process(_ byte: UInt8, _ rest: inout ArraySlice<UInt8>) {
+  private mutating func processByte(_ byte: UInt8, _ rest: inout ArraySlice<UInt8>) {
     switch byte {
     case 0x0D: column = 0
     case 0x0A:
-      move(by: 1)
+      moveCursorDown(by: 1)
       column = 0
     case 0x1B where rest.first == UInt8(ascii: "["):
       rest.removeFirst()
@@ -37,14 +37,14 @@ package struct Screen {
   private mutating func applyEscapeSequence(_ order: UInt8, _ number: Int?) {
     switch order {
     case UInt8(ascii: "A"): row = max(0, row - (number ?? 1))
-    case UInt8(ascii: "B"): move(by: number ?? 1)
+    case UInt8(ascii: "B"): moveCursorDown(by: number ?? 1)
     case UInt8(ascii: "G"): column = max(0, (number ?? 1) - 1)
     case UInt8(ascii: "K"): lines[row] = number == 2 ? [] : Array(lines[row].prefix(column))
     default: break
     }
   }
 
-  private mutating func move(by count: Int) {
+  private mutating func moveCursorDown(by count: Int) {
     row += count
     while lines.count <= row { lines.append([]) }
   }

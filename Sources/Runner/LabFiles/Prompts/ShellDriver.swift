@@ -6,11 +6,11 @@ import SimBase
 package final class ShellDriver {
   let place: LabLocation
   let files: MachineFiles
-  let console: Console
+  let console: SessionConsole
   let prompts: PromptSessions
   private(set) var process: ShellProcess
   private let write: (ShellStream, [UInt8]) -> Void
-  private var programs: [ExternalProcessID: Program] = [:]
+  private var programs: [ExternalProcessID: BuiltInProgramProcess] = [:]
   private var rng: SeededRNG = SeededRNG(seed: 1, label: "labbook")
   /// How far the shell's clock is ahead of the cluster's. The shell keeps running while the cluster is paused.
   private var lead: Duration = .zero
@@ -26,7 +26,7 @@ package final class ShellDriver {
   private static let programLimit: Int = 1_000
 
   init(
-    _ process: ShellProcess, at place: LabLocation, files: MachineFiles, console: Console,
+    _ process: ShellProcess, at place: LabLocation, files: MachineFiles, console: SessionConsole,
     among prompts: PromptSessions,
     write: @escaping (ShellStream, [UInt8]) -> Void
   ) {
@@ -58,7 +58,7 @@ package final class ShellDriver {
   }
 
   /// Waits for the script's exit status. After `limit`, interrupts the script as Ctrl+C does, and returns nil.
-  func waitForEnd(limit: Duration?) -> Int? {
+  func waitForExit(limit: Duration?) -> Int? {
     var left = limit
     var began = backend.now
     while !scheduler.wait(atMost: left, for: { [self] in status != nil || backend.failure != nil }), let limit {
@@ -79,23 +79,23 @@ package final class ShellDriver {
     if isClosed { return }
     // Output arrives in many pieces, so a file that it is redirected to is synchronised later.
     let isOutput = if case .wrote = input { true } else { false }
-    if !isOutput { files.sync() }
+    if !isOutput { files.syncWithNode() }
     // The shell limits its work per instant, so each input moves its clock forward.
     lead += .nanoseconds(1)
     var out = Outbox<ShellAction>()
     process.step(input, at: now, files: &files.tree, rng: &rng, into: &out)
-    if !isOutput { files.push() }
-    for action in out.drain() { perform(action) }
+    if !isOutput { files.pushLocalWrites() }
+    for action in out.drain() { performShellAction(action) }
     if process.nextDeadline != nil, !isTicking {
       isTicking = true
-      scheduler.start(tick)
+      scheduler.startTask(runTimerLoop)
     }
   }
 
   /// Kills the script and all programs, ignoring signal traps.
   package func kill() {
     if !process.isFinished { send(.signal(9)) }
-    for id in programs.keys.sorted() { programs[id]?.abandon() }
+    for id in programs.keys.sorted() { programs[id]?.forceStop() }
   }
 
   /// Closes the shell permanently, and kills its background jobs.
@@ -104,7 +104,7 @@ package final class ShellDriver {
     isClosed = true
   }
 
-  private func tick() {
+  private func runTimerLoop() {
     while !isClosed, let deadline = process.nextDeadline {
       let rest = deadline - now
       let hasMoved = { self.isClosed || self.process.nextDeadline != deadline }
@@ -118,28 +118,28 @@ package final class ShellDriver {
     isTicking = false
   }
 
-  private func perform(_ action: ShellAction) {
+  private func performShellAction(_ action: ShellAction) {
     switch action {
     case .write(let stream, let bytes): write(stream, bytes)
-    case .run(let id, let command): start(Program(id, command, in: self))
-    case .feed(let id, let bytes): programs[id]?.feed(bytes)
+    case .run(let id, let command): startProgram(BuiltInProgramProcess(id, command, in: self))
+    case .feed(let id, let bytes): programs[id]?.appendInput(bytes)
     case .endFeed(let id): programs[id]?.isFullyFed = true
     case .signal(let id, 2): programs[id]?.interrupt()
-    case .signal(let id, _): programs[id]?.abandon()
+    case .signal(let id, _): programs[id]?.forceStop()
     case .exit: break
     }
   }
 
-  private func start(_ program: Program) {
+  private func startProgram(_ program: BuiltInProgramProcess) {
     if prompts.runningPrograms >= Self.programLimit {
       write(.error, Array("sh: can't fork: Resource temporarily unavailable\n".utf8))
       return kill()
     }
     programs[program.id] = program
     prompts.runningPrograms += 1
-    scheduler.start { [self] in
+    scheduler.startTask { [self] in
       let status = program.run()
-      program.abandon()
+      program.forceStop()
       programs[program.id] = nil
       prompts.runningPrograms -= 1
       if program.isVerb { lastVerbEnd = backend.elapsed }
@@ -150,20 +150,20 @@ package final class ShellDriver {
   // MARK: Queries that run on a copy of the shell
 
   /// Whether the shell or one of its programs is waiting for keyboard input.
-  package var isReading: Bool { actions(after: .endOfInput) != actions(after: .wake) }
+  package var isReading: Bool { predictActions(after: .endOfInput) != predictActions(after: .wake) }
 
   /// Returns whether a program's output stream goes to the shell's terminal, and not to a file or pipe.
-  func goesToTerminal(_ stream: ShellStream, of program: Program) -> Bool {
+  func goesToTerminal(_ stream: ShellStream, of program: BuiltInProgramProcess) -> Bool {
     // A pipeline stage's output may also reach the terminal unchanged, so stages are excluded first.
     let isStage = process.processes.dropFirst().contains {
       $0.command == program.command.arguments.joined(separator: " ")
     }
-    if !isStage, case .write(_, [0])? = actions(after: .wrote(program.id, stream, [0])).first { return true }
+    if !isStage, case .write(_, [0])? = predictActions(after: .wrote(program.id, stream, [0])).first { return true }
     return false
   }
 
   /// Returns whether a program's standard input is the keyboard.
-  func isKeyboard(of id: ExternalProcessID) -> Bool { actions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0]) }
+  func hasKeyboardInput(of id: ExternalProcessID) -> Bool { predictActions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0]) }
 
   /// A shell script that sets this session's variables in another shell.
   var variables: String {
@@ -176,7 +176,7 @@ package final class ShellDriver {
     return tree.readText("/variables") ?? ""
   }
 
-  private func actions(after inputs: ShellInput...) -> [ShellAction] {
+  private func predictActions(after inputs: ShellInput...) -> [ShellAction] {
     var copy = process
     var tree = files.tree
     var rng = rng

@@ -18,7 +18,7 @@ final class DashboardTerminal {
   private let pane: Int
   /// Whether the terminal has changes that the browser has not received.
   private(set) var hasUpdate = true
-  private let session: LiveSession
+  private let session: LiveLabSession
   private var output: [UInt8] = []
   /// Typed lines that are queued until the shell is idle.
   private var typed: [String] = []
@@ -32,13 +32,13 @@ final class DashboardTerminal {
   /// The limit on buffered output, in bytes. Beyond twice this amount, only the end is sent to the browser.
   private static let outputBufferLimit = 128 << 10
 
-  init(_ id: ID, at session: LiveSession) {
+  init(_ id: ID, at session: LiveLabSession) {
     let first = session.prompts.session(at: id.place)
     self.session = session
     pane = id.pane
-    promptSession = id.pane == 0 ? first : first.sibling()
+    promptSession = id.pane == 0 ? first : first.makeSessionSharingFiles()
     promptSession.console.size = (120, 24)
-    promptSession.console.show = { [unowned self] in show($0) }
+    promptSession.console.show = { [unowned self] in appendOutput($0) }
   }
 
   private var scheduler: CooperativeScheduler { session.backend.scheduler }
@@ -68,28 +68,28 @@ final class DashboardTerminal {
   }
 
   /// Resends the prompt to the browser, since another session may have changed the working directory.
-  func renewPrompt() { hasUpdate = true }
+  func markPromptChanged() { hasUpdate = true }
 
   // MARK: Keys
 
   /// Sends a line to the program that is reading input, or otherwise to the shell as a command.
-  func type(_ line: String) {
+  func sendInputLine(_ line: String) {
     if promptSession.console.attachedStream != nil { interrupts = 0 }
     if let partner = promptSession.console.attachedStream {
-      return scheduler.start { partner.write(Array((line + "\r").utf8)) }
+      return scheduler.startTask { partner.write(Array((line + "\r").utf8)) }
     }
-    guard promptSession.isBusy, let shell = promptSession.shell, shell.isReading else { return enter(line) }
-    show(line + "\n")
+    guard promptSession.isBusy, let shell = promptSession.shell, shell.isReading else { return queueCommandLines(line) }
+    appendOutput(line + "\n")
     shell.send(.bytes(Array((line + "\n").utf8)))
   }
 
   /// Queues lines to run as commands when the shell is idle.
-  func enter(_ lines: String) {
+  func queueCommandLines(_ lines: String) {
     typed += lines.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     if isDrainingQueue { return }
     isDrainingQueue = true
-    scheduler.start { [self] in
-      while scheduler.wait(for: { !self.isRunningCommand }), !typed.isEmpty { handleLine(typed.removeFirst()) }
+    scheduler.startTask { [self] in
+      while scheduler.wait(for: { !self.isRunningCommand }), !typed.isEmpty { runTypedLine(typed.removeFirst()) }
       isDrainingQueue = false
       hasUpdate = true
     }
@@ -100,20 +100,20 @@ final class DashboardTerminal {
   func interrupt(_ line: String) {
     typed = []
     guard promptSession.isBusy else {
-      show(prompt + line.printable + "^C\n")
+      appendOutput(prompt + line.printable + "^C\n")
       return begun = []
     }
     interrupts += 1
     if let partner = promptSession.console.attachedStream, interrupts < 3 {
-      return scheduler.start { partner.write([3]) }
+      return scheduler.startTask { partner.write([3]) }
     }
-    show("^C\n")
+    appendOutput("^C\n")
     if interrupts == 1 { promptSession.shell?.send(.signal(2)) } else { promptSession.shell?.kill() }
   }
 
   /// Handles Ctrl+D, which ends the running program's input.
   func endInput() {
-    if let partner = promptSession.console.attachedStream { return scheduler.start { partner.write([4]) } }
+    if let partner = promptSession.console.attachedStream { return scheduler.startTask { partner.write([4]) } }
     if promptSession.isBusy { promptSession.endInput() }
   }
 
@@ -123,27 +123,27 @@ final class DashboardTerminal {
   func run(_ command: LabCommand, as script: String) -> Bool {
     scheduler.wait { [self] in !isRunningCommand && !isDrainingQueue }
     begun = []
-    show(prompt + script.printable + "\n")
+    appendOutput(prompt + script.printable + "\n")
     runExclusively(script, isScripted: true) {
-      _ = session.runner?.run(command, as: script, limit: command.isEndless ? LabRunner.Options().commandTimeout : nil)
+      _ = session.runner?.runCommand(command, as: script, limit: command.isEndless ? LabRunner.Options().commandTimeout : nil)
     }
     return interrupts == 0 || command.isEndless
   }
 
-  private func handleLine(_ line: String) {
+  private func runTypedLine(_ line: String) {
     session.reloadProgress()
-    show(prompt + line.printable + "\n")
+    appendOutput(prompt + line.printable + "\n")
     begun.append(line)
     let script = begun.joined(separator: "\n")
     if !ShellLanguage.isComplete(script) { return }
     begun = []
     runExclusively(script, isScripted: false) {
-      let command = session.nextCommand(typedAs: script, at: promptSession.place)
+      let command = session.matchingNextCommand(typedAs: script, at: promptSession.place)
       if let command, pane == 0 {
-        _ = session.runner?.run(command, as: script, limit: nil)
+        _ = session.runner?.runCommand(command, as: script, limit: nil)
       } else {
         let status = promptSession.run(script, limit: nil).status
-        session.persist(command.flatMap { $0.ends(with: status) ? .command($0) : nil })
+        session.saveProgress(command.flatMap { $0.acceptsExit(with: status) ? .command($0) : nil })
       }
     }
   }
@@ -157,14 +157,14 @@ final class DashboardTerminal {
     }
     work()
     // Send an ASCII record separator, at which the browser ends the last line if it is incomplete.
-    show([0x1E])
+    appendOutput([0x1E])
     isRunningCommand = false
     hasUpdate = true
   }
 
-  private func show(_ text: String) { show(Array(text.utf8)) }
+  private func appendOutput(_ text: String) { appendOutput(Array(text.utf8)) }
 
-  private func show(_ bytes: [UInt8]) {
+  private func appendOutput(_ bytes: [UInt8]) {
     output += bytes
     if output.count > 2 * DashboardTerminal.outputBufferLimit {
       output = Array("\n[output left out]\n".utf8) + output.suffix(DashboardTerminal.outputBufferLimit)

@@ -24,13 +24,13 @@ extension Lesson {
   }
 
   /// Returns the name of the exercise whose solution begins at a line.
-  func exercise(solvedAt line: Int) -> String? {
+  func exerciseName(solvedAt line: Int) -> String? {
     document.checks.first { document.solution(of: $0)?.commands.first?.line == line }?.name
   }
 
   /// The prose, command blocks, files and exercises, in file order. Notes and wrong solutions are omitted.
   var parts: JSON {
-    var parts = blocks.map { (line: $0[0].line, part: ["commands": Lesson.shown($0)] as JSON) }
+    var parts = blocks.map { (line: $0[0].line, part: ["commands": Lesson.encodeCommands($0)] as JSON) }
     var prose = Set(document.prose)
     for case .file(let file) in document.items {
       prose.subtract(file.line...file.line + file.text.utf8.count { $0 == 0x0A } + 1)
@@ -42,7 +42,7 @@ extension Lesson {
         ))
     }
     for check in document.checks {
-      let solution = Lesson.shown(document.solution(of: check)?.commands ?? [])
+      let solution = Lesson.encodeCommands(document.solution(of: check)?.commands ?? [])
       parts.append(
         (check.line, ["line": .int(Int64(check.line)), "exercise": .string(check.name), "solution": solution]))
     }
@@ -56,7 +56,7 @@ extension Lesson {
     return .array(parts.sorted { $0.line < $1.line }.map(\.part))
   }
 
-  private static func shown(_ commands: [LabCommand]) -> JSON {
+  private static func encodeCommands(_ commands: [LabCommand]) -> JSON {
     .array(
       commands.map {
         [

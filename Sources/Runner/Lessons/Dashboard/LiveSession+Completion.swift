@@ -10,43 +10,43 @@ import Simulation
 import World
 
 /// Tab completion in the dashboard's terminals.
-extension LiveSession {
+extension LiveLabSession {
   /// Returns the last word of a command line, and its possible completions.
-  func complete(_ line: String, at place: LabLocation) -> (word: String, choices: [String]) {
+  func completeCommandLine(_ line: String, at place: LabLocation) -> (word: String, choices: [String]) {
     let command = line.split(omittingEmptySubsequences: false) { "|;&(`\n".contains($0) }.last ?? ""
     var words = command.split(omittingEmptySubsequences: false) { " <>".contains($0) }.map(String.init)
     let word = words.removeLast()
     let isRedirection = command.dropLast(word.count).last { $0 != " " }.map("<>".contains) ?? false
     let all =
-      isRedirection ? paths(word, at: place) : choices(for: word, after: words.filter { !$0.isEmpty }, at: place)
+      isRedirection ? pathCompletions(word, at: place) : completionCandidates(for: word, after: words.filter { !$0.isEmpty }, at: place)
     return (word, Set(all.filter { $0.hasPrefix(word) }).sorted())
   }
 
-  private func choices(for word: String, after words: [String], at place: LabLocation) -> [String] {
+  private func completionCandidates(for word: String, after words: [String], at place: LabLocation) -> [String] {
     let rest = Array(words.dropFirst())
     switch words.first {
     case nil where !word.contains("/"): return place.programs + LabLocation.pagePrograms + ShellLanguage.ownCommands
-    case "swarmlab" where rest.first != "chaos": return PromptVerbs.completions(after: rest)
+    case "swarmlab" where rest.first != "chaos": return PromptRootCommand.completions(after: rest)
     case "swarmlab" where rest == ["chaos"]: return FaultParser.verbs.map(\.word) + ["ls"]
     case "swarmlab" where rest.first == "chaos":
       return backend.nodeNames + ["all", "followers", "leader", "managers", "workers"]
     case "ping", "curl", "wget", "nc", "nslookup", "dig": return backend.nodeNames
     case "docker-machine": return rest.isEmpty ? [] : backend.nodeNames
-    case "docker-compose": return choices(for: word, after: ["docker", "compose"] + rest, at: place)
+    case "docker-compose": return completionCandidates(for: word, after: ["docker", "compose"] + rest, at: place)
     case "docker":
       switch DockerShellCompletion(after: rest, wantsFlag: word.hasPrefix("-"), plugins: [ComposeCommandLine.outline]) {
       case .words(let words): return words
-      case .names(let kind): return names(of: kind, at: place) ?? paths(word, at: place)
+      case .names(let kind): return fetchObjectNames(of: kind, at: place) ?? pathCompletions(word, at: place)
       }
-    default: return paths(word, at: place)
+    default: return pathCompletions(word, at: place)
     }
   }
 
   /// Returns the names of an engine's objects of a kind, such as `SERVICE`, or nil for an unknown kind.
-  private func names(of kind: String, at place: LabLocation) -> [String]? {
+  private func fetchObjectNames(of kind: String, at place: LabLocation) -> [String]? {
     let engine = place == .laptop ? backend.firstNodeNames.first.map(LabLocation.node) ?? place : place
     func list(_ path: String) -> [JSON] {
-      let answer = get(path, at: engine)
+      let answer = fetchJSON(path, at: engine)
       return answer.array ?? answer["Volumes"].array ?? []
     }
     return switch kind {
@@ -62,9 +62,9 @@ extension LiveSession {
   }
 
   /// Returns the entries of the folder that a partial path names. Folders end in a slash.
-  private func paths(_ word: String, at place: LabLocation) -> [String] {
+  private func pathCompletions(_ word: String, at place: LabLocation) -> [String] {
     let prompt = prompts.session(at: place)
-    prompt.files.sync()
+    prompt.files.syncWithNode()
     let typed = word.lastIndex(of: "/").map { String(word[...$0]) } ?? ""
     let folder = FileTree.absolutePath(
       (typed.hasPrefix("~/") ? place.home + typed.dropFirst() : typed) + ".", from: prompt.directory)

@@ -7,21 +7,21 @@ import Shell
 import SimBase
 
 /// File access for the dashboard's editor. Errors are returned as `{"error":"…"}`.
-extension LiveSession {
+extension LiveLabSession {
   private static let largestFile: Int = 4 << 20
 
   /// Returns a folder's `names`, or a file's `bytes` in Base64 and its `version`, which is empty for a new file.
   func readFile(_ path: String, at place: LabLocation) -> JSON {
     if let lack = place.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
-    let tree = presentFiles(at: place).tree
+    let tree = syncedFiles(at: place).tree
     do {
       if tree.isDirectory(path) {
         let names = try tree.listDirectory(path).map { $0 + (tree.isDirectory(FileTree.absolutePath($0, from: path)) ? "/" : "") }
         return ["path": .string(path), "names": .strings(names)]
       }
       let bytes = tree.exists(path) ? try tree.read(path) : []
-      if bytes.count > Self.largestFile { return Self.tooLarge(path) }
-      return ["path": .string(path), "bytes": .string(Base64.encode(bytes)), "version": Self.version(of: path, in: tree)]
+      if bytes.count > Self.largestFile { return Self.fileTooLargeReply(path) }
+      return ["path": .string(path), "bytes": .string(Base64.encode(bytes)), "version": Self.contentHash(of: path, in: tree)]
     } catch { return ["error": .string("\(path): \(error.message)")] }
   }
 
@@ -31,29 +31,29 @@ extension LiveSession {
     guard let bytes = request["bytes"].string.flatMap({ Base64.decode($0) }) else {
       return ["error": "the file did not arrive whole"]
     }
-    if bytes.count > Self.largestFile { return Self.tooLarge(path) }
-    let files = presentFiles(at: place)
-    if !request["version"].isNull, request["version"] != Self.version(of: path, in: files.tree) {
+    if bytes.count > Self.largestFile { return Self.fileTooLargeReply(path) }
+    let files = syncedFiles(at: place)
+    if !request["version"].isNull, request["version"] != Self.contentHash(of: path, in: files.tree) {
       return ["conflict": true]
     }
     if let error = files.write(bytes, to: path) { return ["error": .string("\(path): \(error)")] }
-    persist()
+    saveProgress()
     if place == .laptop, let storeError { return ["error": .string("\(path) is not stored: \(storeError)")] }
-    return ["version": Self.version(of: path, in: files.tree)]
+    return ["version": Self.contentHash(of: path, in: files.tree)]
   }
 
-  private func presentFiles(at place: LabLocation) -> MachineFiles {
+  private func syncedFiles(at place: LabLocation) -> MachineFiles {
     reloadProgress()
     let files = prompts.session(at: place).files
-    files.sync()
+    files.syncWithNode()
     return files
   }
 
-  private static func version(of path: String, in tree: FileTree) -> JSON {
+  private static func contentHash(of path: String, in tree: FileTree) -> JSON {
     .string((try? tree.read(path)).map { hexText(SHA256.digest($0)) } ?? "")
   }
 
-  private static func tooLarge(_ path: String) -> JSON {
+  private static func fileTooLargeReply(_ path: String) -> JSON {
     ["error": .string("\(path) is larger than the page's limit of \(largestFile >> 20) MiB")]
   }
 }

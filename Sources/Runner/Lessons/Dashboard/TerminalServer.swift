@@ -23,8 +23,8 @@ import SimBase
 ///
 /// A `pane` of 1 means the machine's second terminal. The server's messages have one of these types, in `is`:
 /// `terminals`, `choices`, `reply`, `book`, `progress`, `turn` (switch to a machine), `clicked` and `failure`.
-package final class TerminalServer {
-  private let session: LiveSession
+package final class DashboardTerminalServer {
+  private let session: LiveLabSession
   private let write: ([UInt8]) -> Void
   private var terminals: [DashboardTerminal.ID: DashboardTerminal] = [:]
   private var wantsMore = true
@@ -37,7 +37,7 @@ package final class TerminalServer {
 
   /// Opens a session on a running lab. `write` sends bytes to the page.
   package init(_ folder: LabFolder, write: @escaping ([UInt8]) -> Void) throws(LabError) {
-    session = try LiveSession(folder, lesson: nil)
+    session = try LiveLabSession(folder, lesson: nil)
     self.write = write
     StudentLimits.limitProcess(for: session.backend.plan)
     session.warn = { [unowned self] in sendError($0) }
@@ -48,11 +48,11 @@ package final class TerminalServer {
   /// Handles the page's requests until it disconnects.
   package func serve(hearing read: @escaping () -> String?) {
     sendLessonChanges()
-    scheduler.start(sendOutput)
-    scheduler.start { [self] in
+    scheduler.startTask(streamTerminalUpdates)
+    scheduler.startTask { [self] in
       while !scheduler.wait(atMost: .seconds(1)) { sendLessonChanges() }
     }
-    while let line = scheduler.offload(read) { handleRequest((try? JSON.parse(Array(line.utf8))) ?? .null) }
+    while let line = scheduler.runBlockingCall(read) { handleRequest((try? JSON.parse(Array(line.utf8))) ?? .null) }
   }
 
   private func handleRequest(_ request: JSON) {
@@ -64,52 +64,52 @@ package final class TerminalServer {
     case "look":
       func count(_ key: String) -> Int { Int(min(max(request[key].int ?? 0, 24), 500)) }
       // On a narrower terminal, docker omits its progress bars.
-      terminal(id).promptSession.console.size = (max(112, count("columns")), count("rows"))
-    case "type": terminal(id).type(text)
-    case "enter": terminal(id).enter(text)
-    case "interrupt": terminal(id).interrupt(text)
-    case "end": terminal(id).endInput()
+      findOrCreateTerminal(id).promptSession.console.size = (max(112, count("columns")), count("rows"))
+    case "type": findOrCreateTerminal(id).sendInputLine(text)
+    case "enter": findOrCreateTerminal(id).queueCommandLines(text)
+    case "interrupt": findOrCreateTerminal(id).interrupt(text)
+    case "end": findOrCreateTerminal(id).endInput()
     case "complete":
-      scheduler.start { [self] in
-        let (word, choices) = session.complete(text, at: place)
-        send([
+      scheduler.startTask { [self] in
+        let (word, choices) = session.completeCommandLine(text, at: place)
+        sendMessage([
           "is": "choices", "place": .string(name), "pane": .int(Int64(id.pane)), "text": .string(text),
           "word": .string(word),
           "choices": .strings(choices),
         ])
       }
-    case "click": click(Int(request["line"].int ?? 0))
-    case "open": open(Base64.decode(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
-    case "translate": if let other = session.lesson?.translation { show(other) }
+    case "click": queueClickedBlock(Int(request["line"].int ?? 0))
+    case "open": openUploadedLesson(Base64.decode(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
+    case "translate": if let other = session.lesson?.translation { switchLesson(other) }
     case "read", "write":
-      let path = FileTree.absolutePath(request["path"].string ?? ".", from: terminal(id).promptSession.directory)
+      let path = FileTree.absolutePath(request["path"].string ?? ".", from: findOrCreateTerminal(id).promptSession.directory)
       let result =
         request["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, request)
-      send(["is": "reply", "id": request["id"], "result": result])
-    case "close": terminal(id).promptSession.console.editedFile = nil
+      sendMessage(["is": "reply", "id": request["id"], "result": result])
+    case "close": findOrCreateTerminal(id).promptSession.console.editedFile = nil
     case "more": wantsMore = true
     default: sendError("The lab does not understand this page. Load the page again.")
     }
   }
 
-  private func send(_ news: JSON) { write(Array((news.text + "\n").utf8)) }
-  private func sendError(_ text: String) { send(["is": "trouble", "text": .string(text)]) }
+  private func sendMessage(_ news: JSON) { write(Array((news.text + "\n").utf8)) }
+  private func sendError(_ text: String) { sendMessage(["is": "trouble", "text": .string(text)]) }
 
   // MARK: Terminals
 
-  private func terminal(_ id: DashboardTerminal.ID) -> DashboardTerminal {
+  private func findOrCreateTerminal(_ id: DashboardTerminal.ID) -> DashboardTerminal {
     let terminal = terminals[id] ?? DashboardTerminal(id, at: session)
     terminals[id] = terminal
     return terminal
   }
 
-  private func sendOutput() {
+  private func streamTerminalUpdates() {
     while scheduler.wait(for: { [self] in
       wantsMore && (shownPause != isPaused || terminals.values.contains(where: \.hasUpdate))
     }) {
       (wantsMore, shownPause, isPaused) = (false, session.backend.isPaused, session.backend.isPaused)
       let news = terminals.values.filter(\.hasUpdate).map { $0.takeUpdate() }
-      send(["is": "terminals", "paused": .bool(shownPause), "terminals": .array(news)])
+      sendMessage(["is": "terminals", "paused": .bool(shownPause), "terminals": .array(news)])
     }
   }
 
@@ -122,9 +122,9 @@ package final class TerminalServer {
     if stamps != lessonStamps, clicks.isEmpty {
       lessonStamps = stamps
       if let lesson = Lesson(of: session.backend.folder), lesson != session.lesson {
-        session.open(lesson)
+        session.openLesson(lesson)
         shownProgress = nil
-        send([
+        sendMessage([
           "is": "book", "id": .string(lesson.id), "parts": lesson.parts,
           "hasTranslation": .bool(lesson.translation != nil),
           // The page uses this stamp to detect that the lab was recreated.
@@ -136,20 +136,20 @@ package final class TerminalServer {
     guard let lesson = session.lesson, shownProgress != session.progress else { return }
     if shownProgress != nil { session.updateStudentResults { _ in } }
     shownProgress = session.progress
-    for terminal in terminals.values { terminal.renewPrompt() }
+    for terminal in terminals.values { terminal.markPromptChanged() }
     let bound = session.bound
-    send([
+    sendMessage([
       "is": "progress", "misfit": session.mismatch.map(JSON.string) ?? .null,
       "done": .array(
         session.items.indices.filter(session.done.contains).map { .int(Int64(session.items[$0].firstLine)) }),
       "scripts": .array(
         lesson.commands.map {
-          [.int(Int64($0.line)), .string(bound.substituted(LabCommand.withoutRemark($0.script)).printable)]
+          [.int(Int64($0.line)), .string(bound.substitutingBoundIDs(LabCommand.removingTestDirective($0.script)).printable)]
         }),
     ])
   }
 
-  private func open(_ bytes: [UInt8], named name: String) {
+  private func openUploadedLesson(_ bytes: [UInt8], named name: String) {
     if session.backend.plan.isConfined { return sendError("In a class, choose among the lessons under Lessons.") }
     let document: LabDocument
     do { document = try LabDocument(DecodedTextFile(bytes)) } catch {
@@ -157,49 +157,49 @@ package final class TerminalServer {
     }
     if document.commands.isEmpty { return sendError("\(name) is no lab: it has no block that begins with ```console.") }
     // Keep only a name, never a path: the lab would read the host's file at that path.
-    show(Lesson(document, at: name.filter { $0 != "/" }))
+    switchLesson(Lesson(document, at: name.filter { $0 != "/" }))
   }
 
-  private func show(_ lesson: Lesson) {
+  private func switchLesson(_ lesson: Lesson) {
     do { try lesson.save(in: session.backend.folder) } catch { sendError("\(error)") }
     session.updateStudentResults { $0.lessonID = lesson.id }
     sendLessonChanges()
   }
 
   /// Queues a clicked lesson part, which runs after the earlier ones. Ctrl+C drops the rest of the queue.
-  private func click(_ line: Int) {
+  private func queueClickedBlock(_ line: Int) {
     clicks.append(line)
     if clicks.count > 1 { return }
-    scheduler.start { [self] in
+    scheduler.startTask { [self] in
       var goesOn = true
       while let line = clicks.first {
         var messages: [String] = []
-        if let name = session.lesson?.exercise(solvedAt: line) {
+        if let name = session.lesson?.exerciseName(solvedAt: line) {
           session.updateStudentResults { $0.recordSolutionUse(of: name) }
         }
-        for item in session.lesson?.items(at: line) ?? [] where goesOn { goesOn = perform(item, &messages) }
+        for item in session.lesson?.items(at: line) ?? [] where goesOn { goesOn = runLessonItem(item, &messages) }
         sendLessonChanges()
-        send(["is": "clicked", "line": .int(Int64(line)), "sentences": .strings(messages)])
+        sendMessage(["is": "clicked", "line": .int(Int64(line)), "sentences": .strings(messages)])
         clicks.removeFirst()
       }
     }
   }
 
   /// Runs a lesson item, and appends any error messages or hints. Returns false if it was interrupted.
-  private func perform(_ item: LabItem, _ messages: inout [String]) -> Bool {
+  private func runLessonItem(_ item: LabItem, _ messages: inout [String]) -> Bool {
     guard let runner = session.runner else { return false }
     switch item {
     case .command(let command):
-      let script = LabCommand.withoutRemark(runner.script(of: command))
-      send(["is": "turn", "place": .string(command.place.name), "script": .string(script)])
-      return terminal(DashboardTerminal.ID(place: command.place)).run(command, as: script)
-    case .file(let file): messages += [runner.write(file)].compactMap { $0 }
+      let script = LabCommand.removingTestDirective(runner.resolvedScript(of: command))
+      sendMessage(["is": "turn", "place": .string(command.place.name), "script": .string(script)])
+      return findOrCreateTerminal(DashboardTerminal.ID(place: command.place)).run(command, as: script)
+    case .file(let file): messages += [runner.writeFile(file)].compactMap { $0 }
     case .check(let check):
-      let finding = runner.evaluate(check)
-      session.updateStudentResults { $0.record(finding) }
+      let finding = runner.evaluateCheck(check)
+      session.updateStudentResults { $0.recordCheckResult(finding) }
       let missing = finding.failures.map(\.message)
       if missing.isEmpty {
-        session.persist(item)
+        session.saveProgress(item)
       } else {
         messages += missing + [session.checkObstacle].compactMap { $0 }
       }

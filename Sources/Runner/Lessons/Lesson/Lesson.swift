@@ -47,12 +47,12 @@ package struct Lesson: Equatable, Sendable {
     guard let kept = try? JSON.parse(Files.read(folder.lessonPath)), let path = kept["path"].string else { return nil }
     let isAtHand = path.hasPrefix("/") && FileStamp(path) != nil
     let present = isAtHand ? try? LabDocument(DecodedTextFile(Files.read(path))) : nil
-    guard let document = present ?? Self.document(in: kept, at: path) else { return nil }
+    guard let document = present ?? Self.parseStoredDocument(in: kept, at: path) else { return nil }
     self.init(document, at: path)
   }
 
   /// Parses the stored copy, or returns nil if it is corrupt. Earlier builds and saved labs have no checksum.
-  private static func document(in kept: JSON, at path: String) -> LabDocument? {
+  private static func parseStoredDocument(in kept: JSON, at path: String) -> LabDocument? {
     guard let text = kept["text"].string else { return nil }
     if let stored = kept["checksum"].string, stored != checksum(of: text, at: path) { return nil }
     return try? LabDocument(text)
@@ -72,7 +72,7 @@ package struct Lesson: Equatable, Sendable {
   }
 
   /// Creates a new lab for this lesson, replacing any existing one. `prepare` runs after the old lab is removed.
-  package func startAfresh(in folder: LabFolder, plan: LabPlan, prepare: () throws -> Void) throws {
+  package func recreateLab(in folder: LabFolder, plan: LabPlan, prepare: () throws -> Void) throws {
     _ = try folder.stopAndRemove()
     guard let hold = try folder.acquireLock(under: folder.folders.lock()) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
@@ -102,7 +102,7 @@ package struct Lesson: Equatable, Sendable {
   package var managers: Int { document.nodes.managers }
 
   /// Returns the nodes that the lesson starts with. Nodes of a formed swarm have a nil address, meaning the default.
-  package func machines() throws(LabError) -> [LabNode] {
+  package func initialNodes() throws(LabError) -> [LabNode] {
     switch document.nodes {
     case .formed(let managers, let workers):
       return LabPlan.defaultNodeNames(managers: managers, workers: workers).map { LabNode(name: $0) }
@@ -119,9 +119,9 @@ package struct Lesson: Equatable, Sendable {
   }
 
   /// Describes how a lab's nodes or images differ from those that the lesson needs. Returns nil if they match.
-  func mismatch(with plan: LabPlan) -> String? {
+  func describeMismatch(with plan: LabPlan) -> String? {
     let wanted: [LabNode]
-    do { wanted = try machines() } catch { return "\(error)" }
+    do { wanted = try initialNodes() } catch { return "\(error)" }
     func describe(_ names: [String], managers: Int) -> String {
       let some = names.prefix(8).joined(separator: ", ") + (names.count > 8 ? " and \(names.count - 8) more" : "")
       return names.isEmpty ? "no nodes" : some + (managers == 0 ? " without a swarm" : " in a swarm")

@@ -6,10 +6,10 @@ import LabFiles
 import SimBase
 
 /// The implementation of `lab goto`, which moves a running lab to a step of the lesson.
-extension LiveSession {
+extension LiveLabSession {
   /// Throws if the lab does not match the lesson.
   package func requireMatchingLab() throws(LabError) {
-    if let misfit = mismatch { throw refusal(misfit) }
+    if let misfit = mismatch { throw makeErrorWithResetHint(misfit) }
   }
 
   /// Rewinds the lab to a step, or runs the lesson up to that step, fast-forwarding the clock during waits.
@@ -29,17 +29,17 @@ extension LiveSession {
       case .command(let command): failedCommands += try runFastForwarded(command, by: runner, tell)
       case .file(let file):
         tell("\(file.place.name): \(file.path)")
-        if let failure = runner.write(file) { throw refusal("Line \(file.line) cannot be written: \(failure).") }
-      case .check(let check): try solve(check, by: runner, tell)
+        if let failure = runner.writeFile(file) { throw makeErrorWithResetHint("Line \(file.line) cannot be written: \(failure).") }
+      case .check(let check): try solveExercise(check, by: runner, tell)
       case .solution, .wrong: continue
       }
-      persist(item)
-      try checkStored()
+      saveProgress(item)
+      try requireProgressStored()
     }
     if failedCommands.isEmpty { return }
     let head =
       "lab \(backend.plan.name) has come to '\(step.title)', but may differ from the text. These commands failed:"
-    throw .undecided(([head] + failedCommands + [LiveSession.wayOut]).joined(separator: "\n").printable)
+    throw .undecided(([head] + failedCommands + [LiveLabSession.wayOut]).joined(separator: "\n").printable)
   }
 
   /// Rewinds the lab to before the first lesson item at or after the given line.
@@ -53,28 +53,28 @@ extension LiveSession {
     var progress = progress
     let limit = progress.instants.filter { $0.key >= index }.values.min() ?? .distantFuture
     guard let instant = progress.instants.filter({ $0.key < index && $0.value <= limit }).values.max() else {
-      throw refusal("Lab \(backend.plan.name) cannot go back: it has no record of when that step began.")
+      throw makeErrorWithResetHint("Lab \(backend.plan.name) cannot go back: it has no record of when that step began.")
     }
     do { try backend.rewind(to: min(instant, backend.exactNow)) } catch {
-      throw refusal("Lab \(backend.plan.name) cannot go back: \(error)")
+      throw makeErrorWithResetHint("Lab \(backend.plan.name) cannot go back: \(error)")
     }
     reloadProgress()
     progress.instants = progress.instants.filter { $0.key < index && $0.value <= instant }
     progress.done = progress.done.filter { progress.instants[$0] != nil }
-    persist(progress)
-    try checkStored()
+    saveProgress(progress)
+    try requireProgressStored()
     return instant
   }
 
-  private func checkStored() throws(LabError) {
+  private func requireProgressStored() throws(LabError) {
     if storeError != nil { throw .refused("stopped here, since lab \(backend.plan.name) cannot store its progress.") }
   }
 
   /// Returns the lesson's next command if the user's typed script is that command, and nil otherwise.
-  func nextCommand(typedAs script: String, at place: LabLocation) -> LabCommand? {
+  func matchingNextCommand(typedAs script: String, at place: LabLocation) -> LabCommand? {
     func words(_ script: String) -> [Substring] { script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" } }
     for case .command(let command) in items.dropFirst(position) {
-      return command.place == place && words(bound.substituted(command.script)) == words(script) ? command : nil
+      return command.place == place && words(bound.substitutingBoundIDs(command.script)) == words(script) ? command : nil
     }
     return nil
   }
@@ -99,35 +99,35 @@ extension LiveSession {
   private func runFastForwarded(_ command: LabCommand, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError)
     -> [String]
   {
-    tell("\(command.place.prompt) \(LabCommand.withoutRemark(runner.script(of: command)))")
-    let step = backend.fastForwarding(after: .zero) { runner.run(command) }
+    tell("\(command.place.prompt) \(LabCommand.removingTestDirective(runner.resolvedScript(of: command)))")
+    let step = backend.fastForwarding(after: .zero) { runner.runCommand(command) }
     let lines = step.actual
     let status = step.status
     if let failure = backend.failure { throw failure }
     func says(_ phrases: String...) -> Bool { lines.contains { line in phrases.contains { line.includes($0) } } }
-    if command.ends(with: status) || says("already", "AlreadyExists", "File exists") { return [] }
+    if command.acceptsExit(with: status) || says("already", "AlreadyExists", "File exists") { return [] }
     let words = lines.dropLast().last { !$0.isEmpty } ?? lines.last ?? ""
     // Later commands would fail too. Stop before this one, so that the user can continue after repairing the lab.
     if status == nil || says("Cannot connect to the Docker daemon", "does not have a leader", "DeadlineExceeded") {
       let dead = backend.nodes.filter { !$0.isUp }.map(\.name).joined(separator: " ")
       let cure = dead.isEmpty ? "`swarmlab chaos ls` lists the faults" : "`swarmlab chaos restart \(dead)`"
-      throw refusal(
+      throw makeErrorWithResetHint(
         "The command of line \(command.line) cannot be done: \(words)\nMend the lab (\(cure)) and try again.")
     }
     return ["  line \(command.line): \(words)"]
   }
 
-  private func solve(_ check: LabCheck, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError) {
-    var finding = runner.evaluate(check, hurryingAfter: .zero)
+  private func solveExercise(_ check: LabCheck, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError) {
+    var finding = runner.evaluateCheck(check, hurryingAfter: .zero)
     if !finding.isPassed, let solution = lesson?.document.solution(of: check) {
       for command in solution.commands { _ = try runFastForwarded(command, by: runner, tell) }
       // This lab's history is not the author's, and may take longer to settle.
       for seconds: Int64 in [0, 5, 30] where !finding.isPassed {
         _ = backend.fastForwarding(after: .zero) { backend.scheduler.wait(atMost: .seconds(seconds)) }
-        finding = runner.evaluate(check, hurryingAfter: .zero)
+        finding = runner.evaluateCheck(check, hurryingAfter: .zero)
       }
       if !finding.isPassed {
-        throw refusal("The solution is not enough after what was done in this lab.\n\(finding.text)")
+        throw makeErrorWithResetHint("The solution is not enough after what was done in this lab.\n\(finding.text)")
       }
     }
     tell(finding.text)
@@ -135,5 +135,5 @@ extension LiveSession {
 
   private static let wayOut = "`swarmlab lab goto --fresh …` makes the lab anew; what was done in it is lost."
 
-  private func refusal(_ reason: String) -> LabError { .refused("\(reason)\n\(LiveSession.wayOut)".printable) }
+  private func makeErrorWithResetHint(_ reason: String) -> LabError { .refused("\(reason)\n\(LiveLabSession.wayOut)".printable) }
 }

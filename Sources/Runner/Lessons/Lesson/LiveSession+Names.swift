@@ -5,7 +5,7 @@ import LabFiles
 import SimBase
 
 /// Maps the IDs and tokens in a lesson's text to those of the running lab.
-extension LiveSession {
+extension LiveLabSession {
   /// The ID bindings derived from the most recent output of the lesson's commands.
   var bound: OutputMatcher {
     var unifier = OutputMatcher()
@@ -21,14 +21,14 @@ extension LiveSession {
 
   /// Returns the ID bindings, plus the join tokens that `text` needs. Those are fetched from the nodes, since the user
   /// may have created the swarm by hand.
-  package func unifier(for text: String) -> OutputMatcher {
+  package func makeOutputMatcher(for text: String) -> OutputMatcher {
     reloadProgress()
     var unifier = bound
-    for token in OutputMatcher.variables(in: text)
-    where token.hasPrefix("SWMTKN-") && unifier.substituted(token) == token {
-      guard let role = role(of: token) else { continue }
+    for token in OutputMatcher.generatedIDs(in: text)
+    where token.hasPrefix("SWMTKN-") && unifier.substitutingBoundIDs(token) == token {
+      guard let role = joinTokenRole(of: token) else { continue }
       for node in backend.nodeNames {
-        guard let own = get("/swarm", at: .node(node))["JoinTokens"][role].string else { continue }
+        guard let own = fetchJSON("/swarm", at: .node(node))["JoinTokens"][role].string else { continue }
         _ = unifier.matches(expected: [token], actual: [own])
         break
       }
@@ -38,7 +38,7 @@ extension LiveSession {
 
   /// Returns the role of a join token, from the first command that prints it. Returns nil if no command does: such a
   /// token is deliberately invalid.
-  private func role(of token: String) -> String? {
+  private func joinTokenRole(of token: String) -> String? {
     let source = lesson?.commands.first { $0.expected.contains { $0.includes(token) } }
     return source.map { command in
       let words = command.script.split { !$0.isLetter && $0 != "-" }

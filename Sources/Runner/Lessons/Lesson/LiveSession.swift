@@ -13,8 +13,8 @@ import SimBase
 ///
 /// `lab goto`, `lab check`, `lab play` and each dashboard page have their own session. Sessions share their state
 /// through the lab's `StoredProgress`.
-package final class LiveSession: ProgressStore {
-  let backend: LiveBackend
+package final class LiveLabSession: ProgressStore {
+  let backend: RunningLabBackend
   let prompts: PromptSessions
   private(set) var lesson: Lesson?
   /// Runs the lesson's commands and checks.
@@ -28,7 +28,7 @@ package final class LiveSession: ProgressStore {
   var warn: (String) -> Void = CurrentProcess.log
 
   package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {
-    backend = try LiveBackend(folder)
+    backend = try RunningLabBackend(folder)
     prompts = PromptSessions(on: backend, labName: folder.name)
     if backend.plan.isConfined { prompts.fileSpace = StudentLimits.fileBytes }
     // This file tells the server that lessons may have started containers, so it must exist before any command runs.
@@ -36,10 +36,10 @@ package final class LiveSession: ProgressStore {
     reloadProgress()
     try moveFilesToNodes()
     prompts.storedState = { [unowned self] in stored.prompts[$0] }
-    if let lesson { open(lesson) }
+    if let lesson { openLesson(lesson) }
   }
 
-  func open(_ lesson: Lesson) {
+  func openLesson(_ lesson: Lesson) {
     (self.lesson, runner) = (lesson, LabRunner(lesson.document, file: lesson.path, at: prompts, progress: self))
     openedAt = backend.now
     backend.firstNodeNames = lesson.document.nodes == .bare([]) ? [] : backend.plan.nodes.map(\.name)
@@ -69,7 +69,7 @@ package final class LiveSession: ProgressStore {
   /// The reason why the lab does not fit the lesson; nil if it does.
   var mismatch: String? {
     let isOthers = done.isEmpty && !stored.progress.done.isEmpty
-    return lesson?.mismatch(with: backend.plan)
+    return lesson?.describeMismatch(with: backend.plan)
       ?? (isOthers ? "Another file's commands have run in lab \(backend.plan.name)." : nil)
   }
 
@@ -82,12 +82,12 @@ package final class LiveSession: ProgressStore {
   }
 
   /// How the lab's nodes differ from those that the lesson is written for.
-  package var planMismatch: String? { lesson?.mismatch(with: backend.plan) }
+  package var planMismatch: String? { lesson?.describeMismatch(with: backend.plan) }
 
   package func observeWaits(with observer: @escaping WaitObserver) { backend.waitObserver = observer }
 
   /// Sends a GET request to a machine's engine. Returns `null` if no JSON response arrives within two seconds.
-  func get(_ path: String, at place: LabLocation) -> JSON {
+  func fetchJSON(_ path: String, at place: LabLocation) -> JSON {
     guard let exchange = try? backend.open(EngineRequest("GET", path), at: place) else { return .null }
     defer { exchange.close() }
     var body: [UInt8] = []
@@ -101,10 +101,10 @@ package final class LiveSession: ProgressStore {
 
   // MARK: Stored progress
 
-  package func record(_ item: LabItem, _ step: LabStep?) {
-    guard case .command(let command) = item, let step else { return persist(item) }
-    let binds = command.expected.contains { !OutputMatcher.variables(in: $0).isEmpty }
-    persist(command.ends(with: step.status) ? item : nil, printed: binds ? Array(step.actual.prefix(500)) : [])
+  package func recordItemRun(_ item: LabItem, _ step: LabCommandResult?) {
+    guard case .command(let command) = item, let step else { return saveProgress(item) }
+    let binds = command.expected.contains { !OutputMatcher.generatedIDs(in: $0).isEmpty }
+    saveProgress(command.acceptsExit(with: step.status) ? item : nil, printed: binds ? Array(step.actual.prefix(500)) : [])
   }
 
   /// Reloads the progress file if another session has changed it.
@@ -118,7 +118,7 @@ package final class LiveSession: ProgressStore {
   }
 
   /// Persists the state of the shells, and marks `item` as completed.
-  func persist(_ item: LabItem? = nil, printed: [String] = []) {
+  func saveProgress(_ item: LabItem? = nil, printed: [String] = []) {
     reloadProgress()
     var progress = progress
     var doneAt: Instant?
@@ -132,10 +132,10 @@ package final class LiveSession: ProgressStore {
     if case .command(let command) = item, !printed.isEmpty, let index = lesson?.commands.firstIndex(of: command) {
       progress.printed[index] = printed
     }
-    persist(progress, at: doneAt)
+    saveProgress(progress, at: doneAt)
   }
 
-  func persist(_ progress: StoredProgress.Progress, at instant: Instant? = nil) {
+  func saveProgress(_ progress: StoredProgress.Progress, at instant: Instant? = nil) {
     var next = stored
     if progress != self.progress { next.progress = progress }
     for (place, session) in prompts.sessions { next.prompts[place] = session.state }

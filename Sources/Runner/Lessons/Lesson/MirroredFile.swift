@@ -8,7 +8,7 @@ import SimBase
 /// The checksum covers the file's name, so that one student's file cannot pass for another's. Files of format 1 have
 /// neither checksum nor copy.
 package struct MirroredFile: Sendable {
-  package struct Reading: Sendable {
+  package struct VerifiedContents: Sendable {
     /// Nil if neither the file nor its copy can be read.
     package var content: JSON?
     /// The path of the file or its copy, if one of them is damaged or missing and the other is intact.
@@ -25,27 +25,27 @@ package struct MirroredFile: Sendable {
   package var exists: Bool { [path, copyPath].contains(where: Files.exists) }
 
   /// Reads the file, falling back to its copy, without changing either. Throws if a newer swarmlab wrote it.
-  package func read() throws(LabError) -> Reading {
+  package func read() throws(LabError) -> VerifiedContents {
     let original = (try? Files.read(path)) ?? []
     let copy = (try? Files.read(copyPath)) ?? []
     let unchecked = (try? JSON.parse(original)) ?? .null
-    let copyContent = verified(copy)
+    let copyContent = decodeIfChecksumMatches(copy)
     // One changed byte can look like a later format, but leaves the length as it is.
     let mayBeDamage = copyContent != nil && copy.count == original.count
     if let format = unchecked["format"].int, format > Self.format, !mayBeDamage {
       throw .refused("\(path) is of format \(format), which a later swarmlab wrote. Use that version.")
     }
-    if let content = verified(original) {
-      return Reading(content: content, damagedPath: copyContent == nil ? copyPath : nil)
+    if let content = decodeIfChecksumMatches(original) {
+      return VerifiedContents(content: content, damagedPath: copyContent == nil ? copyPath : nil)
     }
     let isFormat1 = unchecked["checksum"].isNull && unchecked["format"].int ?? 1 == 1
-    if isFormat1, unchecked.fields != nil, copyContent == nil { return Reading(content: unchecked) }
-    return Reading(content: copyContent, damagedPath: copyContent == nil ? nil : path)
+    if isFormat1, unchecked.fields != nil, copyContent == nil { return VerifiedContents(content: unchecked) }
+    return VerifiedContents(content: copyContent, damagedPath: copyContent == nil ? nil : path)
   }
 
   /// Writes the file and its copy. Unless `durable` is set, writes only the file, and does not sync it to disk.
   package func write(_ content: JSON, durable: Bool = true) throws(LabError) {
-    let bytes = encoded([JSON.Field("format", .int(Self.format))] + (content.fields ?? []))
+    let bytes = encodeWithChecksum([JSON.Field("format", .int(Self.format))] + (content.fields ?? []))
     if durable { try Files.write(bytes, to: copyPath) }
     try Files.write(bytes, to: path, synced: durable)
   }
@@ -54,15 +54,15 @@ package struct MirroredFile: Sendable {
     for file in [copyPath, path] { try Files.removeFile(file) }
   }
 
-  private func encoded(_ fields: [JSON.Field]) -> [UInt8] {
+  private func encodeWithChecksum(_ fields: [JSON.Field]) -> [UInt8] {
     let name = path.split(separator: "/").last ?? ""
     let checksum = hexText(SHA256.digest((name + JSON.object(fields).text).utf8))
     return Array((JSON.object(fields + [JSON.Field("checksum", .string(checksum))]).text + "\n").utf8)
   }
 
-  private func verified(_ bytes: [UInt8]) -> JSON? {
+  private func decodeIfChecksumMatches(_ bytes: [UInt8]) -> JSON? {
     guard let stored = try? JSON.parse(bytes), let fields = stored.fields, stored["format"].int == Self.format,
-      encoded(fields.dropLast()) == bytes
+      encodeWithChecksum(fields.dropLast()) == bytes
     else { return nil }
     return stored
   }

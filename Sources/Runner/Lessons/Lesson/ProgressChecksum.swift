@@ -10,8 +10,8 @@ package enum ProgressChecksum {
   private static let key: String = "checksum"
 
   /// Returns the file's bytes with a checksum, replacing any existing one.
-  static func added(to bytes: [UInt8]) -> [UInt8] {
-    let (head, length) = head(of: bytes)
+  static func addingChecksum(to bytes: [UInt8]) -> [UInt8] {
+    let (head, length) = parseHeader(of: bytes)
     let fields = (head.fields ?? []).filter { $0.key != key }
     let files = bytes.dropFirst(length)
     let checksum = String(FNV.hash(files, after: FNV.hash(JSON.object(fields).text)), radix: 16)
@@ -24,13 +24,13 @@ package enum ProgressChecksum {
   /// Returns whether a lab's progress file matches its checksum or, if it has none, can be parsed completely.
   package static func isIntact(in folder: LabFolder) -> Bool {
     guard let bytes = try? Files.read(folder.progressPath) else { return false }
-    let head = head(of: bytes).json
-    if !head[key].isNull { return added(to: bytes) == bytes }
+    let head = parseHeader(of: bytes).json
+    if !head[key].isNull { return addingChecksum(to: bytes) == bytes }
     return head["seats"].array?.count == StoredProgress(of: folder).prompts.count
   }
 
   /// Returns the file's JSON header and the header's length in bytes.
-  private static func head(of bytes: [UInt8]) -> (json: JSON, length: Int) {
+  private static func parseHeader(of bytes: [UInt8]) -> (json: JSON, length: Int) {
     var reader = Archive(reading: bytes)
     var text: [UInt8] = []
     reader.field(&text)

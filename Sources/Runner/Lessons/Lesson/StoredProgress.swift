@@ -70,6 +70,6 @@ struct StoredProgress: Equatable {
     var text = Array(kept.text.utf8)
     archive.field(&text)
     for var files in states.map({ $0.value.files ?? FileTree() }) { files.archive(&archive) }
-    try Files.write(ProgressChecksum.added(to: archive.exactBytes), to: folder.progressPath, synced: false)
+    try Files.write(ProgressChecksum.addingChecksum(to: archive.exactBytes), to: folder.progressPath, synced: false)
   }
 }

@@ -46,23 +46,23 @@ package struct StudentResults: Equatable, Sendable {
   /// The problems to show to both the student and the teacher.
   package var problems: [String] { notices + (isIncomplete ? [Self.lossNotice] : []) }
 
-  package static func file(of folder: LabFolder) -> MirroredFile {
+  package static func resultsFile(of folder: LabFolder) -> MirroredFile {
     MirroredFile(path: folder.absolutePath + ".results")
   }
 
   /// Writes empty results for a new student. From then on, a missing file means that results were lost.
   package static func create(for folder: LabFolder) throws(LabError) {
-    try file(of: folder).write(StudentResults().stored)
+    try resultsFile(of: folder).write(StudentResults().stored)
   }
 
   private init() {}
 
-  package init(of folder: LabFolder) { self.init((try? Self.file(of: folder).read())?.content, of: folder) }
+  package init(of folder: LabFolder) { self.init((try? Self.resultsFile(of: folder).read())?.content, of: folder) }
 
   private init(_ stored: JSON?, of folder: LabFolder) {
     guard let stored, Self.hasAllFields(stored) else {
       isIncomplete = true
-      if let lesson = Lesson(of: folder) { begin(lesson) }
+      if let lesson = Lesson(of: folder) { beginLesson(lesson) }
       return
     }
     isIncomplete = stored["incomplete"] == true
@@ -116,7 +116,7 @@ package struct StudentResults: Equatable, Sendable {
     // If the lab's folder does not exist, no dashboard page is open, and no lock is needed.
     let lock = Files.isFolder(folder.absolutePath) ? try FileLock(waitingFor: folder.absolutePath) : nil
     defer { withExtendedLifetime(lock) {} }
-    let file = file(of: folder)
+    let file = resultsFile(of: folder)
     let reading = try file.read()
     let before = StudentResults(reading.content, of: folder)
     var results = before
@@ -131,12 +131,12 @@ package struct StudentResults: Equatable, Sendable {
   }
 
   package static func remove(of folder: LabFolder) throws(LabError) {
-    try file(of: folder).remove()
+    try resultsFile(of: folder).remove()
     try Files.removeFile(damagedPath(of: folder))
   }
 
   /// Returns the path at which an unreadable results file is preserved for the teacher.
-  private static func damagedPath(of folder: LabFolder) -> String { file(of: folder).path + ".damaged" }
+  private static func damagedPath(of folder: LabFolder) -> String { resultsFile(of: folder).path + ".damaged" }
 
   /// Adds a message about a crash or data loss in the student's lab. The message stays until the lab is recreated.
   package mutating func add(notice: String) {
@@ -144,23 +144,23 @@ package struct StudentResults: Equatable, Sendable {
   }
 
   /// Records that the lab was recreated for a lesson.
-  package mutating func begin(_ lesson: Lesson) {
+  package mutating func beginLesson(_ lesson: Lesson) {
     lessonID = lesson.id
     self.lesson = lesson.name
     section = ""
     lastCommand = ""
     failingExercise = ""
     notices = []
-    for check in lesson.document.checks { change(exercise: check.name) { _ in } }
+    for check in lesson.document.checks { updateResult(exercise: check.name) { _ in } }
   }
 
-  mutating func record(_ finding: CheckResult) {
+  mutating func recordCheckResult(_ finding: CheckResult) {
     if !finding.isPassed {
       failingExercise = finding.name
     } else if failingExercise == finding.name {
       failingExercise = ""
     }
-    change(exercise: finding.name) {
+    updateResult(exercise: finding.name) {
       $0.checkCount += 1
       $0.isPassed = $0.isPassed || finding.isPassed
       $0.failure = finding.failures.map(\.message).joined(separator: " ")
@@ -168,17 +168,17 @@ package struct StudentResults: Equatable, Sendable {
   }
 
   mutating func recordSolutionUse(of name: String) {
-    change(exercise: name) { if !$0.isPassed { $0.usedSolution = true } }
+    updateResult(exercise: name) { if !$0.isPassed { $0.usedSolution = true } }
   }
 
-  private mutating func change(exercise name: String, _ change: (inout Exercise) -> Void) {
+  private mutating func updateResult(exercise name: String, _ change: (inout Exercise) -> Void) {
     let known = exercises.firstIndex { $0.lesson == lesson && $0.name == name }
     if known == nil { exercises.append(Exercise(lesson: lesson, name: name)) }
     change(&exercises[known ?? exercises.count - 1])
   }
 }
 
-extension LiveSession {
+extension LiveLabSession {
   /// The index of the student's next command, file or check.
   private var nextItem: Int {
     items.indices.dropFirst(position).first { index in
