@@ -18,7 +18,7 @@ import World
 /// | `POST /clock/rewind` with `{"by":D}`, `{"to":D}`, `{"undo":true}` or `{}` | back in time; `{}` to before the last command |
 /// | `POST /save {"at":D}` | the lab as one file (`SavedLab`), by default as it is now |
 /// | `GET /scene`, `POST /explain {"name":N}` | the rows of the feed's `scene`; why something is as it is (`Explanation`) |
-/// | `GET /specs` | the specs of the swarm's objects (`StoreSpecs`), for `diff` |
+/// | `GET /specs` | the specs of the swarm's objects (`SwarmSpecExporter`), for `diff` |
 /// | `POST /wait {"for":D}` | responds once this much virtual time has passed |
 /// | `POST /chaos {"words":[…]}`, `GET /chaos` | injects a fault (`moot` and `reason` if it has no effect); lists the active faults |
 /// | `POST /run {"words":[…],"node":N}` | runs a network command, `curl` or `ping`, on a node or beside them: `output`, `errors`, `code`; with `"follow":true` line by line |

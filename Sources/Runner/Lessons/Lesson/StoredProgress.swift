@@ -51,7 +51,7 @@ struct StoredProgress: Equatable {
     }
   }
 
-  /// Writes the progress file. `instant` must be the lab's current time: rewinds and forks use it (`ProgressHistory`).
+  /// Writes the progress file. `instant` must be the lab's current time: rewinds and forks use it (`ProgressFileHistory`).
   func write(to folder: LabFolder, at instant: Instant) throws(LabError) {
     let states = Array(prompts)
     let prompts = states.map { place, prompt -> JSON in

@@ -9,7 +9,7 @@ import SwarmStore
 /// statuses that agents report. Its only own state is the sessions: a new leader's dispatcher starts from the store,
 /// marks every node that is not down as UNKNOWN, and gives it six heartbeat periods to register again.
 ///
-/// What it writes goes out in a `DispatcherBatch`; a registration returns only after the batch that made its node
+/// What it writes goes out in a `DispatcherWriteBatch`; a registration returns only after the batch that made its node
 /// READY.
 ///
 /// Source: moby/swarmkit `manager/dispatcher/dispatcher.go`, `nodes.go`, `assignments.go`.

@@ -6,7 +6,7 @@ import SwarmStore
 ///
 /// A restart, in one transaction: the old task is desired to shut down; if the policy allows, a replacement is created
 /// from the service's current spec in the same slot (slot number, or node for global kinds), desired READY, and its
-/// start is held back (`DelayedStarts`). The delay is the old task's policy's, 5 s by default, and none at all if its
+/// start is held back (`DelayedStartQueue`). The delay is the old task's policy's, 5 s by default, and none at all if its
 /// node is drained. The start also waits for the old task to stop unless it has stopped already or its node is down.
 ///
 /// A replacement that ends while its own start is held back is not replaced at once: that would be a tight loop where

@@ -9,7 +9,7 @@ import SwarmStore
 /// if anything happened that may help, all the others that wait.
 ///
 /// **How.** Tasks of one service and spec are placed together (`PlacementPass`): nodes pass eight filters
-/// (`PlacementFilter`), are split by spread preferences (`DecisionTree`), ranked by failures and load
+/// (`PlacementFilter`), are split by spread preferences (`SpreadDecisionTree`), ranked by failures and load
 /// (`NodeCandidate`), and filled so that the least loaded come up to the others first. Nothing is ever moved
 /// afterwards.
 ///

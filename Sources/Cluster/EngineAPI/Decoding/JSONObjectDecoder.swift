@@ -16,7 +16,7 @@ enum JSONDecodingError: Error, Equatable {
 /// counts as absent.
 struct JSONObjectDecoder {
   private let json: JSON
-  /// The root struct and the field path, for error messages: `ServiceSpec.TaskTemplate`.
+  /// The root struct and the field path, for error messages: `ServiceSpec.TaskTemplateContext`.
   private let path: String
   /// The Go package of the root struct, and by default of its fields' types: `swarm`.
   private let package: String

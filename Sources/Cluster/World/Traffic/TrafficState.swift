@@ -69,7 +69,7 @@ enum TrafficEvent: BitwiseCopyable, Sendable {
   case synDue(FlowID)
   /// The caller's SYN reaches the listener.
   case arrive(FlowID)
-  /// The delivery at this index of `Traffic.deliveries` arrives.
+  /// The delivery at this index of `TrafficState.deliveries` arrives.
   case deliver(UInt32)
   /// Data that was blocked is retransmitted.
   case resend(FlowID, fromCaller: Bool)
