@@ -293,10 +293,12 @@ import Testing
     let leader = Leader()
     let version = cluster(leader).meta.version
     #expect(
-      leader.refusal(.updateCluster(version: version, settings { $0.nodeCertExpiry = .minutes(59) }, KeyRotationOptions()))?
+      leader.refusal(
+        .updateCluster(version: version, settings { $0.nodeCertExpiry = .minutes(59) }, KeyRotationOptions()))?
         .message == rpc("InvalidArgument", "minimum certificate expiry time is: 1h0m0s"))
     #expect(
-      leader.refusal(.updateCluster(version: version, settings { $0.heartbeatPeriod = .seconds(-1) }, KeyRotationOptions()))?
+      leader.refusal(
+        .updateCluster(version: version, settings { $0.heartbeatPeriod = .seconds(-1) }, KeyRotationOptions()))?
         .message == rpc("InvalidArgument", "heartbeat time period cannot be a negative duration"))
     #expect(
       leader.refusal(.updateCluster(version: 1, settings(), KeyRotationOptions()))?.message
@@ -405,7 +407,8 @@ import Testing
     leader.api.submit(ControlCallID(1), creation("a"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
     leader.api.submit(ControlCallID(2), creation("b"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
     leader.api.submit(
-      ControlCallID(3), .getService("a", insertDefaults: false), raft: RaftMembershipView(), in: store, rng: &leader.rng)
+      ControlCallID(3), .getService("a", insertDefaults: false), raft: RaftMembershipView(), in: store, rng: &leader.rng
+    )
     #expect(leader.api.takeAnswers().map(\.id) == [ControlCallID(3)])
     var tx = Transaction(store, version: 1, at: .zero)
     leader.api.writeChanges(&tx, rng: &leader.rng)

@@ -10,8 +10,9 @@ struct GossipTests {
   private let hosts = (0..<4).map { HostID($0) }
 
   /// Returns the milliseconds from the fault until `observer` drops `owner`, or nil if that takes over a minute.
-  private func forgets(_ observer: Int, _ owner: Int, seed: UInt64, _ reach: (HostID, HostID) -> GossipModel.GossipReachability) -> Int64?
-  {
+  private func forgets(
+    _ observer: Int, _ owner: Int, seed: UInt64, _ reach: (HostID, HostID) -> GossipModel.GossipReachability
+  ) -> Int64? {
     var gossip = GossipModel(rng: SeededRNG(seed: seed, label: "gossip"))
     gossip.updateConnectivity(hosts, at: .zero, reach: reach)
     return (0..<600).map { Int64($0) * 100 }.first { time in
@@ -21,14 +22,18 @@ struct GossipTests {
 
   @Test("the other nodes all drop an unresponsive node at once, after five to eight seconds", arguments: UInt64(1)...20)
   func silentNode(seed: UInt64) throws {
-    func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability { a == HostID(3) || b == HostID(3) ? .none : .whole }
+    func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability {
+      a == HostID(3) || b == HostID(3) ? .none : .whole
+    }
     let times = try (0..<3).map { try #require(forgets($0, 3, seed: seed, reach)) }
     #expect((5_000...7_600).contains(times[0]) && Set(times).count == 1)
     #expect(forgets(0, 1, seed: seed, reach) == nil)
   }
 
   @Test("an isolated node keeps resolving the other nodes' tasks for half a minute") func isolated() throws {
-    func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability { a == HostID(3) || b == HostID(3) ? .none : .whole }
+    func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability {
+      a == HostID(3) || b == HostID(3) ? .none : .whole
+    }
     let times = try (0..<3).map { try #require(forgets(3, $0, seed: 1, reach)) }
     #expect((25_500...26_500).contains(times[0]) && (28_400...29_400).contains(times[1]))
     #expect((34_900...35_900).contains(times[2]))
@@ -52,7 +57,9 @@ struct GossipTests {
   @Test("after a partition heals, a dropped node is known again within a second, and any other immediately")
   func repair() {
     var gossip = GossipModel(rng: SeededRNG(seed: 1, label: "gossip"))
-    func cut(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability { a == HostID(3) || b == HostID(3) ? .none : .whole }
+    func cut(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability {
+      a == HostID(3) || b == HostID(3) ? .none : .whole
+    }
     gossip.updateConnectivity(hosts, at: .zero, reach: cut)
     gossip.updateConnectivity(hosts, at: .zero + .seconds(20)) { _, _ in .whole }
     #expect(!gossip.considersAlive(HostID(0), HostID(3), at: .zero + .seconds(20)))

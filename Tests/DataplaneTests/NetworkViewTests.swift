@@ -37,7 +37,9 @@ struct NetworkViewTests {
       view.addresses(of: "WEB") == [IPv4Address(10, 0, 1, 2)] && view.addresses(of: "www") == view.addresses(of: "web"))
     #expect(Set(view.addresses(of: "tasks.web") ?? []) == Set((3...5).map { IPv4Address(10, 0, 1, $0) }))
     #expect(view.addresses(of: "web.2.x") == [IPv4Address(10, 0, 1, 4)] && view.addresses(of: "web.9.x") == nil)
-    #expect(view.reverseDNSName(of: IPv4Address(10, 0, 1, 5)) == "web.3.x" && view.reverseDNSName(of: IPv4Address(10, 0, 1, 2)) == nil)
+    #expect(
+      view.reverseDNSName(of: IPv4Address(10, 0, 1, 5)) == "web.3.x"
+        && view.reverseDNSName(of: IPv4Address(10, 0, 1, 2)) == nil)
     let plain = self.view(table(hasAddress: false))
     #expect(plain.addresses(of: "web")?.count == 3)
   }

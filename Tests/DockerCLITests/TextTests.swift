@@ -44,7 +44,9 @@ struct TextTests {
       ("2GiB", "2147483648"), ("x", "invalid size: 'x'"), ("5x", "invalid suffix: 'x'"), ("", "invalid size: ''"),
     ])
   func readSizes(text: String, result: String) {
-    do throws(FlagError) { #expect(String(try parseByteSize(text)) == result) } catch { #expect(error.reason == result) }
+    do throws(FlagError) { #expect(String(try parseByteSize(text)) == result) } catch {
+      #expect(error.reason == result)
+    }
   }
 
   @Test("numbers that would overflow are rejected")

@@ -94,7 +94,9 @@ import Testing
   @Test("the detach keys detach from a terminal without stopping the container") func detach() throws {
     var bench = try box(["Image": "busybox", "Cmd": ["sh"], "Tty": true, "OpenStdin": true])
     let stream = bench.open("POST", "/containers/c1/attach?stream=1&stdin=1&stdout=1", upgrades: true)
-    #expect(bench.lab.waitForResponseHead(of: stream, by: bench.lab.now)?.header("Content-Type")?.hasSuffix("raw-stream") == true)
+    #expect(
+      bench.lab.waitForResponseHead(of: stream, by: bench.lab.now)?.header("Content-Type")?.hasSuffix("raw-stream")
+        == true)
     bench.lab.write(Array("echo $((6*7))\n".utf8), to: stream)
     #expect(String(decoding: bench.read(stream, for: .seconds(1)), as: UTF8.self).contains("42\r\n"))
     bench.lab.write([16, 17], to: stream)

@@ -98,7 +98,8 @@ import Workloads
     asked.address = IPv4Address(172, 31, 0, 5)
     try rig.engine.disconnectContainer("free", from: "tight", at: rig.now, into: &rig.out)
     #expect(
-      refusal { try rig.engine.connectContainer("free", to: "tight", settings: asked, at: rig.now, into: &rig.out) }?.message
+      refusal { try rig.engine.connectContainer("free", to: "tight", settings: asked, at: rig.now, into: &rig.out) }?
+        .message
         == "invalid endpoint settings:\nno configured subnet or ip-range contain the IP address 172.31.0.5")
   }
 

@@ -78,7 +78,8 @@ import Workloads
     let id = try rig.start("alpine", ["nc", "-l", "-p", "9000"])
     #expect(ask(&rig, id, port: 9_000, "hello\n") == "")
     #expect(rig.lines(id) == ["hello"])
-    let program = try #require(rig.engine.listeningProgram(of: id, on: ContainerPort(9_000), at: rig.now, into: &rig.out))
+    let program = try #require(
+      rig.engine.listeningProgram(of: id, on: ContainerPort(9_000), at: rig.now, into: &rig.out))
     rig.engine.handleNetworkEvent(.finished(.accepted(1)), for: program, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.state(id)?.exitCode == 0)

@@ -6,7 +6,9 @@ import Testing
 @Suite struct DateRewritingTests {
   let epoch = Epoch(zero: Timestamp(unixNanoseconds: 1_800_000_000_500_000_000))
 
-  func rewritten(_ target: String) -> String { RequestDateRewriter.rewrite(EngineRequest("GET", target), with: epoch).target }
+  func rewritten(_ target: String) -> String {
+    RequestDateRewriter.rewrite(EngineRequest("GET", target), with: epoch).target
+  }
 
   @Test(
     "dates in a query are rewritten as seconds since the simulation's epoch",

@@ -70,7 +70,8 @@ import Testing
   }
 
   @Test("docker:dind certificates are at the paths that its entrypoint script would use") func files() {
-    let files = DockerAuthorityTests.authority.certificateFiles(names: ["3f2a"], addresses: [IPv4Address(172, 18, 0, 2)])
+    let files = DockerAuthorityTests.authority.certificateFiles(
+      names: ["3f2a"], addresses: [IPv4Address(172, 18, 0, 2)])
     #expect(
       files.map(\.path) == ["ca/key.pem", "ca/cert.pem"]
         + ["server", "client"].flatMap { role in

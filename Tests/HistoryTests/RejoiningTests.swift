@@ -65,7 +65,8 @@ import Testing
     var lab = try Simulation.makeSwarm(managers: 2, workers: 0, seed: 5)
     let leader = try #require(lab.leader)
     let other = try #require(lab.world.hosts.first { $0 != leader })
-    let found = try lab.sendJSONRequest("GET", "/nodes/\(lab.world[leader].nodeID?.description ?? "")", nil, at: other).json
+    let found = try lab.sendJSONRequest("GET", "/nodes/\(lab.world[leader].nodeID?.description ?? "")", nil, at: other)
+      .json
     let version = found["Version"]["Index"].int ?? 0
     let spec: JSON = ["Role": "worker", "Availability": "active"]
     _ = try lab.sendJSONRequest(

@@ -26,7 +26,8 @@ import World
   func healthy() throws {
     var lab = try Simulation.makeSwarm(managers: 3, workers: 2, seed: 3, checker: InvariantChecker())
     #expect(try Self.create("web", replicas: 4, in: &lab).status == 201)
-    #expect(ConvergenceChecker.unmetConditions(in: lab.world).contains { $0.hasPrefix("service web runs 0 of 4 replicas") })
+    #expect(
+      ConvergenceChecker.unmetConditions(in: lab.world).contains { $0.hasPrefix("service web runs 0 of 4 replicas") })
     #expect(lab.advance(upTo: .seconds(30)) { ConvergenceChecker.unmetConditions(in: $0).isEmpty })
     lab.advance(by: .seconds(5))
     let checker = try #require(lab.checker)

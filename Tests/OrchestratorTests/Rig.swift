@@ -60,7 +60,9 @@ struct Rig {
         proposal = nil
         commit(changes, by: author)
       }
-      if let deadline = platform.nextDeadline, deadline <= now { platform.handleDeadline(in: store, at: now, rng: &rng) }
+      if let deadline = platform.nextDeadline, deadline <= now {
+        platform.handleDeadline(in: store, at: now, rng: &rng)
+      }
       for index in leaders.indices {
         if let deadline = leaders[index].nextDeadline, deadline <= now {
           leaders[index].handleDeadline(in: store, at: now, rng: &rng)

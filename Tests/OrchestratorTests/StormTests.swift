@@ -97,7 +97,8 @@ struct StormTests {
   private func addService(_ rig: inout Rig, _ rng: inout SeededRNG) -> ServiceID {
     let mode =
       rng.pick([
-        ServiceMode.replicated(replicas: rng.nextBelow(7)), .global, .replicatedJob(maxConcurrent: 2, totalCompletions: 4),
+        ServiceMode.replicated(replicas: rng.nextBelow(7)), .global,
+        .replicatedJob(maxConcurrent: 2, totalCompletions: 4),
         .globalJob,
       ]) ?? .global
     let condition = rng.pick([RestartCondition.any, .onFailure, .none]) ?? .any

@@ -61,7 +61,8 @@ struct PersonaFileTests {
     let api = SimulatedProgram(
       prologue: ready, rounds: [.print("tick {n}"), .pause(.seconds(1))], onStop: .exits(3, after: .milliseconds(20)))
     #expect(try persona.resolveCommand(["/start.sh", "api", "--fast"]) == .program(Shared(api)))
-    #expect(try persona.resolveCommand(["probe"]) == .program(Shared(SimulatedProgram(ending: .exit(0), onStop: .none))))
+    #expect(
+      try persona.resolveCommand(["probe"]) == .program(Shared(SimulatedProgram(ending: .exit(0), onStop: .none))))
     #expect(persona.services == [PersonaService(8080, page("hello from {hostname}")), PersonaService(9, .opaque)])
     #expect(entry.atHand.isEmpty)
   }
@@ -82,7 +83,8 @@ struct PersonaFileTests {
     let plain = try entry("image: a\ntools: busybox\ncommand: echo hello\n").persona
     #expect(try plain.resolveCommand(["/bin/sh", "-c", "echo hello"]) == .command(["/bin/sh", "-c", "echo hello"]))
     let told = try entry("image: a\ntools: busybox\ncommand: echo hello\ndoes: {exit: 4}\n").persona
-    #expect(try told.resolveCommand(["/bin/sh", "-c", "echo hello"]) == .program(Shared(SimulatedProgram(ending: .exit(4)))))
+    #expect(
+      try told.resolveCommand(["/bin/sh", "-c", "echo hello"]) == .program(Shared(SimulatedProgram(ending: .exit(4)))))
     #expect(try told.resolveCommand(["/bin/sh", "-c", "echo"]) == .command(["/bin/sh", "-c", "echo"]))
   }
 

@@ -20,7 +20,9 @@ struct ServiceFileTests {
   }
 
   private func failure(_ text: String) -> String? {
-    do { _ = try PersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries() } catch { return error.description }
+    do { _ = try PersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries() } catch {
+      return error.description
+    }
     return nil
   }
 
@@ -68,7 +70,9 @@ struct ServiceFileTests {
     let log = AccessLogFormat("{method} {path} {status}")
     #expect(
       site
-        == WebSite(.apache, routes: routes, folder: StaticFileDirectory("/srv/www"), log: log, crash: .init(after: 100, code: 3)))
+        == WebSite(
+          .apache, routes: routes, folder: StaticFileDirectory("/srv/www"), log: log, crash: .init(after: 100, code: 3))
+    )
     #expect(try self.site("like: nginx\nfolder: /a").log == .nginx)
     #expect(try self.site("like: nginx\nfolder: /a\nlog: none").log == nil)
   }

@@ -7,12 +7,14 @@ import Testing
 
 @Suite struct BindPolicyTests {
   private func policy(sharing shared: [String], host: String = "unix:///srv/engine/api") -> BindMountPolicy {
-    BindMountPolicy(RealContainerSettings(host: host, choice: .all, shared: shared, owner: ""), labSockets: ["/srv/labs"])
+    BindMountPolicy(
+      RealContainerSettings(host: host, choice: .all, shared: shared, owner: ""), labSockets: ["/srv/labs"])
   }
 
   @Test("a shared folder allows bind mounts of paths below it, but not of its siblings") func shared() {
     let paths = ["/srv/app", "/srv/app/x", "/srv/apple", "/srv", "/srv/app/../x"]
-    #expect(paths.filter { policy(sharing: ["/srv/app/"]).refusalReason(toBind: $0) == nil } == ["/srv/app", "/srv/app/x"])
+    #expect(
+      paths.filter { policy(sharing: ["/srv/app/"]).refusalReason(toBind: $0) == nil } == ["/srv/app", "/srv/app/x"])
   }
 
   @Test(

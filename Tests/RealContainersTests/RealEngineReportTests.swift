@@ -18,7 +18,8 @@ import Workloads
     engine.config.real = .all
     let image = Image(real: ImageID(hashOf: "app"), digest: "d", config: ImageConfig(), size: 1, created: .zero)
     engine.handleRealReport(.image(image, name: "app"), at: .zero, into: &out)
-    let id = try engine.createContainer(ContainerSpec(image: "app", command: ["serve"], name: "one"), at: .zero, into: &out)
+    let id = try engine.createContainer(
+      ContainerSpec(image: "app", command: ["serve"], name: "one"), at: .zero, into: &out)
     try engine.startContainer("one", at: .zero, into: &out)
     run = try #require(engine.realMainProcessID(of: id))
   }

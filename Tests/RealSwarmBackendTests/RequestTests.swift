@@ -30,7 +30,8 @@ import Testing
 
   @Test("addresses are replaced whole and in one pass, and host names only where they refer to a node")
   func translation() throws {
-    let map = HostNameTranslator(hostnames: ["manager": "ip-7"], addresses: ["10.0.0.1": "10.0.0.2", "10.0.0.2": "10.0.0.1"])
+    let map = HostNameTranslator(
+      hostnames: ["manager": "ip-7"], addresses: ["10.0.0.1": "10.0.0.2", "10.0.0.2": "10.0.0.1"])
     let node: JSON = [
       "Spec": ["Role": "manager", "Constraints": ["node.hostname == manager", "node.role==manager"]],
       "Description": ["Hostname": "manager", "Engine": [:]], "Peers": "10.0.0.1:2377 10.0.0.2 10.0.0.11",

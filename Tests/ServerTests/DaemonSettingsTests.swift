@@ -14,7 +14,8 @@ import Testing
   @Test("paths begin at the root, ports stay on the loopback interface, and defaults are rootless Docker's")
   func places() throws {
     let given = try settings("-Hunix://a.sock -H=tcp://0.0.0.0 --host 127.0.0.2:9 --data-root=a/ --init=false -D")
-    #expect(try given.listenAddresses() == [.unix("/job/a.sock"), .tcp("127.0.0.1", port: 2375), .tcp("127.0.0.2", port: 9)])
+    #expect(
+      try given.listenAddresses() == [.unix("/job/a.sock"), .tcp("127.0.0.1", port: 2375), .tcp("127.0.0.2", port: 9)])
     #expect(given.dataRoot == "/job/a" && given.isEnabled("debug") && !given.isEnabled("init"))
     #expect(try settings("").listenAddresses() == [.unix("/run/ci/docker.sock")])
     #expect(try settings("").dataRoot == "/home/ci/.local/share/docker")

@@ -15,7 +15,9 @@ import Testing
   @Test("a node answers on its unix socket and on port 2375 of its loopback address")
   func twoEndpoints() throws {
     let lab = try TestLab(nodes: 2)
-    for host in ["unix://" + lab.folder.sockets.nodeSocketPath("node2"), "tcp://" + lab.plan.loopbackAddress(of: 1) + ":2375"] {
+    for host in [
+      "unix://" + lab.folder.sockets.nodeSocketPath("node2"), "tcp://" + lab.plan.loopbackAddress(of: 1) + ":2375",
+    ] {
       let answer = try BlockingClient(host: host).send(EngineRequest("GET", "/_ping"))
       #expect(answer.status == 200 && answer.text == "OK")
       #expect(answer.header("Api-Version") == "1.51")

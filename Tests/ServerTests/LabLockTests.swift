@@ -77,7 +77,9 @@ import Testing
   /// Takes the folder of the lab's sockets and leaves sockets there, as a killed server does.
   func die(_ folder: LabFolder) throws -> LabSockets {
     let (sockets, _) = try folder.createSocketFolder(folder.readPlan()) { _ in }
-    for path in [sockets.control, sockets.nodeSocketPath("n0"), sockets.nodeSocketPath("n1")] { _ = try TestSocket(listeningAt: path) }
+    for path in [sockets.control, sockets.nodeSocketPath("n0"), sockets.nodeSocketPath("n1")] {
+      _ = try TestSocket(listeningAt: path)
+    }
     return sockets
   }
 

@@ -35,7 +35,8 @@ import Testing
   func untouched() {
     let files = BindMountUploader { Issue.record("said \($0)") }
     #expect(
-      files.uploadRequests(before: creation("/:/host", "/etc:/e", "/var/run/docker.sock:/s"), binds: { ["/proc"] }) == [])
+      files.uploadRequests(before: creation("/:/host", "/etc:/e", "/var/run/docker.sock:/s"), binds: { ["/proc"] })
+        == [])
     #expect(files.uploadRequests(before: EngineRequest("GET", "/v1.51/containers/json"), binds: { ["/tmp"] }) == [])
   }
 

@@ -32,7 +32,9 @@ import Testing
 
   @Test(
     "strict base64 decoding skips line breaks", arguments: [("Zm9v\nYg=\r\n=\n", "foob"), ("Zm9v", "foo"), ("", "")])
-  func strictReading(text: String, plain: String) throws { #expect(try Base64.decodeStrictly(text) == Array(plain.utf8)) }
+  func strictReading(text: String, plain: String) throws {
+    #expect(try Base64.decodeStrictly(text) == Array(plain.utf8))
+  }
 
   @Test("both the standard and the URL-safe base64 alphabets are decoded") func alphabets() {
     #expect(Base64.decode("-_8=") == Base64.decode("+/8="))

@@ -176,7 +176,8 @@ import Testing
   @Test func `a client that leaves takes its call along`() {
     var town = ServerNetworkRig()
     town.add(
-      "web", 80, .site(WebSite(.go, routes: [WebRoute("GET", "/", "{x}", calls: [.httpCall("x", "GET", "http://deaf/")])])))
+      "web", 80,
+      .site(WebSite(.go, routes: [WebRoute("GET", "/", "{x}", calls: [.httpCall("x", "GET", "http://deaf/")])])))
     town.add("deaf", 80, .opaque)
     let connection = town.connect("web")
     town.say("GET / HTTP/1.1\r\n\r\n", on: connection)

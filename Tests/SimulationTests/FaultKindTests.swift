@@ -43,7 +43,8 @@ import World
 
   private func pull(_ image: String, at host: HostID, _ lab: inout Simulation) throws -> String {
     String(
-      decoding: try lab.send(Simulation.makeRequest("POST", "/images/create?fromImage=\(image)&tag=latest"), to: host).body,
+      decoding: try lab.send(Simulation.makeRequest("POST", "/images/create?fromImage=\(image)&tag=latest"), to: host)
+        .body,
       as: UTF8.self)
   }
 
@@ -100,7 +101,8 @@ import World
     try chaos("reject-port manager1 8080", &lab)
     let join: JSON = ["ListenAddr": "0.0.0.0:2377", "RemoteAddrs": ["192.168.99.100:2377"], "JoinToken": token]
     #expect(
-      try lab.sendJSONRequest("POST", "/swarm/join", join, at: HostID(2)).json["message"].string?.includes("no route to host")
+      try lab.sendJSONRequest("POST", "/swarm/join", join, at: HostID(2)).json["message"].string?.includes(
+        "no route to host")
         == true)
     #expect(lab.world[HostID(2)].localState == .inactive && curl(&lab) == 7)
   }
@@ -132,7 +134,8 @@ import World
     try chaos("fill-disk manager1", &lab)
     let data = JSON.string(Base64.encode([UInt8](repeating: 65, count: 450_000)))
     let stored = try (1...200).prefix {
-      try lab.sendJSONRequest("POST", "/configs/create", ["Name": .string("c\($0)"), "Data": data], at: manager).status < 300
+      try lab.sendJSONRequest("POST", "/configs/create", ["Name": .string("c\($0)"), "Data": data], at: manager).status
+        < 300
     }
     #expect((135...145).contains(stored.count) && !lab.world[manager].isManager)
     try chaos("heal all", &lab)
@@ -148,12 +151,14 @@ import World
     try chaos("skew workers -2h", &lab)
     try chaos("kill worker1 --for 1s", &lab, then: 5)
     #expect(
-      try lab.sendJSONRequest("GET", "/info", at: worker).json["Swarm"]["Error"].string?.includes("not valid before") == true)
+      try lab.sendJSONRequest("GET", "/info", at: worker).json["Swarm"]["Error"].string?.includes("not valid before")
+        == true)
     let token = try lab.sendJSONRequest("GET", "/swarm", at: manager).json["JoinTokens"]["Worker"]
     _ = try lab.sendJSONRequest("POST", "/swarm/leave", at: HostID(2))
     let join: JSON = ["ListenAddr": "0.0.0.0:2377", "RemoteAddrs": ["192.168.99.100:2377"], "JoinToken": token]
     #expect(
-      try lab.sendJSONRequest("POST", "/swarm/join", join, at: HostID(2)).json["message"].string?.includes("validating Root CA")
+      try lab.sendJSONRequest("POST", "/swarm/join", join, at: HostID(2)).json["message"].string?.includes(
+        "validating Root CA")
         == true)
   }
 

@@ -32,7 +32,8 @@ struct Ban: Sendable, CustomStringConvertible {
       instead: "SimBase's text helpers, or add one there"),
     Ban("Date(", pattern: #"\bDate\("#, instead: "an Instant; the server writes dates"),
     Ban("UUID(", pattern: #"\bUUID\("#, instead: "ID(drawnFrom: &rng)"),
-    Ban("SystemRandomNumberGenerator", pattern: #"\bSystemRandomNumberGenerator\b"#, instead: "a SeededRNG passed inout"),
+    Ban(
+      "SystemRandomNumberGenerator", pattern: #"\bSystemRandomNumberGenerator\b"#, instead: "a SeededRNG passed inout"),
     Ban(".random(", pattern: #"\.random\("#, instead: "rng.int(in:), rng.below(_:)"),
     Ban(".randomElement", pattern: #"\.randomElement\b"#, instead: "rng.pick(_:)"),
     Ban(".shuffle", pattern: #"\.shuffled?\(\)|\.shuffled\("#, instead: "rng.shuffle(&_)"),

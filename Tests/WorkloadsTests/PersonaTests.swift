@@ -103,7 +103,8 @@ import Workloads
 
   @Test("only a container's first process ignores a signal that it does not handle") func deafness() throws {
     for launch in [
-      ResolvedCommand.program(Shared(SimulatedProgram(onStop: .none))), .command(["sh", "-c", "while sleep 1; do :; done"]),
+      ResolvedCommand.program(Shared(SimulatedProgram(onStop: .none))),
+      .command(["sh", "-c", "while sleep 1; do :; done"]),
     ] {
       var first = try process(launch)
       var other = try process(launch, isInit: false)
@@ -254,7 +255,8 @@ import Workloads
       ("npx -y http-server -p 83", 83, "/srv"),
     ])
   func commandServers(command: String, port: UInt16, folder: String) throws {
-    let server = try #require(RecognizedServerCommand.recognize(command.split(separator: " ").map(String.init), in: "/srv"))
+    let server = try #require(
+      RecognizedServerCommand.recognize(command.split(separator: " ").map(String.init), in: "/srv"))
     #expect(server.service.port == ContainerPort(port))
     guard case .site(let site) = server.service.server else { throw LaunchError.notOnPath("") }
     #expect(site.folder?.path == folder)

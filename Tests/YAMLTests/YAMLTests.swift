@@ -117,7 +117,9 @@ struct YAMLTests {
 
   @Test("an explicit tag sets a scalar's type")
   func tags() throws {
-    func scalar(_ text: String) throws -> YAMLScalar? { try YAMLStream.firstDocument(in: Array(text.utf8))?.resolvedScalar() }
+    func scalar(_ text: String) throws -> YAMLScalar? {
+      try YAMLStream.firstDocument(in: Array(text.utf8))?.resolvedScalar()
+    }
     #expect(try scalar("!!str 12") == .text("12"))
     #expect(try scalar("!!float 3") == .double(3))
     #expect(try scalar("!!int '3'") == .int(3))

@@ -67,7 +67,9 @@ enum BenchmarkTable {
 
   private static func measureTableRow(of row: Benchmark, hasInstructions: Bool) throws -> String {
     let own = "'\(CommandLine.arguments[0])' \(row.key)"
-    guard let words = try ShellCommandRunner.firstOutputLine(of: own)?.split(separator: " ", maxSplits: 1), words.count == 2 else {
+    guard let words = try ShellCommandRunner.firstOutputLine(of: own)?.split(separator: " ", maxSplits: 1),
+      words.count == 2
+    else {
       throw BenchError(description: "the row '\(row.key)' could not be measured")
     }
     let count: Double? =

@@ -7,14 +7,17 @@ extension Benchmarks {
     return [4, 200].flatMap { nodes in
       cases.flatMap { word, whose in
         [
-          makeDashboardBenchmark("\(nodes) \(word) time", "a minute of class, \(nodes) nodes: processor time of \(whose)", .seconds),
+          makeDashboardBenchmark(
+            "\(nodes) \(word) time", "a minute of class, \(nodes) nodes: processor time of \(whose)", .seconds),
           makeDashboardBenchmark("\(nodes) \(word) memory", "its memory (PSS) after that", .bytes),
         ]
       }
     }
   }
 
-  private static func makeDashboardBenchmark(_ words: String, _ what: String, _ unit: BenchmarkTable.MeasurementUnit) -> BenchmarkTable.Benchmark {
+  private static func makeDashboardBenchmark(_ words: String, _ what: String, _ unit: BenchmarkTable.MeasurementUnit)
+    -> BenchmarkTable.Benchmark
+  {
     .init(
       key: "page-" + words.replacing(" ", with: "-"), what: what,
       unit: unit

@@ -10,7 +10,8 @@ extension Benchmarks {
   static var traffic: [BenchmarkTable.Benchmark] {
     [
       makePublishedPortBenchmark("lab rate", "a published nginx of 4 replicas under `wrk -t1 -c50 -d10s`"),
-      makePublishedPortBenchmark("real rate", "a real nginx behind haproxy as a TCP proxy, a thread each, under the same"),
+      makePublishedPortBenchmark(
+        "real rate", "a real nginx behind haproxy as a TCP proxy, a thread each, under the same"),
       makePublishedPortBenchmark("lab memory", "memory (PSS) of the whole lab after that, its logs included"),
       makePublishedPortBenchmark("real memory", "memory (PSS) of the real nginx and haproxy after that"),
       makeContainerStartBenchmark("lab", "`docker run -d` of a real container through a lab, its plug included"),

@@ -28,11 +28,14 @@ enum Benchmarks {
       }
     }
     func ready(_ managers: Int, _ workers: Int) throws -> Double {
-      try BenchmarkClock.time { _ = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil) }.wall
+      try BenchmarkClock.time {
+        _ = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil)
+      }.wall
     }
     func command(_ key: String, _ what: String, _ words: String, per: Double = 1) -> BenchmarkTable.Benchmark {
       BenchmarkTable.Benchmark(key: key, what: what, unit: .seconds, counting: .command(words, per: per)) {
-        try BenchmarkClock.time { try readMeasurement(printedBy: "\(swarmlab) \(words) >/dev/null && echo 0") }.wall / per
+        try BenchmarkClock.time { try readMeasurement(printedBy: "\(swarmlab) \(words) >/dev/null && echo 0") }.wall
+          / per
       }
     }
     let failing =
@@ -51,11 +54,15 @@ enum Benchmarks {
       timed("replicas", "200 replicas until Running, 1 + 3 nodes") { try replicas },
       timed("scheduler", "the scheduler alone, 1,000 nodes and 10,000 tasks: decide and commit") { try scheduler },
       timed("idle", "an hour of an idle 4-node swarm") { try measureIdleSwarm(.hours(1), managers: 1, workers: 3) },
-      timed("idle1000", "a minute of 1,000 idle nodes") { try measureIdleSwarm(.minutes(1), managers: 3, workers: 997) },
+      timed("idle1000", "a minute of 1,000 idle nodes") {
+        try measureIdleSwarm(.minutes(1), managers: 3, workers: 997)
+      },
       timed("failover", "leader failover, 3 managers") { try failover },
       timed("tasks200", "GET /tasks, 200 tasks") { try measureTaskListing(200) },
       timed("create", "POST /services/create, 1 + 3 nodes") { try creation },
-      timed("mesh4", "a request to nginx through the routing mesh, 4 nodes", per: 2_000) { try measureMeshRequests(workers: 3) },
+      timed("mesh4", "a request to nginx through the routing mesh, 4 nodes", per: 2_000) {
+        try measureMeshRequests(workers: 3)
+      },
       timed("mesh100", "the same, 100 nodes with a task each", per: 2_000) { try measureMeshRequests(workers: 99) },
       timed("storm6", "a storm over 3 + 3 nodes, all invariants on", per: 3) { try storms },
       timed("checkpoint", "writing down a change, 1 + 3 nodes with 100 tasks") { try checkpoint },
@@ -195,7 +202,8 @@ enum Benchmarks {
       return try median(
         (0..<50).map { number in
           try BenchmarkClock.time {
-            _ = try lab.sendJSONRequest("POST", "/services/create", makeServiceSpec("web\(number)", replicas: 1), at: HostID(0))
+            _ = try lab.sendJSONRequest(
+              "POST", "/services/create", makeServiceSpec("web\(number)", replicas: 1), at: HostID(0))
           }.wall
         })
     }
@@ -238,7 +246,8 @@ enum Benchmarks {
       _ = lab.encodeDiskChanges(since: &persisted)
       return try median(
         (0..<50).map { number in
-          _ = try lab.sendJSONRequest("POST", "/services/create", makeServiceSpec("more\(number)", replicas: 1), at: HostID(0))
+          _ = try lab.sendJSONRequest(
+            "POST", "/services/create", makeServiceSpec("more\(number)", replicas: 1), at: HostID(0))
           return try BenchmarkClock.time { _ = lab.encodeDiskChanges(since: &persisted) }.wall
         })
     }

@@ -36,7 +36,8 @@ extension ClassGateway {
         throw ClassRequestError(429, "this lab is open in too many pages")
       }
       let headers = isPage ? request.headers.filter { Self.socketHeaders.contains($0.name.lowercased()) } : []
-      relayToLab(EngineRequest(request.method, "/" + path, headers: headers, body: request.body), isPage, to: lab, client)
+      relayToLab(
+        EngineRequest(request.method, "/" + path, headers: headers, body: request.body), isPage, to: lab, client)
     default: throw .notFound
     }
   }

@@ -9,7 +9,9 @@ import SimBase
 
 /// The teacher's routes; `docs/reference/class.md` lists them.
 extension ClassGateway {
-  func handleTeacherRequest(_ request: EngineRequest, _ path: Substring, _ client: HTTPConnection) throws(ClassRequestError) {
+  func handleTeacherRequest(_ request: EngineRequest, _ path: Substring, _ client: HTTPConnection)
+    throws(ClassRequestError)
+  {
     switch (request.method, path) {
     case ("GET", "roster"): withReport(for: client) { [self] in client.answer(json: rosterJSON($0)) }
     case ("GET", "results.csv"):

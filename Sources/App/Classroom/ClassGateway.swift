@@ -44,7 +44,8 @@ final class ClassGateway: HTTPService {
     }
     let isKeyless = isDocument && key == "dashboard" && rest == nil
     switch (area, lab) {
-    case ("join", _) where rest == nil && key.lowercased().matchesSecretKey(classroom.record.joinKey): try handleJoinRequest(request, client)
+    case ("join", _) where rest == nil && key.lowercased().matchesSecretKey(classroom.record.joinKey):
+      try handleJoinRequest(request, client)
     case ("join", _) where isDocument && key.lowercased().matchesSecretKey(classroom.record.joinKey):
       client.redirect(to: "../" + key)
     case ("site", let lab?): try proxyToPublishedPort(request, rest ?? "", of: lab, client)
@@ -110,7 +111,9 @@ final class ClassGateway: HTTPService {
 
   func clientClosedWriting(_ client: HTTPConnection) { clientDisconnected(client) }
   func clientDisconnected(_ client: HTTPConnection) { activeRelay(of: client)?.call.cancel() }
-  func backpressureChanged(_ client: HTTPConnection, _ isBehind: Bool) { activeRelay(of: client)?.call.setReading(!isBehind) }
+  func backpressureChanged(_ client: HTTPConnection, _ isBehind: Bool) {
+    activeRelay(of: client)?.call.setReading(!isBehind)
+  }
   var unreadLimit: Int { 4 << 20 }
   var log: (String) -> Void { CurrentProcess.log }
   var date: Timestamp { WallClock.system.date() }

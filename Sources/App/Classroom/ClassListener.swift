@@ -46,7 +46,9 @@ final class ClassListener {
       }
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
       .childChannelOption(.socketOption(.so_keepalive), value: 1)
-      .childChannelInitializer { channel in channel.eventLoop.makeCompletedFuture { try own.value.acceptConnection(channel) } }
+      .childChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture { try own.value.acceptConnection(channel) }
+      }
     return bootstrap.bind(host: address.host, port: address.port == 0 ? ListenAddress.defaultPort : address.port)
       .assumeIsolated()
       .flatMapError { [loop = classroom.loop] error in

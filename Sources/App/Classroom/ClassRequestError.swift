@@ -14,5 +14,7 @@ struct ClassRequestError: Error, CustomStringConvertible {
 }
 
 extension HTTPConnection {
-  func refuse(_ error: any Error) { if isWaiting { sendErrorAndClose((error as? ClassRequestError)?.status ?? 500, "\(error)") } }
+  func refuse(_ error: any Error) {
+    if isWaiting { sendErrorAndClose((error as? ClassRequestError)?.status ?? 500, "\(error)") }
+  }
 }

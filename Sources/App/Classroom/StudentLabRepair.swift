@@ -39,10 +39,12 @@ struct StudentLabRepair {
     }
     let wasUsed = Files.exists(folder.progressPath) || !StudentResults(of: folder).lastCommand.isEmpty
     if wasUsed, !ProgressChecksum.isIntact(in: folder) {
-      recordNotice("The lab's file `desk` was damaged or missing: the laptop's files and the lesson's progress may be lost.")
+      recordNotice(
+        "The lab's file `desk` was damaged or missing: the laptop's files and the lesson's progress may be lost.")
     }
     if !folder.crashes.isEmpty {
-      recordNotice("The lab crashed, perhaps beyond its memory limit, and was started again. Its last changes may be undone.")
+      recordNotice(
+        "The lab crashed, perhaps beyond its memory limit, and was started again. Its last changes may be undone.")
     }
   }
 

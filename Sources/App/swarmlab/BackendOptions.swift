@@ -55,7 +55,8 @@ final class RealSwarmRunner {
   /// Connects to the engines, and forms a swarm of these nodes.
   func prepareBackend(_ nodes: LabNodes, seed: UInt64) throws -> RealSwarmBackend {
     try cleanUpLastRun()
-    return try confirmAndPrepare(RealSwarmBackend(file, for: nodes, hasDaemonFlags: false, seed: seed), managers: nodes.managers)
+    return try confirmAndPrepare(
+      RealSwarmBackend(file, for: nodes, hasDaemonFlags: false, seed: seed), managers: nodes.managers)
   }
 
   private func confirmAndPrepare(_ backend: RealSwarmBackend, managers: Int) throws -> RealSwarmBackend {

@@ -35,7 +35,9 @@ struct ImageOptions: ParsableArguments {
 
   /// Loads the simulated image descriptions that these options name, plus those at `own`, a path from a lab file.
   func loadPersonaCatalog(strict: Bool, besides own: String?) throws -> PersonaCatalog {
-    let paths = [own, personas ?? Terminal.environmentVariable("SWARMLAB_PERSONAS")].compactMap { $0 }.filter { !$0.isEmpty }
+    let paths = [own, personas ?? Terminal.environmentVariable("SWARMLAB_PERSONAS")].compactMap { $0 }.filter {
+      !$0.isEmpty
+    }
     var files: [PersonaFile] = []
     for path in paths { files += try ImageOptions.readPersonaFiles(at: path) }
     var catalog: PersonaCatalog

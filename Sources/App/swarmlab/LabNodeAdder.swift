@@ -85,7 +85,8 @@ struct LabNodeAdder {
   /// The address and join tokens of a manager that has a quorum.
   private func findManagerWithQuorum() throws -> (address: JSON, tokens: JSON) {
     for name in responsive {
-      guard let swarm = try? sendRequest(makeEngineClient(of: name), "GET", "/v1.51/swarm"), let info = try? fetchSwarmInfo(of: name),
+      guard let swarm = try? sendRequest(makeEngineClient(of: name), "GET", "/v1.51/swarm"),
+        let info = try? fetchSwarmInfo(of: name),
         let own = info["RemoteManagers"].array?.first(where: { $0["NodeID"] == info["NodeID"] })
       else { continue }
       return (own["Addr"], swarm["JoinTokens"])

@@ -26,7 +26,9 @@ final class PausedClockNotice {
   static var isPrinted: Bool { printed.load(ordering: .relaxed) }
 
   /// Returns a callback that prints the notice when a client of this lab is blocked by the paused clock.
-  static func makeWaitObserver(of folder: LabFolder) -> WaitObserver { PausedClockNotice { folder }.printIfBlockedByPause }
+  static func makeWaitObserver(of folder: LabFolder) -> WaitObserver {
+    PausedClockNotice { folder }.printIfBlockedByPause
+  }
 
   /// Returns a callback that prints the notice when a client of this `DOCKER_HOST` is blocked by a paused clock. The
   /// callback prints nothing if the host is not a lab's node.
@@ -70,7 +72,9 @@ final class PausedClockNotice {
     return found
   }
 
-  private static func fetchClockStatus(of folder: LabFolder) -> JSON { (try? ControlClient(folder).get("/clock")) ?? .null }
+  private static func fetchClockStatus(of folder: LabFolder) -> JSON {
+    (try? ControlClient(folder).get("/clock")) ?? .null
+  }
 
   private static func printOnce(for folder: LabFolder) {
     if printed.exchange(true, ordering: .relaxed) { return }

@@ -30,7 +30,8 @@ enum ProgramAlias: String, CaseIterable {
     case .dockerCompose:
       ExitCode(
         ComposeCommandLine.run(
-          words, as: .standalone, in: BuiltInDocker.makeTerminalHost(at: try BuiltInDockerCommand.resolveDockerHost(of: nil, for: words))))
+          words, as: .standalone,
+          in: BuiltInDocker.makeTerminalHost(at: try BuiltInDockerCommand.resolveDockerHost(of: nil, for: words))))
     case .dockerMachine: try BuiltInDockerMachine.run(words, calledAs: name)
     }
   }

@@ -23,12 +23,23 @@ struct SwarmlabCommand: ParsableCommand {
         docker node ls
       """,
     version: BuildInfo.version + (QuickBuild.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
-    subcommands: [ServeLabCommand.self, ServeTerminalsCommand.self, RecreateLabCommand.self, ExperimentShardCommand.self, ManPageCommand.self],
+    subcommands: [
+      ServeLabCommand.self, ServeTerminalsCommand.self, RecreateLabCommand.self, ExperimentShardCommand.self,
+      ManPageCommand.self,
+    ],
     groupedSubcommands: [
       CommandGroup(
-        name: "Labs", subcommands: [LabUpCommand.self, LabDownCommand.self, StopLabCommand.self, ListLabsCommand.self, LabStatusCommand.self, ListPortsCommand.self]),
+        name: "Labs",
+        subcommands: [
+          LabUpCommand.self, LabDownCommand.self, StopLabCommand.self, ListLabsCommand.self, LabStatusCommand.self,
+          ListPortsCommand.self,
+        ]),
       CommandGroup(
-        name: "Nodes", subcommands: [OpenShellCommand.self, ShellEnvCommand.self, CreateNodeContextCommand.self, NodeExecCommand.self, BuiltInDockerCommand.self, DockerdCommand.self]),
+        name: "Nodes",
+        subcommands: [
+          OpenShellCommand.self, ShellEnvCommand.self, CreateNodeContextCommand.self, NodeExecCommand.self,
+          BuiltInDockerCommand.self, DockerdCommand.self,
+        ]),
       CommandGroup(name: "Copies", subcommands: [ForkLabCommand.self, DiffLabsCommand.self, SaveLabCommand.self]),
       CommandGroup(name: "Dashboard", subcommands: [DashboardCommand.self, HistoryReportCommand.self]),
       CommandGroup(name: "Lab files", subcommands: [LabFilesCommand.self]),
@@ -36,7 +47,8 @@ struct SwarmlabCommand: ParsableCommand {
       CommandGroup(
         name: "Time and faults",
         subcommands: [
-          RunExperimentCommand.self, VirtualTimeWaitCommand.self, ClockCommand.self, ChaosWithStormCommand.self, LoadTestCommand.self, ExplainCommand.self, TraceHashCommand.self,
+          RunExperimentCommand.self, VirtualTimeWaitCommand.self, ClockCommand.self, ChaosWithStormCommand.self,
+          LoadTestCommand.self, ExplainCommand.self, TraceHashCommand.self,
           ReplayJournalCommand.self,
         ]),
     ])
@@ -53,7 +65,8 @@ struct SwarmlabCommand: ParsableCommand {
       // dockerd parses its own arguments, including `--help` and `--version`.
       if words.first == DockerdCommand._commandName { throw ExitCode(DaemonProcess.run(Array(words.dropFirst()))) }
       if let docker = BuiltInDockerCommand.splitCommandLine(CommandLine.arguments) {
-        throw BuiltInDocker.run(docker.arguments, at: try BuiltInDockerCommand.resolveDockerHost(of: docker.lab, for: docker.arguments))
+        throw BuiltInDocker.run(
+          docker.arguments, at: try BuiltInDockerCommand.resolveDockerHost(of: docker.lab, for: docker.arguments))
       }
       var command = try parseCommandLine(words)
       if let verb = command as? any ClusterControlSubcommand { try runControlCommand(verb) } else { try command.run() }
@@ -81,7 +94,8 @@ struct SwarmlabCommand: ParsableCommand {
       try PausedClockNotice.refuseIfPaused(verb.lab.existingLabFolder(), "the wait would never end")
     }
     if case .clock(.advance(let duration)) = verb.command, duration >= .hours(24) { QuickBuild.suggestOptimisedBuild() }
-    Terminal.writeWithReadableTimes(try verb.outputText(of: client.perform(verb.command, for: TerminalHost(variables: [:]))))
+    Terminal.writeWithReadableTimes(
+      try verb.outputText(of: client.perform(verb.command, for: TerminalHost(variables: [:]))))
   }
 }
 

@@ -20,7 +20,9 @@ final class TerminalHost: CLIHost {
   /// Creates a host with this process's environment, overridden by `variables`. A nil value unsets a variable.
   init(variables: [String: String?]) { self.variables = variables }
 
-  func write(_ bytes: [UInt8], to stream: CLIStream) { Terminal.writeToDescriptor(bytes, TerminalHost.fileDescriptor(stream)) }
+  func write(_ bytes: [UInt8], to stream: CLIStream) {
+    Terminal.writeToDescriptor(bytes, TerminalHost.fileDescriptor(stream))
+  }
 
   func readInput() -> [UInt8]? {
     (try? Files.readSome(0, retryOnInterrupt: false)).flatMap { $0.isEmpty ? nil : $0 }

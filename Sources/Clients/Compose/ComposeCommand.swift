@@ -115,7 +115,8 @@ struct ComposeInvocation {
     _ title: String = "Running", _ work: (ComposeProgressDisplay) throws(CLIError) -> Result
   ) throws(CLIError) -> Result {
     let isLegacy = form == .standalone
-    let progress = isLegacy ? LegacyComposeProgressDisplay(self) : ComposeProgressDisplay(session: session, mode: mode, title: title)
+    let progress =
+      isLegacy ? LegacyComposeProgressDisplay(self) : ComposeProgressDisplay(session: session, mode: mode, title: title)
     defer { progress.finish() }
     return try work(progress)
   }

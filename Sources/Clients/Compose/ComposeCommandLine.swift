@@ -43,7 +43,9 @@ public enum ComposeCommandLine {
     }
   }
 
-  private static func dispatchSubcommand(_ words: [String], _ form: InvocationStyle, _ session: CLISession) throws(CLIError) {
+  private static func dispatchSubcommand(_ words: [String], _ form: InvocationStyle, _ session: CLISession)
+    throws(CLIError)
+  {
     let parser = CommandParser(options: ComposeCommandTree.globalOptions, endsAtArgument: true, host: session.host)
     guard case .parsed(let flags, let rest) = try parseArguments(words, by: parser) else {
       return session.write(ComposeCommandTree.helpText(in: session))
@@ -54,7 +56,9 @@ public enum ComposeCommandLine {
     }
     guard let first = rest.first else { return session.write(ComposeCommandTree.helpText(in: session)) }
     let words = first == "help" ? rest.dropFirst() + ["--help"] : rest[...]
-    guard let name = words.first, name != "--help" else { return session.write(ComposeCommandTree.helpText(in: session)) }
+    guard let name = words.first, name != "--help" else {
+      return session.write(ComposeCommandTree.helpText(in: session))
+    }
     guard let command = ComposeCommandTree.commands.first(where: { $0.name == name }) else {
       session.write(ComposeCommandTree.helpText(in: session))
       throw CLIError("unknown docker command: \("compose \(name)".goQuoted)")
@@ -79,14 +83,17 @@ public enum ComposeCommandLine {
     try command.run(call)
   }
 
-  private static func parseArguments(_ words: [String], by parser: CommandParser) throws(CLIError) -> CommandParser.ParseResult {
+  private static func parseArguments(_ words: [String], by parser: CommandParser) throws(CLIError)
+    -> CommandParser.ParseResult
+  {
     do throws(FlagError) { return try parser.parse(words) } catch { throw error.failure }
   }
 }
 
 extension ComposeCommandLine {
   /// Returns the services of a Compose file that `up` would start, in file order and in long syntax.
-  package static func loadServices(of file: String, project: String, in host: any CLIHost) throws(CLIError) -> [JSON.Field]
+  package static func loadServices(of file: String, project: String, in host: any CLIHost) throws(CLIError) -> [JSON
+    .Field]
   {
     let session = CLISession(host: host, globals: GlobalOptions())
     let loader = try ProjectLoader(ProjectOptions(name: project, files: [file]), session, WarningPrinter(session))

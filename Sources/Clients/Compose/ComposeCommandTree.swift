@@ -4,12 +4,16 @@ import SimBase
 /// The commands of `docker compose`.
 enum ComposeCommandTree {
   static let commands: [ComposeCommand] = [
-    DelegatedCommands.attach, ComposeBuildCommand.command, DelegatedCommands.commit, ComposeConfigCommand.command, ComposeCopyCommand.command, ComposeCreateCommand.command,
+    DelegatedCommands.attach, ComposeBuildCommand.command, DelegatedCommands.commit, ComposeConfigCommand.command,
+    ComposeCopyCommand.command, ComposeCreateCommand.command,
     ComposeDownCommand.command,
-    ComposeEventsCommand.command, ComposeExecCommand.command, DelegatedCommands.export, ComposeImagesCommand.command, ComposeKillCommand.command, ComposeLogsCommand.command,
+    ComposeEventsCommand.command, ComposeExecCommand.command, DelegatedCommands.export, ComposeImagesCommand.command,
+    ComposeKillCommand.command, ComposeLogsCommand.command,
     ComposeListCommand.command,
-    ComposePauseCommand.pause, ComposePortCommand.command, ComposePsCommand.command, ComposePullCommand.command, ComposePushCommand.command, ComposeRestartCommand.command, ComposeRemoveCommand.command, ComposeRunCommand.command,
-    ComposeScaleCommand.command, ComposeStartCommand.command, DelegatedCommands.stats, ComposeStopCommand.command, ComposeTopCommand.command, ComposePauseCommand.unpause, ComposeUpCommand.command,
+    ComposePauseCommand.pause, ComposePortCommand.command, ComposePsCommand.command, ComposePullCommand.command,
+    ComposePushCommand.command, ComposeRestartCommand.command, ComposeRemoveCommand.command, ComposeRunCommand.command,
+    ComposeScaleCommand.command, ComposeStartCommand.command, DelegatedCommands.stats, ComposeStopCommand.command,
+    ComposeTopCommand.command, ComposePauseCommand.unpause, ComposeUpCommand.command,
     ComposeVersionCommand.command, DelegatedCommands.volumes, ComposeWaitCommand.command,
   ]
 

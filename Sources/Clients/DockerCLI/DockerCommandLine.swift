@@ -35,7 +35,8 @@ public enum DockerCommandLine {
       outcome = try parser.parse(words)
     } catch {
       throw CLIError(
-        "\(error.reason)\n\nUsage:  \(root.usageLine("docker"))\n\nRun 'docker --help' for more information", status: 125)
+        "\(error.reason)\n\nUsage:  \(root.usageLine("docker"))\n\nRun 'docker --help' for more information",
+        status: 125)
     }
     guard case .parsed(let flags, let rest) = outcome else {
       return try printRootHelp(outcome, host, plugins)
@@ -54,7 +55,8 @@ public enum DockerCommandLine {
       throw CLIError("conflicting options: cannot specify both --host and --context")
     }
     let globals = GlobalOptions(
-      host: flags.allValues("host").first, context: flags.valueIfGiven("context"), configFolder: flags.valueIfGiven("config"),
+      host: flags.allValues("host").first, context: flags.valueIfGiven("context"),
+      configFolder: flags.valueIfGiven("config"),
       isDebug: flags.isOn("debug"), tls: TLSOptions(flags, in: host))
     let session = CLISession(host: host, globals: globals, plugins: plugins)
     guard let first = rest.first else {
@@ -167,7 +169,8 @@ public enum DockerCommandLine {
       command = child
       path += " " + child.name
     }
-    session.write(words.isEmpty ? DockerCommandTree.rootHelpText(in: session) : session.helpText(on: command, path: path))
+    session.write(
+      words.isEmpty ? DockerCommandTree.rootHelpText(in: session) : session.helpText(on: command, path: path))
   }
 
   private static func write(_ text: String, to stream: CLIStream, _ host: any CLIHost) {

@@ -12,7 +12,9 @@ enum DockerCommandTree {
   /// Returns the global flags, with defaults taken from the user's config directory and the TLS environment variables.
   static func globalOptions(in host: any CLIHost) -> [Option] {
     let folder = CLISession(host: host, globals: GlobalOptions()).configFolder
-    func nonEmptyVariable(_ name: String) -> String? { host.environmentVariable(name).flatMap { $0.isEmpty ? nil : $0 } }
+    func nonEmptyVariable(_ name: String) -> String? {
+      host.environmentVariable(name).flatMap { $0.isEmpty ? nil : $0 }
+    }
     let certificates = nonEmptyVariable("DOCKER_CERT_PATH") ?? folder
     return globalOptions.map { option in
       var option = option
@@ -54,14 +56,19 @@ enum DockerCommandTree {
   ]
   private static let swarmGroups = [config, node, secret, service, stack, swarm]
   private static let others = [
-    ContainerAttachCommand.command, ContainerCommitCommand.command, ContainerCopyCommand.command, ContainerRunCommand.create,
-    ContainerDiffCommand.command, SystemEventsCommand.command, ContainerExportCommand.command, ImageHistoryCommand.command, ImageArchiveCommands.import,
-    DockerInspectCommand.command, ContainerLifecycleCommands.kill, ImageArchiveCommands.load, ContainerLogsCommand.command, ContainerLifecycleCommands.pause,
+    ContainerAttachCommand.command, ContainerCommitCommand.command, ContainerCopyCommand.command,
+    ContainerRunCommand.create,
+    ContainerDiffCommand.command, SystemEventsCommand.command, ContainerExportCommand.command,
+    ImageHistoryCommand.command, ImageArchiveCommands.import,
+    DockerInspectCommand.command, ContainerLifecycleCommands.kill, ImageArchiveCommands.load,
+    ContainerLogsCommand.command, ContainerLifecycleCommands.pause,
     ContainerPortCommand.command,
     ContainerLifecycleCommands.rename, ContainerLifecycleCommands.restart, ContainerRemoveCommand.command,
-    ImageRemoveCommand.command.renamed("rmi"), ImageArchiveCommands.save, ContainerStartCommand.command, ContainerStatsCommand.command,
+    ImageRemoveCommand.command.renamed("rmi"), ImageArchiveCommands.save, ContainerStartCommand.command,
+    ContainerStatsCommand.command,
     ContainerLifecycleCommands.stop,
-    ImageTagCommand.command, ContainerTopCommand.command, ContainerLifecycleCommands.unpause, ContainerUpdateCommand.command,
+    ImageTagCommand.command, ContainerTopCommand.command, ContainerLifecycleCommands.unpause,
+    ContainerUpdateCommand.command,
     ContainerLifecycleCommands.wait,
   ]
 
@@ -85,7 +92,8 @@ enum DockerCommandTree {
       + formatHelpSection("Common Commands", common)
       + formatHelpSection("Management Commands", (management + plugins).sorted { $0.name < $1.name })
       + formatHelpSection("Swarm Commands", swarmGroups) + formatHelpSection("Commands", others)
-      + "\nGlobal Options:\n" + HelpTextFormatter.formatOptionList(globalOptions(in: session.host), width: session.helpWidth) + "\n"
+      + "\nGlobal Options:\n"
+      + HelpTextFormatter.formatOptionList(globalOptions(in: session.host), width: session.helpWidth) + "\n"
       + "\nRun 'docker COMMAND --help' for more information on a command.\n\n"
       + "For more help on how to use Docker, head to https://docs.docker.com/go/guides/\n"
   }

@@ -43,7 +43,9 @@ public enum MachineCommandLine {
     let flags: MachineFlags
     let rest: [String]
     do throws(GoFlagParser.UsageError) {
-      (flags, rest) = try GoFlagParser(flags: MachineSession.globalFlags(in: host), environment: host.environmentVariable).parse(
+      (flags, rest) = try GoFlagParser(
+        flags: MachineSession.globalFlags(in: host), environment: host.environmentVariable
+      ).parse(
         words)
     } catch {
       write((error.isTwice ? error.reason + "\n" : "Incorrect Usage.\n\n") + help)
@@ -63,7 +65,8 @@ public enum MachineCommandLine {
     }
     guard let command = MachineCommand.named(verb) else { throw unknown(verb) }
     let session = MachineSession(
-      host: host, engine: engine, endpoint: endpoint, line: [program] + words, storage: flags.stringValue("storage-path"))
+      host: host, engine: engine, endpoint: endpoint, line: [program] + words,
+      storage: flags.stringValue("storage-path"))
     try runSubcommand(command, Array(rest.dropFirst()), in: session)
   }
 
@@ -76,10 +79,12 @@ public enum MachineCommandLine {
     let flags: MachineFlags
     let arguments: [String]
     do throws(GoFlagParser.UsageError) {
-      let reader = GoFlagParser(flags: command.flags + [MachineSession.help], environment: session.host.environmentVariable)
+      let reader = GoFlagParser(
+        flags: command.flags + [MachineSession.help], environment: session.host.environmentVariable)
       (flags, arguments) = try reader.parseInterspersed(words)
     } catch {
-      session.write((error.isTwice ? error.reason : "Incorrect Usage.") + "\n\n" + MachineHelp.commandHelpText(of: command))
+      session.write(
+        (error.isTwice ? error.reason : "Incorrect Usage.") + "\n\n" + MachineHelp.commandHelpText(of: command))
       // The real docker-machine exits with status 0 after a flag error.
       throw CLIError(error.reason, status: 0)
     }

@@ -27,5 +27,7 @@ package struct DockerContext {
     CurrentProcess.environment("DOCKER_CONFIG") ?? (CurrentProcess.environment("HOME") ?? "") + "/.docker"
   }
 
-  private static func readConfigFile(_ name: String) -> JSON { (try? JSON.parse(Files.read(folder + "/" + name))) ?? .null }
+  private static func readConfigFile(_ name: String) -> JSON {
+    (try? JSON.parse(Files.read(folder + "/" + name))) ?? .null
+  }
 }

@@ -103,7 +103,9 @@ struct SimulatedCLIProgram: NetProgram {
     return host
   }
 
-  private mutating func runAndPostActions(in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func runAndPostActions(
+    in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     while true {
       nextDeadline = nil
       let host = runUntilBlocked(in: context, at: now)

@@ -78,7 +78,9 @@ public struct BuildFileCopier: Sendable {
     }
     let place = FileTree.normalizedPath(target)
     let archive: TarArchive?
-    do { archive = try self.archiveToUnpack(at: path) } catch { throw BuildKitError("cannot unpack \(path): \(error.message)") }
+    do { archive = try self.archiveToUnpack(at: path) } catch {
+      throw BuildKitError("cannot unpack \(path): \(error.message)")
+    }
     do throws(FileError) {
       try copyEntry(
         path, unpacking: archive, at: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree,

@@ -14,7 +14,8 @@ struct DockerfileDirectives {
   /// Parses one Dockerfile line, given without leading whitespace. The first non-directive line ends the directives.
   mutating func parseLine(_ line: String) throws(DockerfileError) {
     if isOver { return }
-    guard let (name, value) = DockerfileDirectives.parseDirective(line), ["syntax", "check", "escape"].contains(name) else {
+    guard let (name, value) = DockerfileDirectives.parseDirective(line), ["syntax", "check", "escape"].contains(name)
+    else {
       isOver = true
       return
     }

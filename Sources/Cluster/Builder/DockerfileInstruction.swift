@@ -107,7 +107,8 @@ public struct DockerfileInstruction: Sendable, Hashable {
     kind = try DockerfileInstruction.parseKind(words, flags)
   }
 
-  private static func parseKind(_ line: TokenizedInstruction, _ flags: InstructionFlags) throws(DockerfileError) -> Kind {
+  private static func parseKind(_ line: TokenizedInstruction, _ flags: InstructionFlags) throws(DockerfileError) -> Kind
+  {
     let name = line.name
     let words = line.words
     switch name {
@@ -174,10 +175,13 @@ public struct DockerfileInstruction: Sendable, Hashable {
   private static func parseNameValuePairs(_ line: TokenizedInstruction) throws(DockerfileError) -> [NameValuePair] {
     try requireArguments(line.words, line.name)
     let places = stride(from: 0, to: line.words.count, by: 2)
-    return try requireNonEmptyNames(places.map { NameValuePair(name: line.words[$0], value: line.words[$0 + 1]) }, line.name)
+    return try requireNonEmptyNames(
+      places.map { NameValuePair(name: line.words[$0], value: line.words[$0 + 1]) }, line.name)
   }
 
-  private static func requireNonEmptyNames(_ pairs: [NameValuePair], _ name: String) throws(DockerfileError) -> [NameValuePair] {
+  private static func requireNonEmptyNames(_ pairs: [NameValuePair], _ name: String) throws(DockerfileError)
+    -> [NameValuePair]
+  {
     if pairs.contains(where: \.name.isEmpty) { throw DockerfileError("\(name) names can not be blank") }
     return pairs
   }

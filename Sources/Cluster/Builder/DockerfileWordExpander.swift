@@ -82,12 +82,16 @@ struct DockerfileWordExpander {
     _ word: String, _ variables: SortedMap<String, String>, _ escape: Character, _ behavior: Options
   ) throws(ExpansionError) -> ExpandedText {
     var expansion = DockerfileWordExpander(word, variables, escape, behavior)
-    do throws(ExpansionError) { return try expansion.readAndExpand(until: nil, keepsEscapes: behavior.keepsEscapes) } catch {
+    do throws(ExpansionError) {
+      return try expansion.readAndExpand(until: nil, keepsEscapes: behavior.keepsEscapes)
+    } catch {
       throw ExpansionError(reason: error.reason, word: word)
     }
   }
 
-  private mutating func readAndExpand(until end: Unicode.Scalar?, keepsEscapes: Bool) throws(ExpansionError) -> ExpandedText {
+  private mutating func readAndExpand(until end: Unicode.Scalar?, keepsEscapes: Bool) throws(ExpansionError)
+    -> ExpandedText
+  {
     var reading = ExpandedText()
     while let next = rest.popFirst() {
       if next == end {
@@ -211,7 +215,8 @@ struct DockerfileWordExpander {
   }
 
   /// Expands the `#` and `%` modifiers, which remove a prefix or suffix. A doubled modifier removes the longest match.
-  private mutating func expandTrimModifier(_ name: String, _ modifier: Unicode.Scalar) throws(ExpansionError) -> String {
+  private mutating func expandTrimModifier(_ name: String, _ modifier: Unicode.Scalar) throws(ExpansionError) -> String
+  {
     var pattern = try readUntilDelimiter(until: "}", keepsEscapes: true)
     if variables[name] == nil, behavior.keepsUnset { return "${\(name)\(modifier)\(pattern)}" }
     let isLongest = pattern.unicodeScalars.first == modifier
@@ -219,7 +224,8 @@ struct DockerfileWordExpander {
     let matcher = try self.compilePattern(pattern)
     let value = variables[name] ?? ""
     return modifier == "#"
-      ? matcher.removeMatchingPrefix(of: value, isLongest: isLongest) : matcher.removeMatchingSuffix(of: value, isLongest: isLongest)
+      ? matcher.removeMatchingPrefix(of: value, isLongest: isLongest)
+      : matcher.removeMatchingSuffix(of: value, isLongest: isLongest)
   }
 
   /// Expands the `/` modifier, which replaces the first match of a pattern; `//` replaces all matches.
@@ -229,7 +235,8 @@ struct DockerfileWordExpander {
     let pattern = try readUntilDelimiter(until: "/", keepsEscapes: true, "missing '/' in ${}")
     let other = try readUntilDelimiter(until: "}", keepsEscapes: true)
     if variables[name] == nil, behavior.keepsUnset { return "${\(name)/\(pattern)/\(other)}" }
-    return try self.compilePattern(pattern).replaceMatches(in: variables[name] ?? "", with: other, everywhere: everywhere)
+    return try self.compilePattern(pattern).replaceMatches(
+      in: variables[name] ?? "", with: other, everywhere: everywhere)
   }
 
   private func compilePattern(_ text: String) throws(ExpansionError) -> SubstitutionPattern {

@@ -97,7 +97,8 @@ public struct ImageConfigEditor: Sendable {
   /// Resolves a path against the working directory.
   public func absolutePath(_ path: String) -> String {
     if path.hasPrefix("/") { return ImageConfigEditor.normalizePath(path) }
-    return ImageConfigEditor.normalizePath((config.workingDirectory.isEmpty ? "/" : config.workingDirectory) + "/" + path)
+    return ImageConfigEditor.normalizePath(
+      (config.workingDirectory.isEmpty ? "/" : config.workingDirectory) + "/" + path)
   }
 
   /// Normalises a path by removing repeated slashes, `.` and `..`.
@@ -116,19 +117,24 @@ public struct ImageConfigEditor: Sendable {
   }
 
   /// Expands the variables in a word of an instruction.
-  public func expandVariables(of word: String, _ instruction: DockerfileInstruction) throws(InstructionError) -> String {
+  public func expandVariables(of word: String, _ instruction: DockerfileInstruction) throws(InstructionError) -> String
+  {
     do throws(DockerfileWordExpander.ExpansionError) { return try expandWord(word, instruction) } catch {
       throw InstructionError(message: error.message)
     }
   }
 
   /// Expands the variables in a word, throwing the underlying expansion error.
-  func expandWord(_ word: String, _ instruction: DockerfileInstruction) throws(DockerfileWordExpander.ExpansionError) -> String {
+  func expandWord(_ word: String, _ instruction: DockerfileInstruction) throws(DockerfileWordExpander.ExpansionError)
+    -> String
+  {
     try DockerfileWordExpander.expandToString(word, variables, escape: instruction.escape)
   }
 
   /// Expands the variables in each of several words.
-  func expandWords(_ words: [String], _ instruction: DockerfileInstruction) throws(DockerfileWordExpander.ExpansionError) -> [String] {
+  func expandWords(_ words: [String], _ instruction: DockerfileInstruction) throws(DockerfileWordExpander
+    .ExpansionError) -> [String]
+  {
     var texts: [String] = []
     for word in words { texts.append(try expandWord(word, instruction)) }
     return texts
@@ -205,5 +211,7 @@ public struct ImageConfigEditor: Sendable {
 
   private func joinWithSpaces(_ words: [String]) -> String { words.joined(separator: " ") }
 
-  private func formatQuotedList(_ words: [String]) -> String { "[" + words.map(\.goQuoted).joined(separator: " ") + "]" }
+  private func formatQuotedList(_ words: [String]) -> String {
+    "[" + words.map(\.goQuoted).joined(separator: " ") + "]"
+  }
 }

@@ -41,7 +41,9 @@ public enum DeterminismScenario {
 
   /// Sends an API request to the leader and ignores errors, because a failure is part of the run too.
   @discardableResult
-  private static func sendIgnoringErrors(_ method: String, _ path: String, _ body: JSON?, of lab: inout Simulation) -> JSON {
+  private static func sendIgnoringErrors(_ method: String, _ path: String, _ body: JSON?, of lab: inout Simulation)
+    -> JSON
+  {
     (try? lab.sendJSONRequest(method, path, body, at: lab.leader ?? HostID(0)))?.json ?? .null
   }
 }

@@ -20,7 +20,8 @@ extension Storm {
     }
     let containers = lab.world[host].engine.containers.filter { $0.task != nil && $0.state.isRunning }
     guard let container = rng.pick(containers), let name = rng.pick(["api", "tasks.api", "web"]) else { return }
-    clientRequests.append(lab.startCommand(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
+    clientRequests.append(
+      lab.startCommand(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
   }
 
   /// Requests port 8080 on every node whose tasks behind it are listening, and returns a message for each failure.

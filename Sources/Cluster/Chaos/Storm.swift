@@ -224,7 +224,9 @@ public struct Storm: Sendable {
 
   private mutating func partition(_ some: [HostID], _ others: [HostID]) {
     // The world has one block per pair of nodes, so healing one of two overlapping partitions would affect the other.
-    let isNew = !broken.contains { if case .apart(let a, let b) = $0 { partitionsOverlap(a, b, some, others) } else { false } }
+    let isNew = !broken.contains {
+      if case .apart(let a, let b) = $0 { partitionsOverlap(a, b, some, others) } else { false }
+    }
     if !isNew { return }
     for a in some { for b in others { lab.applyFault(.block(a, b)) } }
     broken.append(.apart(some, others))

@@ -67,9 +67,11 @@ struct StormUsers: Sendable {
   /// Creates the initial objects: a network, a secret, a config and three services.
   mutating func createInitialObjects(_ lab: inout Simulation) {
     let first = HostID(0)
-    sendRequest("POST", "/networks/create", ["Name": "net", "Driver": "overlay"], .createNetwork("net"), at: first, &lab)
+    sendRequest(
+      "POST", "/networks/create", ["Name": "net", "Driver": "overlay"], .createNetwork("net"), at: first, &lab)
     sendRequest("POST", "/secrets/create", ["Name": "key", "Data": "c2VjcmV0"], .createSecret("key"), at: first, &lab)
-    sendRequest("POST", "/configs/create", ["Name": "conf", "Data": "Y29uZg=="], .createConfig("conf"), at: first, &lab)
+    sendRequest(
+      "POST", "/configs/create", ["Name": "conf", "Data": "Y29uZg=="], .createConfig("conf"), at: first, &lab)
     lab.advance(by: .seconds(1))
     collectResponses(&lab)
     var web = StormService("web", .replicated(3))
@@ -131,7 +133,8 @@ struct StormUsers: Sendable {
 
   /// Requests the creation of a service, reduced to what the cluster can run, and returns the reduced service.
   @discardableResult
-  mutating func requestServiceCreation(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService {
+  mutating func requestServiceCreation(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService
+  {
     let service = clusterCapacity(lab).reducedToFit(wanted)
     sendRequest("POST", "/services/create", service.json, .createService(service), at: host, &lab)
     return service
@@ -139,7 +142,8 @@ struct StormUsers: Sendable {
 
   /// Requests an update to `wanted`, reduced to what the cluster can run, and returns it; nil if the service is gone.
   @discardableResult
-  mutating func requestServiceUpdate(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService? {
+  mutating func requestServiceUpdate(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService?
+  {
     guard let known = committedStore(lab)?.service(named: wanted.name)?.value else { return nil }
     let service = clusterCapacity(lab).reducedToFit(wanted)
     services[service.name] = service
@@ -157,7 +161,9 @@ struct StormUsers: Sendable {
   mutating func forgetAcknowledgedServices() { promised.removeAll() }
 
   /// Requests a change to a node's spec.
-  mutating func requestNodeUpdate(_ node: Node, at host: HostID, _ lab: inout Simulation, _ change: (inout NodeSpec) -> Void) {
+  mutating func requestNodeUpdate(
+    _ node: Node, at host: HostID, _ lab: inout Simulation, _ change: (inout NodeSpec) -> Void
+  ) {
     var spec = node.spec
     change(&spec)
     let labels = spec.annotations.labels.map { JSON.Field($0.key, .string($0.value)) }

@@ -109,7 +109,8 @@ extension Diagnosis {
     if error.includes("bind source path does not exist") {
       let paths = (task.container?.mounts ?? []).filter { $0.kind == .bind && error.includes($0.source) }
       let nodes = swarm.store.nodes.values.map(\.value)
-        .filter { !$0.isInvalid && Constraint.parseAll(task.placement).allow($0) }.map { swarm.nodeName($0.id) }.sorted()
+        .filter { !$0.isInvalid && Constraint.parseAll(task.placement).allow($0) }.map { swarm.nodeName($0.id) }
+        .sorted()
       if nodes.count <= 10 { suggestRemedy(nodes.map { .command(on: $0, ["mkdir", "-p"] + paths.map(\.source)) }) }
       for mount in paths { suggestUpdate(of: service, "--mount-rm", mount.target) }
     }

@@ -159,7 +159,9 @@ public struct InvariantChecker: Sendable {
 
   private mutating func reportRejectedWrites(_ host: HostID, in world: World) {
     let moves = world[host].refusedMoves
-    for move in moves.dropFirst(refused[host] ?? 0) { reportViolation(.taskMoves, at: host, in: world, move.description) }
+    for move in moves.dropFirst(refused[host] ?? 0) {
+      reportViolation(.taskMoves, at: host, in: world, move.description)
+    }
     refused[host] = moves.count
   }
 
@@ -186,7 +188,9 @@ public struct InvariantChecker: Sendable {
     let known = last.map { $0.committed <= status.committed ? $0.committed : 0 } ?? 0
     if status.committed > known { checkNewCommits(host, after: known, status, cluster, in: world) }
     if splits[cluster] == true { return swarms[cluster] = nil }
-    if let last, status.applied > last.applied { checkAppliedEntries(host, after: last.applied, status, cluster, in: world) }
+    if let last, status.applied > last.applied {
+      checkAppliedEntries(host, after: last.applied, status, cluster, in: world)
+    }
   }
 
   /// Checks that a manager's newly applied entries produced the same objects as in the checker's store.
@@ -198,7 +202,8 @@ public struct InvariantChecker: Sendable {
     for index in (known + 1)...status.applied {
       guard case .changes(let changes)? = record.log[index]?.payload?.value.body else { continue }
       for change in changes where !store.agrees(with: record.store, on: change) {
-        reportViolation(.storesAgree, at: host, in: world, "entry \(index) was applied differently than on other managers")
+        reportViolation(
+          .storesAgree, at: host, in: world, "entry \(index) was applied differently than on other managers")
         return
       }
     }

@@ -37,9 +37,13 @@ struct ResourceClaims: Sendable {
   private var conflicts: [(Invariant, String)] = []
 
   mutating func claim(_ task: SwarmTask) { for good in exclusiveResources(of: task) { claim(good, .task(task.id)) } }
-  mutating func claim(_ service: Service) { for good in exclusiveResources(of: service) { claim(good, .service(service.id)) } }
+  mutating func claim(_ service: Service) {
+    for good in exclusiveResources(of: service) { claim(good, .service(service.id)) }
+  }
   mutating func claim(_ node: Node) { for good in exclusiveResources(of: node) { claim(good, .node(node.id)) } }
-  mutating func release(_ task: SwarmTask) { for good in exclusiveResources(of: task) { release(good, .task(task.id)) } }
+  mutating func release(_ task: SwarmTask) {
+    for good in exclusiveResources(of: task) { release(good, .task(task.id)) }
+  }
   mutating func release(_ service: Service) {
     for good in exclusiveResources(of: service) { release(good, .service(service.id)) }
   }

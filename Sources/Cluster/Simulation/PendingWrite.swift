@@ -65,8 +65,10 @@ struct PendingWrite: Sendable {
 
   private static func resolveObjectID(_ collection: String, _ text: String, in store: Store) -> SwarmObjectID? {
     switch collection {
-    case "services": (store.service(named: text)?.value.id).map(SwarmObjectID.service) ?? parseObjectID(collection, text)
-    case "networks": (store.network(named: text)?.value.id).map(SwarmObjectID.network) ?? parseObjectID(collection, text)
+    case "services":
+      (store.service(named: text)?.value.id).map(SwarmObjectID.service) ?? parseObjectID(collection, text)
+    case "networks":
+      (store.network(named: text)?.value.id).map(SwarmObjectID.network) ?? parseObjectID(collection, text)
     case "secrets": (store.secret(named: text)?.value.id).map(SwarmObjectID.secret) ?? parseObjectID(collection, text)
     case "configs": (store.config(named: text)?.value.id).map(SwarmObjectID.config) ?? parseObjectID(collection, text)
     default: nil

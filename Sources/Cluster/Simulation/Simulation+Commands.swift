@@ -43,7 +43,9 @@ extension Simulation {
   }
 
   /// Returns whether all tasks that a node knows behind a routing mesh port are listening.
-  public mutating func isPortServed(_ port: UInt16, at host: HostID) -> Bool { world.areBackendsListening(port, at: host) }
+  public mutating func isPortServed(_ port: UInt16, at host: HostID) -> Bool {
+    world.areBackendsListening(port, at: host)
+  }
 
   private mutating func waitForCommand(_ id: RequestID, by limit: Instant) -> CommandReport {
     waitForEnd(of: id, by: limit)

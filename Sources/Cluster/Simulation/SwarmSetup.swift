@@ -42,7 +42,8 @@ public struct SwarmSetup {
     let swarm = try requireSuccess(client.sendAndWait(0, Simulation.makeRequest("GET", "/swarm")), "the join tokens")
     let tokens = ((try? JSON.parse(swarm.body)) ?? .null)["JoinTokens"]
     for node in 1..<managers {
-      try requireSuccess(client.sendAndWait(node, makeJoinRequest(node, tokens["Manager"])), "swarm join of \(nodes[node].name)")
+      try requireSuccess(
+        client.sendAndWait(node, makeJoinRequest(node, tokens["Manager"])), "swarm join of \(nodes[node].name)")
     }
     let workers = Array(managers..<nodes.count)
     let answers = client.sendAllAndWait(workers.map { ($0, makeJoinRequest($0, tokens["Worker"])) })

@@ -54,7 +54,8 @@ public struct TraceRecorder: Sendable {
   /// Records the event that the world has just handled.
   public mutating func recordEvent(_ world: World) {
     if !keepsLines { return }
-    lines.append(EventLine(instant: world.now, number: world.handledEvents, event: world.lastEvent, hash: world.traceHash))
+    lines.append(
+      EventLine(instant: world.now, number: world.handledEvents, event: world.lastEvent, hash: world.traceHash))
   }
 
   /// Returns the first pair of lines that differ between two recordings; nil if one is a prefix of the other.

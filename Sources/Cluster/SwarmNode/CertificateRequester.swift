@@ -106,7 +106,8 @@ struct CertificateRequester: Sendable {
     case (.root(let root), .root):
       if case .join(let token?, _, _) = purpose, JoinToken.digest(of: root.certificate) != token.digest {
         let expected = token.hexDigest ?? token.digest
-        retryOrFail(APIError(.system, "remote CA does not match fingerprint. Expected: \(expected)"), at: now, into: &out)
+        retryOrFail(
+          APIError(.system, "remote CA does not match fingerprint. Expected: \(expected)"), at: now, into: &out)
         return
       }
       hasRoot = true

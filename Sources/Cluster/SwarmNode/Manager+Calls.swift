@@ -84,7 +84,8 @@ extension Manager {
   }
 
   private mutating func acceptCall(
-    _ call: ManagerCall, from caller: CallerIdentity, origin: PendingManagerCall.Origin, at now: Instant, rng: inout SeededRNG,
+    _ call: ManagerCall, from caller: CallerIdentity, origin: PendingManagerCall.Origin, at now: Instant,
+    rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     lastNumber += 1
@@ -137,7 +138,8 @@ extension Manager {
   }
 
   private mutating func serveAsLeader(
-    _ ref: ManagerCallID, _ pending: PendingManagerCall, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+    _ ref: ManagerCallID, _ pending: PendingManagerCall, at now: Instant, rng: inout SeededRNG,
+    into out: inout Outbox<ManagerAction>
   ) {
     if let node = pending.caller.node, store.cluster?.value.blacklist.contains(where: { $0.node == node }) == true {
       let text = "Permission denied: node \(node) was removed from swarm"
@@ -230,7 +232,8 @@ extension Manager {
     }
   }
 
-  private mutating func relayLeaderReply(_ reply: ManagerReply, _ number: UInt64, into out: inout Outbox<ManagerAction>) {
+  private mutating func relayLeaderReply(_ reply: ManagerReply, _ number: UInt64, into out: inout Outbox<ManagerAction>)
+  {
     if let ref = forwards[number] { sendReply(ref, reply, into: &out) }
   }
 

@@ -63,7 +63,8 @@ extension Manager {
   }
 
   /// Resumes the ready loop once the records of a `persist` action are durable.
-  public mutating func resumeAfterPersist(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
+  public mutating func resumeAfterPersist(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>)
+  {
     guard let ready = unpersisted else { return }
     unpersisted = nil
     processPersistedReady(ready, at: now, rng: &rng, into: &out)
@@ -157,7 +158,8 @@ extension Manager {
   // MARK: Transport
 
   private mutating func sendRaftMessage(
-    _ message: RaftMessage<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+    _ message: RaftMessage<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG,
+    into out: inout Outbox<ManagerAction>
   ) {
     guard let peer = peers[message.to] else {
       if let connection = unknownMemberConnections[message.to] { out.post(.send(connection, .raft(message))) }
@@ -328,7 +330,8 @@ extension Manager {
 
   /// Proposes a joining node as a Raft member if the probe reached it (`refusal` is nil), or else rejects the join.
   public mutating func handleProbeResult(
-    _ ref: ManagerCallID, refusal: APIError?, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+    _ ref: ManagerCallID, refusal: APIError?, at now: Instant, rng: inout SeededRNG,
+    into out: inout Outbox<ManagerAction>
   ) {
     guard probes.removeValue(ref) != nil, case .join(let node, let addr)? = calls[ref]?.call else { return }
     if let refusal {

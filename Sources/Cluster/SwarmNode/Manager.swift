@@ -86,10 +86,12 @@ public struct Manager: Sendable {
 
   /// Creates a manager that the leader has admitted to Raft.
   public static func makeForRaftJoin(
-    node: NodeID, addr: String, id: RaftID, members: [RaftMember<ManagerLogEntry>], at now: Instant, rng: inout SeededRNG
+    node: NodeID, addr: String, id: RaftID, members: [RaftMember<ManagerLogEntry>], at now: Instant,
+    rng: inout SeededRNG
   ) -> Manager {
     let raft = RaftNode.makeJoiningMember(id, members: members, at: now, rng: &rng)
-    return Manager(node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: SwarmBootstrap())
+    return Manager(
+      node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: SwarmBootstrap())
   }
 
   /// Creates a manager that restarts from its persisted Raft state.
@@ -138,7 +140,8 @@ public struct Manager: Sendable {
   public var view: RaftMembershipView {
     RaftMembershipView(
       memberList.map { id, node, addr, isReachable in
-        RaftMembershipView.Member(node: node, address: addr, isLeader: raft.status.leader == id, isReachable: isReachable)
+        RaftMembershipView.Member(
+          node: node, address: addr, isLeader: raft.status.leader == id, isReachable: isReachable)
       })
   }
 
@@ -243,7 +246,9 @@ public struct Manager: Sendable {
     }
   }
 
-  private mutating func proposeStoreChanges(_ changes: [StoreChange], by part: Int?, at now: Instant, rng: inout SeededRNG) {
+  private mutating func proposeStoreChanges(
+    _ changes: [StoreChange], by part: Int?, at now: Instant, rng: inout SeededRNG
+  ) {
     let entry = ManagerLogEntry(changes: changes)
     let outcome = raft.step(.propose(Shared(entry), size: entry.size), at: now, rng: &rng)
     // The step may first run a tick that ends the leadership; the component's changes are then dropped.

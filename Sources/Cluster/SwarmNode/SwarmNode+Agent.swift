@@ -15,7 +15,8 @@ extension SwarmNode {
     guard let identity = swarm?.identity else { return }
     var actions = Outbox<AgentAction>()
     var agent = Agent(
-      node: identity.node, description: makeNodeDescription(), records: disk.records(SwarmNode.tasksFile), engine: engine)
+      node: identity.node, description: makeNodeDescription(), records: disk.records(SwarmNode.tasksFile),
+      engine: engine)
     agent.start(at: now, engine: &docker.value, rng: &rng, into: &actions)
     swarm?.agent = agent
     performAgentActions(&actions, at: now)

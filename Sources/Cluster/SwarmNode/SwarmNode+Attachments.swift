@@ -81,7 +81,8 @@ extension SwarmNode {
     swarm?.standaloneAttachments.removeAll(where: gone.contains)
     saveAttachments()
     for place in gone {
-      sendControlRequestAsNode(.detachNetwork(attachment: place.attachment, node: own), for: SwarmNode.releaseRequestID, at: now)
+      sendControlRequestAsNode(
+        .detachNetwork(attachment: place.attachment, node: own), for: SwarmNode.releaseRequestID, at: now)
       // A stopped standalone container does not keep the network here; it attaches again when it starts.
       let isUsed = engine.containers.contains { container in
         container.endpoints.contains { $0.network == place.network && (container.task != nil || $0.isUp) }

@@ -31,7 +31,8 @@ extension SwarmNode {
   ) {
     var out = Outbox<ManagerAction>()
     let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
-    swarm?.manager?.value.serveLocalCall(.logs(selector), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
+    swarm?.manager?.value.serveLocalCall(
+      .logs(selector), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
   }
 

@@ -44,7 +44,8 @@ public struct PersistedWorld: Sendable {
   /// The full state, encoded for `applyChanges`.
   public var fullEncoding: [[UInt8]] {
     var blank = PersistedWorld(nodes: nodes.count)
-    return blank.updateAndEncodeDelta(to: now, faults, outside, fleet, outsideFiles, nodes.enumerated().map { (HostID($0), $1) })
+    return blank.updateAndEncodeDelta(
+      to: now, faults, outside, fleet, outsideFiles, nodes.enumerated().map { (HostID($0), $1) })
   }
 
   /// Returns the names of the stored items that consist of these bytes, for a corruption report. `planned` holds the

@@ -55,7 +55,8 @@ extension World {
     } else {
       plan.nodes[host.index] = node
       // Use a new RNG label, or the node would generate the same IDs again.
-      nodeSlots[host].node = makeNode(of: node, as: host, kept: disk, rng: "node/\(host.number)/\(nodeSlots[host].boot)")
+      nodeSlots[host].node = makeNode(
+        of: node, as: host, kept: disk, rng: "node/\(host.number)/\(nodeSlots[host].boot)")
       fleet.gone.removeAll { $0 == host }
       attachToNetwork(host)
     }

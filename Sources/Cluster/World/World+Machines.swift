@@ -110,7 +110,9 @@ extension World {
     if machineEvents.isEmpty { return }
     let news = machineEvents.removeFirst()
     if isShuttingDown { return }
-    guard case .command(let container, let id, let words) = news else { return changeFleet { $0.applyMachineEvent(news) } }
+    guard case .command(let container, let id, let words) = news else {
+      return changeFleet { $0.applyMachineEvent(news) }
+    }
     nodeCommands[id] = fleet.machines[container].map { NodeCommand(words, on: $0) }
     continueNodeCommand(id)
   }

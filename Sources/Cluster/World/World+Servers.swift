@@ -29,7 +29,9 @@ extension World {
     }
   }
 
-  private mutating func connectDependencies(_ needs: StartDependencies, from host: HostID) -> (EngineError?, after: Duration) {
+  private mutating func connectDependencies(_ needs: StartDependencies, from host: HostID) -> (
+    EngineError?, after: Duration
+  ) {
     for (volume, share) in needs.shares {
       do { try mountShare(share, as: volume, on: host) } catch {
         return (self[host].engine.mountError(volume, error.reason), error.delay)
@@ -44,7 +46,8 @@ extension World {
   }
 
   /// Locates a server as seen from a node. A server in the lab takes precedence over a declared external one.
-  mutating func locateServer(_ server: ExternalServerAddress, from host: HostID) throws(ServerConnectionError) -> ServerLocation
+  mutating func locateServer(_ server: ExternalServerAddress, from host: HostID) throws(ServerConnectionError)
+    -> ServerLocation
   {
     var failure = ServerConnectionError(reason: "no such host")
     var address = IPv4Address(server.host)

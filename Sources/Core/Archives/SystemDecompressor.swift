@@ -96,5 +96,7 @@ final class SystemDecompressor {
     )
   }
 
-  private func loadSymbol<Function>(_ name: String) -> Function { unsafeBitCast(dlsym(library, name), to: Function.self) }
+  private func loadSymbol<Function>(_ name: String) -> Function {
+    unsafeBitCast(dlsym(library, name), to: Function.self)
+  }
 }

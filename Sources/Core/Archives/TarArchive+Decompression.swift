@@ -12,6 +12,8 @@ extension TarArchive {
 
   /// Whether bytes begin as a tar archive, compressed or not.
   public static func isArchive(_ bytes: [UInt8]) throws(ReadError) -> Bool {
-    do { return isHeader(try CompressionFormat.decompressPrefix(of: bytes, count: 512)) } catch { throw ReadError(error.message) }
+    do { return isHeader(try CompressionFormat.decompressPrefix(of: bytes, count: 512)) } catch {
+      throw ReadError(error.message)
+    }
   }
 }

@@ -63,8 +63,10 @@ public struct TarArchive: Sendable {
       bytes += longNameEntry(name, "L")
       switch item.kind {
       case .directory: bytes += encodeHeader(name, "5", item, size: 0)
-      case .link(let target): bytes += longNameEntry(target, "K") + encodeHeader(name, "2", item, size: 0, target: target)
-      case .hardLink(let target): bytes += longNameEntry(target, "K") + encodeHeader(name, "1", item, size: 0, target: target)
+      case .link(let target):
+        bytes += longNameEntry(target, "K") + encodeHeader(name, "2", item, size: 0, target: target)
+      case .hardLink(let target):
+        bytes += longNameEntry(target, "K") + encodeHeader(name, "1", item, size: 0, target: target)
       case .file(let content):
         bytes += encodeHeader(name, "0", item, size: content.count)
         bytes += content

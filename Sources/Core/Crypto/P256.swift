@@ -43,7 +43,8 @@ public enum P256 {
         guard !nonce.isZero, nonce.isBelow(order.value) else { continue }
         guard let x = Point.generatorMultiple(times: nonce).affine?.x else { continue }
         let r = order.reduced(field.fromMontgomery(x))
-        let sum = order.sum(order.toMontgomery(message), order.product(order.toMontgomery(r), order.toMontgomery(number)))
+        let sum = order.sum(
+          order.toMontgomery(message), order.product(order.toMontgomery(r), order.toMontgomery(number)))
         let s = order.fromMontgomery(order.product(order.inverse(order.toMontgomery(nonce)), sum))
         if !r.isZero && !s.isZero { return (r.bigEndianBytes, s.bigEndianBytes) }
       }

@@ -28,7 +28,8 @@ public enum SealedBox {
     return SHA256.hmac(bytes, key: key + [2])[...] == sealed[..<sealSize] ? bytes : nil
   }
 
-  private static func applyKeystream(_ bytes: ArraySlice<UInt8>, _ key: [UInt8], _ nonce: ArraySlice<UInt8>) -> [UInt8] {
+  private static func applyKeystream(_ bytes: ArraySlice<UInt8>, _ key: [UInt8], _ nonce: ArraySlice<UInt8>) -> [UInt8]
+  {
     var result: [UInt8] = []
     result.reserveCapacity(bytes.count)
     // Hash the prefix that all blocks share only once.

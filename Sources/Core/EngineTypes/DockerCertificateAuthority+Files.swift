@@ -21,7 +21,9 @@ extension DockerCertificateAuthority {
     let called = all.names.map { "DNS:\($0)" } + all.addresses.map { "IP:\($0)" }
     let authority = [File("ca/key.pem", privateKey, mode: 0o600), File("ca/cert.pem", certificate)]
     return authority
-      + certificateFiles("server", serverCredentials(names: names, addresses: addresses), "subjectAltName = " + called.joined(separator: ","))
+      + certificateFiles(
+        "server", serverCredentials(names: names, addresses: addresses),
+        "subjectAltName = " + called.joined(separator: ","))
       + certificateFiles("client", client, "extendedKeyUsage = clientAuth")
   }
 
@@ -38,7 +40,8 @@ extension DockerCertificateAuthority {
   private func signingRequest(_ role: String) -> String {
     let key = key(of: role)
     let body = DER.sequence(
-      DER.integer([]), CertificateDraft.encodeDistinguishedName("docker:dind \(role)"), CertificateDraft.encodePublicKeyInfo(key.publicKey),
+      DER.integer([]), CertificateDraft.encodeDistinguishedName("docker:dind \(role)"),
+      CertificateDraft.encodePublicKeyInfo(key.publicKey),
       DER.tagged(0xA0, []))
     return CertificateDraft.signed("CERTIFICATE REQUEST", body, by: key)
   }

@@ -46,14 +46,17 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
 
   /// Client credentials, accepted by every server of this authority.
   public var client: DockerCredentials {
-    issueCredentials("client", DER.sequence(DER.extendedKeyUsage, DER.octetString(DER.sequence(DER.clientAuthentication))))
+    issueCredentials(
+      "client", DER.sequence(DER.extendedKeyUsage, DER.octetString(DER.sequence(DER.clientAuthentication))))
   }
 
   private func issueCredentials(_ role: String, _ purpose: [UInt8]) -> DockerCredentials {
     let own = key(of: role)
     let draft = CertificateDraft(
-      serial: CertificateDraft.serialNumber(of: own.publicKey + purpose), issuer: CertificateDraft.encodeDistinguishedName("docker:dind CA"),
-      subject: CertificateDraft.encodeDistinguishedName("docker:dind \(role)"), notBefore: DockerCertificateAuthority.start,
+      serial: CertificateDraft.serialNumber(of: own.publicKey + purpose),
+      issuer: CertificateDraft.encodeDistinguishedName("docker:dind CA"),
+      subject: CertificateDraft.encodeDistinguishedName("docker:dind \(role)"),
+      notBefore: DockerCertificateAuthority.start,
       notAfter: DockerCertificateAuthority.end, publicKey: own.publicKey,
       extensions: [
         purpose,
@@ -64,7 +67,8 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
           DER.octetString(DER.sequence(DER.tagged(0x80, CertificateDraft.keyIdentifier(key.publicKey))))),
       ])
     return DockerCredentials(
-      authority: certificate, certificate: draft.signed(by: key), privateKey: DockerCertificateAuthority.encodePrivateKey(own))
+      authority: certificate, certificate: draft.signed(by: key),
+      privateKey: DockerCertificateAuthority.encodePrivateKey(own))
   }
 
   /// Returns the server's subject alternative names.

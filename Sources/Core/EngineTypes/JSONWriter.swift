@@ -141,7 +141,9 @@ public struct JSONWriter: Sendable {
     }
   }
 
-  private mutating func writeEnclosed(_ open: Unicode.Scalar, _ close: Unicode.Scalar, _ body: (inout JSONWriter) -> Void) {
+  private mutating func writeEnclosed(
+    _ open: Unicode.Scalar, _ close: Unicode.Scalar, _ body: (inout JSONWriter) -> Void
+  ) {
     writeCommaIfNeeded()
     content.append(UInt8(ascii: open))
     needsComma = false

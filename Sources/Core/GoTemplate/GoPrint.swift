@@ -42,7 +42,8 @@ extension GoValue {
     case .record(let type, let values) where type.name == "swarm.Version": values.first?.verbV ?? ""
     case .record(let type, let values):
       "{"
-        + zip(type.fields, values).map { (named ? $0.name + ":" : "") + $1.formatted(named: named) }.joined(separator: " ")
+        + zip(type.fields, values).map { (named ? $0.name + ":" : "") + $1.formatted(named: named) }.joined(
+          separator: " ")
         + "}"
     // Times and durations use their `String` method even through a pointer.
     case .pointer(_, let target?) where target.hasStringMethod: target.formatted(named: named)

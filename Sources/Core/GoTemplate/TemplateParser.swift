@@ -111,7 +111,8 @@ struct TemplateParser {
     let context = "define clause"
     let name = try parseTemplateName(context)
     try expect(.rightDelimiter, context)
-    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.parseNodeList()
+    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in
+      try parser.parseNodeList()
     }
     if ending != .end { throw parseError("unexpected {{else}} in \(context)") }
     definitions[name] = nodes
@@ -230,7 +231,8 @@ struct TemplateParser {
     let context = "block clause"
     let name = try parseTemplateName(context)
     let argument = try parsePipeline(context, end: .rightDelimiter)
-    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.parseNodeList()
+    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in
+      try parser.parseNodeList()
     }
     if ending != .end { throw parseError("unexpected {{else}} in \(context)") }
     definitions[name] = nodes

@@ -50,7 +50,8 @@ public struct DecodedTextFile: Sendable, Equatable {
   /// changes nothing if the encoding cannot represent the new text.
   public mutating func replace(_ range: Range<Int>, with texts: [String]) -> Bool {
     let end = lines.prefix(max(range.lowerBound, 1)).last { !$0.end.isEmpty }?.end ?? "\n"
-    let others = texts.compactMap { text in encoding.encodeText(of: text).map { Line(text: text, bytes: $0, end: end) } }
+    let others = texts.compactMap { text in encoding.encodeText(of: text).map { Line(text: text, bytes: $0, end: end) }
+    }
     if others.count < texts.count { return false }
     if range.lowerBound > 0, !others.isEmpty { lines[range.lowerBound - 1].end = end }
     lines.replaceSubrange(range, with: others)

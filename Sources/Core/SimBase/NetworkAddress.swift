@@ -53,7 +53,8 @@ public struct NetworkAddress: Equatable, Sendable {
     var address: UInt32 = 0
     for part in parts {
       // Leading zeros once meant octal, so Go refuses them.
-      guard let byte = parseUnsigned(part, radix: 10, digits: 3), byte < 256, part.count == 1 || part.first != "0" else {
+      guard let byte = parseUnsigned(part, radix: 10, digits: 3), byte < 256, part.count == 1 || part.first != "0"
+      else {
         return nil
       }
       address = address << 8 | byte
@@ -66,7 +67,8 @@ public struct NetworkAddress: Equatable, Sendable {
       guard let groups = parseIPv6Groups(text), groups.count == 8 else { return nil }
       return combineGroups(groups)
     }
-    guard let left = parseIPv6Groups(String(text[..<gap.lowerBound])), let right = parseIPv6Groups(String(text[gap.upperBound...])),
+    guard let left = parseIPv6Groups(String(text[..<gap.lowerBound])),
+      let right = parseIPv6Groups(String(text[gap.upperBound...])),
       left.count + right.count < 8
     else { return nil }
     return combineGroups(left + Array(repeating: 0, count: 8 - left.count - right.count) + right)

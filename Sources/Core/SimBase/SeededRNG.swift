@@ -17,7 +17,9 @@ public struct SeededRNG: Hashable, Sendable {
   private init(stream: UInt64) { self.stream = stream }
 
   /// Derives an independent child stream without advancing this one.
-  public func forked(_ label: String) -> SeededRNG { SeededRNG(stream: SeededRNG.splitMix64(stream &+ FNV.hash(label))) }
+  public func forked(_ label: String) -> SeededRNG {
+    SeededRNG(stream: SeededRNG.splitMix64(stream &+ FNV.hash(label)))
+  }
 
   /// The next 64 random bits.
   public mutating func next() -> UInt64 {

@@ -103,7 +103,9 @@ extension SimNetwork {
   /// Blocks or unblocks connections initiated by `a` to `b`, like a stateful firewall.
   public mutating func blockOneWay(from a: HostID, to b: HostID, _ isBlocked: Bool, at now: Instant) {
     connectivity.blockedOneWay[connectivity.directedPairKey(a, b)] = isBlocked ? true : nil
-    if !isBlocked { for id in byHost[a]?.keys ?? [] where connections[id]?.dialler.host == a { resumeConnection(id, at: now) } }
+    if !isBlocked {
+      for id in byHost[a]?.keys ?? [] where connections[id]?.dialler.host == a { resumeConnection(id, at: now) }
+    }
   }
 
   /// Returns whether traffic between two hosts is blocked.

@@ -96,7 +96,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
       transport.schedule.append((.refused(id), now + SimNetwork.noRouteDelay))
       return id
     }
-    var connection = Connection(dialler: ConnectionEnd(host: from), acceptor: ConnectionEnd(host: to), address: address, dialledAt: now)
+    var connection = Connection(
+      dialler: ConnectionEnd(host: from), acceptor: ConnectionEnd(host: to), address: address, dialledAt: now)
     byHost[from, default: [:]][id] = true
     byHost[to, default: [:]][id] = true
     if connectivity.allowsTraffic(connection) {

@@ -26,7 +26,8 @@ public enum YAMLScalar: Sendable, Equatable {
     case ".nan", ".NaN", ".NAN": self = .double(.nan)
     case ".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF": self = .double(.infinity)
     case "-.inf", "-.Inf", "-.INF": self = .double(-.infinity)
-    default: self = YAMLScalar.parseNumber(text) ?? YAMLScalar.parseTimestamp(text).map { .date($0.goText) } ?? .text(text)
+    default:
+      self = YAMLScalar.parseNumber(text) ?? YAMLScalar.parseTimestamp(text).map { .date($0.goText) } ?? .text(text)
     }
   }
 

@@ -57,7 +57,8 @@ extension YAMLScanner {
       if !isInFlow, source.mark.column <= indent { break }
     }
     return (
-      YAMLToken(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: true), start: start, end: end), gap.hasBreak
+      YAMLToken(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: true), start: start, end: end),
+      gap.hasBreak
     )
   }
 
@@ -105,7 +106,8 @@ extension YAMLScanner {
       text += gap.folded
     }
     source.skip()
-    return YAMLToken(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: false), start: start, end: source.mark)
+    return YAMLToken(
+      kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: false), start: start, end: source.mark)
   }
 
   private static let escapes: [Unicode.Scalar: Unicode.Scalar] = [
@@ -172,7 +174,8 @@ extension YAMLScanner {
     return YAMLToken(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: false), start: start, end: end)
   }
 
-  private mutating func scanBlockHeader(since start: YAMLPosition) throws(YAMLError) -> (chomping: UInt8?, depth: Int?) {
+  private mutating func scanBlockHeader(since start: YAMLPosition) throws(YAMLError) -> (chomping: UInt8?, depth: Int?)
+  {
     var chomping: UInt8?
     var depth: Int?
     for _ in 0..<2 {

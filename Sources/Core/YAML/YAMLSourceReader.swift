@@ -113,11 +113,15 @@ struct YAMLSourceReader {
   }
 
   /// Moves to the next line, as if the text ended with a line break.
-  mutating func endLastLine() { if mark.column != 0 { mark = YAMLPosition(index: mark.index, line: mark.line + 1, column: 0) } }
+  mutating func endLastLine() {
+    if mark.column != 0 { mark = YAMLPosition(index: mark.index, line: mark.line + 1, column: 0) }
+  }
 
   // MARK: Bytes
 
-  private static func utf8SequenceLength(_ lead: UInt8) -> Int { lead < 0x80 ? 1 : lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4 }
+  private static func utf8SequenceLength(_ lead: UInt8) -> Int {
+    lead < 0x80 ? 1 : lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4
+  }
 
   /// Throws at the first invalid UTF-8 sequence or character that YAML forbids.
   private static func validateCharacters(_ bytes: [UInt8]) throws(YAMLError) {

@@ -213,7 +213,9 @@ public struct YAMLStream {
     while token.kind == .key {
       let key = try parseBlockKeyOrValue(after: token)
       token = try scanner.peek()
-      pairs.append(.init(key: key, value: try token.kind == .value ? parseBlockKeyOrValue(after: token) : emptyNode(at: token.start)))
+      pairs.append(
+        .init(
+          key: key, value: try token.kind == .value ? parseBlockKeyOrValue(after: token) : emptyNode(at: token.start)))
       token = try scanner.peek()
     }
     if token.kind != .blockEnd {

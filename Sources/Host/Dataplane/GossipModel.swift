@@ -66,7 +66,9 @@ public struct GossipModel: Sendable {
   /// - Parameters:
   ///   - hosts: all nodes.
   ///   - reach: the direct two-way connectivity of two nodes. Other nodes can relay updates between them.
-  public mutating func updateConnectivity(_ hosts: [HostID], at now: Instant, reach: (HostID, HostID) -> GossipReachability) {
+  public mutating func updateConnectivity(
+    _ hosts: [HostID], at now: Instant, reach: (HostID, HostID) -> GossipReachability
+  ) {
     let whole = GossipModel.connectedComponents(hosts) { reach($0, $1) == .whole }
     let any = GossipModel.connectedComponents(hosts) { reach($0, $1) != .none }
     // The first node to declare a member dead broadcasts that, and its peers drop the member at once.
@@ -82,7 +84,8 @@ public struct GossipModel: Sendable {
           if !hears {
             unreachableState(
               pair, known: hosts.count, peers: peers.count, place: place, at: now,
-              verdict: &verdicts[NodePair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture])
+              verdict: &verdicts[NodePair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture]
+            )
           } else if whole[owner.index] != whole[observer.index] {
             bulkOnlyState(pair, at: now)
           } else {
@@ -132,7 +135,8 @@ public struct GossipModel: Sendable {
 
   /// Returns whether gossip from `owner` to `observer` is neither disrupted nor lossy.
   public func isUndisturbed(_ observer: HostID, _ owner: HostID) -> Bool {
-    peerStates[NodePair(observer: observer, owner: owner)] == nil && !losses.contains(observer) && !losses.contains(owner)
+    peerStates[NodePair(observer: observer, owner: owner)] == nil && !losses.contains(observer)
+      && !losses.contains(owner)
   }
 
   /// Returns whether every node's view of the table has stopped changing, assuming no further events.

@@ -93,11 +93,15 @@ public struct NetworkView: Sendable {
   }
 
   /// Returns the tasks and target port behind a routing mesh port; nil if no service publishes the port.
-  public func tasks(behind port: UInt16, over transport: TransportProtocol) -> (rotation: ServiceBackends, port: UInt16)? {
+  public func tasks(behind port: UInt16, over transport: TransportProtocol) -> (
+    rotation: ServiceBackends, port: UInt16
+  )? {
     func matchingMeshPort(_ place: KnownEndpoint) -> MeshPort? {
       place.record.service?.ports.first { $0.published == port && $0.transport == transport }
     }
-    guard let first = places.first(where: { matchingMeshPort($0) != nil }), let service = first.record.service else { return nil }
+    guard let first = places.first(where: { matchingMeshPort($0) != nil }), let service = first.record.service else {
+      return nil
+    }
     let tasks = places.filter { $0.record.service?.id == service.id && matchingMeshPort($0) != nil }
     return (ServiceBackends(service: service.id, places: tasks), matchingMeshPort(first)?.target ?? port)
   }

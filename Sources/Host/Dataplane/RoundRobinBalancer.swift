@@ -31,7 +31,8 @@ public struct RoundRobinBalancer: Sendable {
   public init() {}
 
   /// Returns the backend for a node's next connection to a service; nil if no backend is enabled.
-  public mutating func nextBackend(of rotation: ServiceBackends, on network: EngineNetworkID, at node: HostID) -> NetworkView
+  public mutating func nextBackend(of rotation: ServiceBackends, on network: EngineNetworkID, at node: HostID)
+    -> NetworkView
     .KnownEndpoint?
   {
     let key = CursorKey(node: node, network: network, service: rotation.service)

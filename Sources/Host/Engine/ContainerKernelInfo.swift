@@ -88,7 +88,8 @@ struct ContainerKernelInfo: Sendable {
       "cpu/cpu.cfs_quota_us": formatLimit(max(host.cpuQuota, host.nanoCPUs / 10_000), else: -1),
       "cpu/cpu.shares": formatLimit(host.cpuShares, else: 1_024),
       "cpuset/cpuset.cpus": host.cpusetCpus.isEmpty ? "0-\(cpus - 1)" : host.cpusetCpus,
-      "memory/memory.limit_in_bytes": formatLimit(host.memory), "memory/memory.memsw.limit_in_bytes": formatLimit(host.memorySwap),
+      "memory/memory.limit_in_bytes": formatLimit(host.memory),
+      "memory/memory.memsw.limit_in_bytes": formatLimit(host.memorySwap),
       "memory/memory.soft_limit_in_bytes": formatLimit(host.memoryReservation),
       "pids/pids.max": host.pidsLimit.map { String($0) } ?? "max",
     ]

@@ -11,7 +11,7 @@ enum ContainerName {
   }
 
   /// Generates a random `adjective_scientist` name. Retries after a name conflict append a digit.
-  static func random(from rng: inout SeededRNG, attempt: Int) -> String {
+  static func generate(from rng: inout SeededRNG, attempt: Int) -> String {
     let mood = rng.pick(moods) ?? "calm"
     let person = rng.pick(people) ?? "noether"
     return "\(mood)_\(person)" + (attempt > 0 ? String(rng.nextBelow(10)) : "")

@@ -76,7 +76,8 @@ extension Engine {
   ) {
     let actor = "sha256:\(id)"
     let labels = disk.images[id]?.config.labels.map { ($0.key, $0.value) } ?? []
-    recordEvent(EngineEvent(.image, action, actor: actor, attributes: [("name", name ?? actor)] + labels, at: now), into: &out)
+    recordEvent(
+      EngineEvent(.image, action, actor: actor, attributes: [("name", name ?? actor)] + labels, at: now), into: &out)
   }
 
   /// Returns the locally created child images of an image, newest first.

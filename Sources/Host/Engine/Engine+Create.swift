@@ -63,7 +63,8 @@ extension Engine {
     let endpoints = try requestedEndpoints(spec)
     let mounts = try resolveMounts(filled.value, spec.host.value, isReal: skipsImageDefaults || image.isReal, at: now)
     var container = Container(
-      id: id, name: name, created: now, config: filled, host: internHostConfig(spec.host), task: spec.task.map { Shared($0) },
+      id: id, name: name, created: now, config: filled, host: internHostConfig(spec.host),
+      task: spec.task.map { Shared($0) },
       image: image.id, mounts: mounts)
     container.endpoints = endpoints
     try registerLinks(of: name, spec.host.value)

@@ -9,7 +9,9 @@ extension Engine {
 
   public var filesForShell: FileTree {
     var files = disk.machineFiles
-    if files.readText("/etc/hostname") == "" { try? files.write("/etc/hostname", Array((hostname + "\n").utf8), at: .zero) }
+    if files.readText("/etc/hostname") == "" {
+      try? files.write("/etc/hostname", Array((hostname + "\n").utf8), at: .zero)
+    }
     for volume in shownVolumes { files.replaceSubtree(volume.files, at: volume.mountpoint, at: volume.created) }
     return files
   }

@@ -89,7 +89,8 @@ extension Engine {
   private mutating func bringUpEndpoint(_ index: Int, of number: ContainerNumber) throws(EngineError) {
     let endpoint = disk.containers[existing: number].endpoints[index]
     let name = endpoint.pendingNetworkName ?? endpoint.network.description
-    guard let record = endpoint.pendingNetworkName == nil ? disk.networks[endpoint.network] : try? findNetwork(name) else {
+    guard let record = endpoint.pendingNetworkName == nil ? disk.networks[endpoint.network] : try? findNetwork(name)
+    else {
       throw isInSwarm ? .network(.couldNotAttach(name)) : .noSuchNetwork(name)
     }
     let place6 = try freeIPv6Offset(on: record, asked: endpoint.settings?.value.address6 ?? "")
@@ -105,7 +106,9 @@ extension Engine {
     }
   }
 
-  private mutating func allocateEndpointAddress(on record: NetworkRecord, asked: IPv4Address?) throws(EngineError) -> IPv4Address? {
+  private mutating func allocateEndpointAddress(on record: NetworkRecord, asked: IPv4Address?) throws(EngineError)
+    -> IPv4Address?
+  {
     if ["host", "null"].contains(record.driver) { return nil }
     // The swarm allocates these addresses; the engine only applies them.
     if record.hasSwarmAddresses { return asked }
@@ -257,13 +260,17 @@ extension Engine {
       throw .network(.notConnected(container.id, network: record.name, isRunning: isRunning))
     }
     let endpoint = container.endpoints[index]
-    if let address = endpoint.address, !record.hasSwarmAddresses { disk.networks[existing: record.id].releaseAddress(address) }
+    if let address = endpoint.address, !record.hasSwarmAddresses {
+      disk.networks[existing: record.id].releaseAddress(address)
+    }
     disk.containers.update(number) { _ = $0.endpoints.remove(at: index) }
     if endpoint.isUp && record.hasSwarmAddresses { queueEndpointEvent(.left(container.id, record.id)) }
     leaveGatewayBridge(number)
     queueMachineEvent(number) { .rewired($0, isConnected: false) }
     memory.running.update(number) { $0.hasStaleFiles = true }
-    if endpoint.isUp { recordEvent(makeNetworkEvent("disconnect", record, container: container.id, at: now), into: &out) }
+    if endpoint.isUp {
+      recordEvent(makeNetworkEvent("disconnect", record, container: container.id, at: now), into: &out)
+    }
   }
 
   /// Records the address that the swarm allocated to a starting container. The network must exist on this engine.

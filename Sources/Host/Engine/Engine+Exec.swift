@@ -182,7 +182,8 @@ extension Engine {
     rescheduleExec(number)
   }
 
-  private mutating func deliverBufferedStdin(ofExec number: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  private mutating func deliverBufferedStdin(ofExec number: Int, at now: Instant, into out: inout Outbox<EngineNotice>)
+  {
     guard let exec = memory.execs[number] else { return }
     memory.execs[existing: number].earlyInput = BufferedStdin()
     let id = exec.id.description
@@ -242,6 +243,7 @@ extension Engine {
     _ action: String, _ exec: Exec, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let container = container(exec.container) else { return }
-    recordEvent(EngineEvent(action, container: container, attributes: [("execID", exec.id.description)], at: now), into: &out)
+    recordEvent(
+      EngineEvent(action, container: container, attributes: [("execID", exec.id.description)], at: now), into: &out)
   }
 }

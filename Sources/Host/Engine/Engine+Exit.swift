@@ -26,7 +26,9 @@ extension Engine {
       if restarts { container.state.restartCount += 1 }
     }
     let container = disk.containers[existing: number]
-    if run.isStopRequested { recordEvent(EngineEvent("stop", container: container, attributes: [], at: now), into: &out) }
+    if run.isStopRequested {
+      recordEvent(EngineEvent("stop", container: container, attributes: [], at: now), into: &out)
+    }
     let duration = String(max(0, (now - startedAt).seconds))
     recordEvent(
       EngineEvent(

@@ -126,7 +126,9 @@ extension Engine {
       let source = mountSourceFiles(of: mount)
       if path == mount.target, let file = source.regularFileContents(FileTree.singleFilePath) { return file }
       // An empty volume shows the image's files at its mount point.
-      if source != FileTree() || mount.kind != .volume { return source.regularFileContents("/" + path.dropFirst(mount.target.count)) }
+      if source != FileTree() || mount.kind != .volume {
+        return source.regularFileContents("/" + path.dropFirst(mount.target.count))
+      }
     }
     return (writableLayerFiles(of: number) ?? memory.freshFiles[container.image])?.regularFileContents(path)
   }

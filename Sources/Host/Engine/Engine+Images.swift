@@ -107,7 +107,9 @@ extension Engine {
       let user = disk.containers.values.first { $0.image == image.id }
       if !force, isSingleReference(names), let user { throw .imageNameInUse(name: text, by: user.id, image.id) }
       removals += untagImage(image.id, try parseImageReference(text), at: now, into: &out)
-      if !self.tagsAndDigests(of: image.id).tags.isEmpty || !self.tagsAndDigests(of: image.id).digests.isEmpty { return removals }
+      if !self.tagsAndDigests(of: image.id).tags.isEmpty || !self.tagsAndDigests(of: image.id).digests.isEmpty {
+        return removals
+      }
       do { try checkImageIsUnused(image.id, force: force) } catch { return removals }
     }
     removals += deleteImage(image, keepsParents: keepsParents, at: now, into: &out)

@@ -38,13 +38,16 @@ extension Engine {
       if "neighbour".hasPrefix(object) || "neighbor".hasPrefix(object) { return "" }
       let hasAddresses = !"link".hasPrefix(object)
       let isBusybox = hasBusybox(container)
-      let text = formatIPAddressOutput(shown, hasLoopback: hasLoopback, hasAddresses: hasAddresses, isBusybox: isBusybox)
-      return words.contains("-o") || words.contains("-oneline") ? formatAsOneLine(text, ofAddresses: hasAddresses) : text
+      let text = formatIPAddressOutput(
+        shown, hasLoopback: hasLoopback, hasAddresses: hasAddresses, isBusybox: isBusybox)
+      return words.contains("-o") || words.contains("-oneline")
+        ? formatAsOneLine(text, ofAddresses: hasAddresses) : text
     case "ifconfig": return formatIfconfigOutput(shown, hasLoopback: hasLoopback)
     case "route": return formatRoutingTable(interfaces)
     case "arp": return ""
     case "netstat", "ss":
-      return ListeningSocketInfo.formatListing(openPorts(of: number).map { ListeningSocketInfo($0.number, $0.transport) }, words)
+      return ListeningSocketInfo.formatListing(
+        openPorts(of: number).map { ListeningSocketInfo($0.number, $0.transport) }, words)
     default: return nil
     }
   }
@@ -92,7 +95,8 @@ extension Engine {
   /// Throws if a new endpoint requests an interface name that the container already uses.
   func checkInterfaceName(of endpoint: Endpoint, in number: ContainerNumber) throws(EngineError) {
     let container = disk.containers[existing: number]
-    guard let name = endpoint.interfaceName, networkInterfaces(of: container, number).contains(where: { $0.name == name })
+    guard let name = endpoint.interfaceName,
+      networkInterfaces(of: container, number).contains(where: { $0.name == name })
     else { return }
     throw .network(.interfaceExists(name, link: "veth" + SHA256.hexDigest("\(container.id) \(name)").prefix(7)))
   }
@@ -180,7 +184,9 @@ extension Engine {
     }
     var text = "Kernel IP routing table\n"
     text += "Destination     Gateway         Genmask         Flags Metric Ref    Use Iface\n"
-    if let way = defaultGateway(interfaces) { text += formatRow("default", way.address.description, "0.0.0.0", "UG", way.name) }
+    if let way = defaultGateway(interfaces) {
+      text += formatRow("default", way.address.description, "0.0.0.0", "UG", way.name)
+    }
     for one in interfaces.sorted(by: { $0.subnet < $1.subnet }) {
       text += formatRow(one.subnet.base.description, "*", one.mask.description, "U", one.name)
     }

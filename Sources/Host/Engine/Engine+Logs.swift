@@ -63,7 +63,9 @@ extension Engine {
       (options[option] ?? "").split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
     var attributes = SortedMap<String, String>()
-    for name in namesInOption("labels") { if let value = container.config.value.labels[name] { attributes[name] = value } }
+    for name in namesInOption("labels") {
+      if let value = container.config.value.labels[name] { attributes[name] = value }
+    }
     for name in namesInOption("env") {
       if let entry = container.config.value.env.last(where: { $0.hasPrefix(name + "=") }) {
         attributes[name] = String(entry.dropFirst(name.count + 1))
@@ -114,7 +116,8 @@ extension Engine {
     memory.watches.update(number) { $0.outputs = max(0, $0.outputs - 1) }
     // Input buffered before the start is discarded when the last client detaches.
     if memory.watches[number]?.outputs ?? 0 == 0 { memory.earlyInput[number] = nil }
-    recordEvent(EngineEvent("detach", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
+    recordEvent(
+      EngineEvent("detach", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
   }
 
   /// Sends a container's output to attached clients and appends it to the log, line by line.
@@ -179,7 +182,9 @@ extension Engine {
     appendLogLines(lines, to: number, into: &out)
   }
 
-  private mutating func appendLogLines(_ lines: [LogLine], to number: ContainerNumber, into out: inout Outbox<EngineNotice>) {
+  private mutating func appendLogLines(
+    _ lines: [LogLine], to number: ContainerNumber, into out: inout Outbox<EngineNotice>
+  ) {
     let host = disk.containers[existing: number].host.value
     if lines.isEmpty || host.logDriver == "none" { return }
     let rotation = LogRotation(host)

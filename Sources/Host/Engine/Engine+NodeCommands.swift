@@ -27,7 +27,9 @@ extension Engine {
   mutating func startNodeCommand(
     _ command: ExternalCommand, _ external: ExternalProcessID, for owner: ProcessOwner, in number: ContainerNumber
   ) -> Bool {
-    guard nodeDaemonFlags(of: number) != nil, let words = NodeAdminCommands.parseAdminCommand(command.arguments) else { return false }
+    guard nodeDaemonFlags(of: number) != nil, let words = NodeAdminCommands.parseAdminCommand(command.arguments) else {
+      return false
+    }
     memory.nextProgram += 1
     let id = memory.nextProgram
     memory.nodeCommands[id] = NodeCommandCaller(owner: owner, external: external)

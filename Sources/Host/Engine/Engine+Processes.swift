@@ -44,7 +44,9 @@ extension Engine {
   private mutating func enforceMemoryLimit(_ owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>)
   {
     // Skip the check for processes that use at most 1 MiB, which is most of them.
-    guard simulatedProcess(owner)?.heldMemory ?? 0 > 1 << 20, let (number, _) = containerAndFileUse(of: owner) else { return }
+    guard simulatedProcess(owner)?.heldMemory ?? 0 > 1 << 20, let (number, _) = containerAndFileUse(of: owner) else {
+      return
+    }
     var owners = [ProcessOwner.main(number), .probe(number)]
     for (exec, one) in memory.execs where one.host == number && one.isRunning { owners.append(.exec(exec)) }
     let parts = owners.map { (held: simulatedProcess($0)?.countedMemory ?? 0, owner: $0) }
@@ -74,7 +76,9 @@ extension Engine {
   private mutating func stepProcessOnce(
     _ owner: ProcessOwner, _ input: ProcessInput, at now: Instant, into actions: inout Outbox<ProcessAction>
   ) {
-    guard let (number, usesFiles) = containerAndFileUse(of: owner), let container = disk.containers[number] else { return }
+    guard let (number, usesFiles) = containerAndFileUse(of: owner), let container = disk.containers[number] else {
+      return
+    }
     var files = usesFiles ? checkOutFiles(number, at: now) : Engine.noFiles
     if usesFiles { files.kernel = kernelInfo(of: number, at: now).files }
     switch owner {
@@ -120,7 +124,8 @@ extension Engine {
     case .write(let stream, let bytes): writeProcessOutput(bytes, to: stream, of: owner, at: now, into: &out)
     case .checkProxy(let reloads):
       if reloads, let (number, _) = containerAndFileUse(of: owner) { reloadProxy(of: number, at: now, into: &out) }
-    case .ranOutOfMemory: if let (number, _) = containerAndFileUse(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
+    case .ranOutOfMemory:
+      if let (number, _) = containerAndFileUse(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
     case .exit(let code):
       switch owner {
       case .main(let number): recordMainProcessExit(number, code: code, at: now)
@@ -152,7 +157,9 @@ extension Engine {
       if !done.error.isEmpty { inputs.append(.wrote(external, .error, Array(done.error.utf8))) }
       return done.hasExited ? inputs + [.ended(external, done.code)] : inputs
     }
-    if let inputs = startNetworkCommand(command, external, for: owner, in: number, at: now, into: &out) { return inputs }
+    if let inputs = startNetworkCommand(command, external, for: owner, in: number, at: now, into: &out) {
+      return inputs
+    }
     if case .probe = owner { return [.ended(external, fallbackHealthExitCode(of: number))] }
     // An interpreter without arguments reads its program from stdin, which is treated as empty.
     if persona.isInterpreter(name), command.arguments.count == 1 { return [.ended(external, 0)] }
@@ -174,7 +181,8 @@ extension Engine {
     switch owner {
     case .main(let number):
       let tty = disk.containers[existing: number].config.value.tty && !isReal(number)
-      writeContainerOutput(tty ? Terminal.translateOutput(bytes) : bytes, to: tty ? .output : stream, of: number, at: now, into: &out)
+      writeContainerOutput(
+        tty ? Terminal.translateOutput(bytes) : bytes, to: tty ? .output : stream, of: number, at: now, into: &out)
     case .probe(let number):
       // Store only as much output as will be reported.
       let room = HealthProbe.outputLimit + 1 - (memory.running[existing: number].probe?.output.count ?? 0)

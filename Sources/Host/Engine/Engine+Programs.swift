@@ -69,7 +69,8 @@ extension Engine {
 
   /// Returns whether a program is listening on a container's port.
   public func isListening(_ id: ContainerID, on port: ContainerPort) -> Bool {
-    disk.numbers[id].map { serviceIndex(behind: port, of: $0) != nil || listeningCommand(on: port, of: $0) != nil } ?? false
+    disk.numbers[id].map { serviceIndex(behind: port, of: $0) != nil || listeningCommand(on: port, of: $0) != nil }
+      ?? false
   }
 
   /// Returns the program that listens on a container's port, or nil if there is none.
@@ -104,7 +105,8 @@ extension Engine {
     let description = services(of: number)[index].server
     // Cache the image's files now, because the server reads them through non-mutating code.
     _ = initialFiles(of: number)
-    let id = registerProgram(RunningProgram(container: number, role: .server(index), machine: SimulatedServer(description)))
+    let id = registerProgram(
+      RunningProgram(container: number, role: .server(index), machine: SimulatedServer(description)))
     memory.running.update(number) { $0.servers[index] = id }
     _ = stepProgram(id, .started, at: now, into: &out)
     return id
@@ -159,7 +161,8 @@ extension Engine {
     }
     if server?.isDaemon ?? false {
       _ = stepProgram(
-        registerProgram(RunningProgram(container: number, role: .daemon, machine: machine)), .started, at: now, into: &out)
+        registerProgram(RunningProgram(container: number, role: .daemon, machine: machine)), .started, at: now,
+        into: &out)
       return [.ended(external, 0)]
     }
     let id = registerProgram(
@@ -294,7 +297,9 @@ extension Engine {
 
   /// Returns the context for a container's programs. It captures a copy of the engine, so the caller may retain it.
   func programContext(of number: ContainerNumber) -> ProgramContext {
-    programContext(of: number, read: { [self] in readFileForProgram($0, in: number) }, list: { [self] in listDirectory(in: $0, of: number) })
+    programContext(
+      of: number, read: { [self] in readFileForProgram($0, in: number) },
+      list: { [self] in listDirectory(in: $0, of: number) })
   }
 
   /// Calls `body` with a non-escaping program context. This avoids the engine copy, which costs more than a response.

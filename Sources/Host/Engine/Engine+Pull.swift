@@ -54,10 +54,12 @@ public struct ActiveImagePull: Sendable {
       if now >= stage.done { return (stage.layer, .complete) }
       if now < stage.begins { return (stage.layer, .waiting) }
       if now < stage.extractionBegins {
-        let share = ActiveImagePull.bytesProcessed(of: stage.layer.downloadSize, from: stage.begins, to: stage.downloaded, at: now)
+        let share = ActiveImagePull.bytesProcessed(
+          of: stage.layer.downloadSize, from: stage.begins, to: stage.downloaded, at: now)
         return (stage.layer, .downloading(share))
       }
-      let share = ActiveImagePull.bytesProcessed(of: stage.layer.size, from: stage.extractionBegins, to: stage.done, at: now)
+      let share = ActiveImagePull.bytesProcessed(
+        of: stage.layer.size, from: stage.extractionBegins, to: stage.done, at: now)
       return (stage.layer, .extracting(share))
     }
   }
@@ -147,7 +149,8 @@ extension Engine {
       }
       pull.plan.append(stage)
     }
-    pull.isUpToDate = disk.images.contains(image.id) && disk.imageNames[Engine.imageNameKey(of: pull.reference)] == image.id
+    pull.isUpToDate =
+      disk.images.contains(image.id) && disk.imageNames[Engine.imageNameKey(of: pull.reference)] == image.id
     pull.endsAt = unpacked
   }
 
@@ -156,7 +159,9 @@ extension Engine {
     return .microseconds(Int64(bytes) / max(1, rate / 1_000_000))
   }
 
-  private mutating func finishPull(_ pull: ActiveImagePull, _ id: PullID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  private mutating func finishPull(
+    _ pull: ActiveImagePull, _ id: PullID, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
     guard let image = pull.image else { return }
     storePulledImage(image, as: pull.reference, at: now)
     let name = pull.reference.familiar

@@ -19,7 +19,8 @@ extension Engine {
   public func listeningContainer(in namespace: ContainerID, on port: ContainerPort) -> ContainerID? {
     if isListening(namespace, on: port) { return namespace }
     return containers.first { other in
-      other.sharedNamespace != nil && self.networkNamespaceOwner(of: other.id)?.id == namespace && isListening(other.id, on: port)
+      other.sharedNamespace != nil && self.networkNamespaceOwner(of: other.id)?.id == namespace
+        && isListening(other.id, on: port)
     }?.id
   }
 

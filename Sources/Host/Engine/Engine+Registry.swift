@@ -155,7 +155,9 @@ extension Engine {
     case .refused:
       // Tutorials often use a private registry without starting it, so a recognized image name still resolves.
       let isReal = config.real?.includes(reference) ?? false
-      if !isReal, config.library.value.matchingPersona(of: reference) != nil { return try resolvePublicImage(reference) }
+      if !isReal, config.library.value.matchingPersona(of: reference) != nil {
+        return try resolvePublicImage(reference)
+      }
       throw .registryRefused(reference.domain)
     }
   }

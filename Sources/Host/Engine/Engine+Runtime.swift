@@ -121,7 +121,9 @@ extension Engine {
       words = interpreter + [path] + words.dropFirst()
       if let launch = try? persona.resolveCommand(words, isMain: isMain) { return launch }
     }
-    if !isMain, nodeDaemonFlags(of: number) != nil, NodeAdminCommands.parseAdminCommand(words) != nil { return .command(words) }
+    if !isMain, nodeDaemonFlags(of: number) != nil, NodeAdminCommands.parseAdminCommand(words) != nil {
+      return .command(words)
+    }
     throw refusal
   }
 }

@@ -19,7 +19,8 @@ extension Engine {
   func startDependencies(of number: ContainerNumber) -> StartDependencies? {
     guard isInLab, !isReal(number) else { return nil }
     let container = disk.containers[existing: number]
-    let collector = ExternalServerAddress(logDriver: container.host.value.logDriver, options: container.host.value.logOptions)
+    let collector = ExternalServerAddress(
+      logDriver: container.host.value.logDriver, options: container.host.value.logOptions)
     let shares = container.mounts.compactMap { mount in
       if mount.kind == .volume, case .share(let share) = storage(ofVolume: mount.source) {
         (mount.source, share)

@@ -63,7 +63,8 @@ extension Engine {
       readFile(of: "/etc/nginx/nginx.conf", in: number)?.includes("_temp_path") != true
     else { return nil }
     func isWritable(_ path: String) -> Bool {
-      !host.isReadOnly || container.mounts.contains { !$0.isReadOnly && path.hasPrefix(FileTree.normalizedPath($0.target)) }
+      !host.isReadOnly
+        || container.mounts.contains { !$0.isReadOnly && path.hasPrefix(FileTree.normalizedPath($0.target)) }
     }
     let cache = "/var/cache/nginx/client_temp"
     if !isWritable(cache) { return "mkdir() \"\(cache)\" failed (30: Read-only file system)" }

@@ -26,7 +26,8 @@ extension Engine {
       let name = container.task?.value.serviceName ?? container.name
       guard container.state.isRunning, !seen.contains(name) else { continue }
       seen[name] = true
-      let texts = nodeDaemonFlags(of: number) == nil ? programGaps(of: number) + container.settingGaps : container.nodeGaps
+      let texts =
+        nodeDaemonFlags(of: number) == nil ? programGaps(of: number) + container.settingGaps : container.nodeGaps
       all += texts.map { SimulationGap(name, $0) }
     }
     for record in disk.networks.values where !record.isPredefined && record.name != Self.gatewayBridge {

@@ -130,7 +130,9 @@ extension Engine {
 
   /// Returns whether a container is starting but its process is not running yet.
   public func isStarting(_ key: ContainerKey) -> Bool {
-    guard let number = try? findContainerNumber(key), case .starting? = memory.running[number]?.phase else { return false }
+    guard let number = try? findContainerNumber(key), case .starting? = memory.running[number]?.phase else {
+      return false
+    }
     return true
   }
 
@@ -179,7 +181,9 @@ extension Engine {
   }
 
   /// Performs whatever is due for a container: a restart, start, exit, kill, process wake-up or health probe.
-  mutating func handleContainerDeadline(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func handleContainerDeadline(
+    _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
     if let timer = memory.restarts[number], let due = timer.due, due <= now {
       memory.restarts[existing: number].due = nil
       restartByPolicy(number, at: now, into: &out)

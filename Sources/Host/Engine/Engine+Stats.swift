@@ -175,7 +175,8 @@ extension Engine {
     if let error = host.validationError(cpus: config.cpus) { throw .invalidConfig(error) }
     disk.containers[existing: number].host = Shared(host)
     if host.restartPolicy.name == .no { memory.restarts[number] = nil }
-    recordEvent(EngineEvent("update", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
+    recordEvent(
+      EngineEvent("update", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
   }
 }
 

@@ -100,7 +100,8 @@ extension Engine {
     }
     unfreezeProcesses(number, at: now)
     deliverHeldEvents(of: number, at: now, into: &out)
-    recordEvent(EngineEvent("unpause", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
+    recordEvent(
+      EngineEvent("unpause", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
     updateContainerDeadline(number)
   }
 
@@ -160,7 +161,8 @@ extension Engine {
     _ signal: Signal, _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     let attributes = [("signal", String(signal.number))]
-    recordEvent(EngineEvent("kill", container: disk.containers[existing: number], attributes: attributes, at: now), into: &out)
+    recordEvent(
+      EngineEvent("kill", container: disk.containers[existing: number], attributes: attributes, at: now), into: &out)
   }
 
   /// Delivers a signal to a container's main process, or queues it while the container starts. Unpauses the container.

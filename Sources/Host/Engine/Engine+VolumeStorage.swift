@@ -44,7 +44,8 @@ extension Engine {
   mutating func setFiles(_ tree: FileTree, ofVolume name: String, at now: Instant) {
     switch storage(ofVolume: name) {
     case .own: disk.volumes.update(name) { $0.files = tree }
-    case .folder(let path): if disk.machineFiles.exists(path) { disk.machineFiles.replaceSubtree(tree, at: path, at: now) }
+    case .folder(let path):
+      if disk.machineFiles.exists(path) { disk.machineFiles.replaceSubtree(tree, at: path, at: now) }
     case .memory, .share, .unmountable: memory.mountedFiles.update(name) { $0 = tree }
     }
   }

@@ -120,7 +120,7 @@ public struct Engine: Sendable {
 
   mutating func randomID<Tag>() -> HexID<Tag> { HexID(drawnFrom: &idRNG) }
   mutating func randomDelay(_ range: Range<Duration>) -> Duration { costRNG.duration(in: range) }
-  mutating func randomName(attempt: Int) -> String { ContainerName.random(from: &nameRNG, attempt: attempt) }
+  mutating func randomName(attempt: Int) -> String { ContainerName.generate(from: &nameRNG, attempt: attempt) }
 }
 
 /// An engine's volatile state, which is lost in a crash.

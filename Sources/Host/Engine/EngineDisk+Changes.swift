@@ -33,7 +33,8 @@ extension EngineDisk: Archivable {
   /// Archives the changes since `old`. When reading, applies them to this disk.
   public mutating func archiveChanges(_ a: inout Archive, since old: EngineDisk) {
     a.mapChanges(of: &images, since: old.images, ImageID(), Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
-    a.mapChanges(of: &imageNames, since: old.imageNames, "", ImageID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.mapChanges(
+      of: &imageNames, since: old.imageNames, "", ImageID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.mapChanges(of: &tagged, since: old.tagged, ImageID(), .zero, key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.field(&nextContainer)
     let containersBefore = containers

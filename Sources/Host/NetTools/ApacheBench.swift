@@ -43,7 +43,8 @@ struct ApacheBench: NetProgram {
     case .started: prepareBenchmark(context, now, &out)
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first { return startBenchmark(first, now, &out) }
-      out.writeError("apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookupFailureMessage(answer)) (670002)")
+      out.writeError(
+        "apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookupFailureMessage(answer)) (670002)")
       out.post(.exit(50))
     case .due:
       if let duration = options.duration, start + duration <= now { return printReportAndExit(now, code: 0, &out) }
@@ -61,7 +62,8 @@ struct ApacheBench: NetProgram {
         case .noRoute: 113
         case .timedOut: 110
         }
-      exitWithError("apr_socket_recv: \(ToolErrorMessages.connectFailureMessage(failure, .debian)) (\(code))", code: code, &out)
+      exitWithError(
+        "apr_socket_recv: \(ToolErrorMessages.connectFailureMessage(failure, .debian)) (\(code))", code: code, &out)
     case .received(.own(let number), let bytes):
       lastActivity = now
       handleResponseBytes(bytes, number, now, &out)

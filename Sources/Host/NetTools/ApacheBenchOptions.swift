@@ -34,7 +34,9 @@ struct ApacheBenchOptions {
     if url.scheme == "https" { throw ToolUsageError("SSL not compiled in; no https support", code: 1) }
     func parseIntegerOption(_ name: String, _ usual: Int, _ text: String) throws(ToolUsageError) -> Int {
       guard let given = options[name] else { return usual }
-      guard let number = Int(given), (1...10_000_000).contains(number) else { throw ApacheBenchOptions.usageError(text) }
+      guard let number = Int(given), (1...10_000_000).contains(number) else {
+        throw ApacheBenchOptions.usageError(text)
+      }
       return number
     }
     let seconds = options["t"].flatMap { Int64($0) }

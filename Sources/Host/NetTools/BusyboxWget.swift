@@ -43,7 +43,9 @@ struct BusyboxWget: NetProgram {
       out.post(.send(.own(connection), options.requestBytes(url)))
       resetTimeout(from: now)
     case .failed(.own(connection), let failure):
-      exitWithError("can't connect to remote host (\(address)): \(ToolErrorMessages.connectFailureMessage(failure, .busybox))", &out)
+      exitWithError(
+        "can't connect to remote host (\(address)): \(ToolErrorMessages.connectFailureMessage(failure, .busybox))", &out
+      )
     case .received(.own(connection), let bytes):
       resetTimeout(from: now)
       for part in reader.parseParts(bytes) where !handleResponsePart(part, context, now, &out) { return }
@@ -79,7 +81,9 @@ struct BusyboxWget: NetProgram {
   private mutating func startFetching(_ url: WebURL, _ now: Instant, _ out: inout Outbox<NetAction>) {
     self.url = url
     deadline = nil
-    if !["", "http", "https"].contains(url.scheme) { return exitWithError("not an http or ftp url: \(url.text)", &out) }
+    if !["", "http", "https"].contains(url.scheme) {
+      return exitWithError("not an http or ftp url: \(url.text)", &out)
+    }
     if url.port == nil { return exitWithError("bad port '\(url.portText ?? "")'", &out) }
     if let address = IPv4Address(typed: url.host) {
       connect(to: address, isNew: true, now, &out)
@@ -115,7 +119,8 @@ struct BusyboxWget: NetProgram {
       return true
     case .end: finishDownload(context, now, &out)
     case .failure(.notHTTP), .failure(.headTooLarge):
-      exitWithError("bad header line: \(String(decoding: reader.rest.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self))", &out)
+      exitWithError(
+        "bad header line: \(String(decoding: reader.rest.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self))", &out)
     case .failure: exitWithError(meter.isRunning ? "bad chunk length" : "bad header line", &out)
     }
     return false
@@ -166,7 +171,9 @@ struct BusyboxWget: NetProgram {
     return true
   }
 
-  private mutating func handleConnectionClosed(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleConnectionClosed(
+    _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+  ) {
     if reader.mayEnd {
       finishDownload(context, now, &out)
     } else {

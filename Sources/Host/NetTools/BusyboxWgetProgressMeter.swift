@@ -51,7 +51,8 @@ struct BusyboxWgetProgressMeter {
     guard count > 0 else { return "\(name) \(bar)\(BusyboxWgetProgressMeter.formatSize(count)) --:--:-- ETA" }
     let left = Int64(size) * elapsed / Int64(count) - elapsed
     let clock = [left % 3_600 / 60, left % 60].map { ($0 < 10 ? "0" : "") + "\($0)" }.joined(separator: ":")
-    return "\(name) \(bar)\(BusyboxWgetProgressMeter.formatSize(count))\("\(left / 3_600)".leftPadded(to: 3)):\(clock) ETA"
+    return
+      "\(name) \(bar)\(BusyboxWgetProgressMeter.formatSize(count))\("\(left / 3_600)".leftPadded(to: 3)):\(clock) ETA"
   }
 
   /// Formats a byte count in five characters: `    6`, `12345`, `97.6k`, ` 123M`.

@@ -96,10 +96,13 @@ struct Curl: NetProgram {
         let reason = ToolErrorMessages.connectFailureMessage(failure, .busybox)
         out.writeError("* connect to \(remote.ip) port \(remote.port) from \(source) failed: \(reason)")
       }
-      failTransfer(.connectionFailed(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isGone: true, now, &out)
+      failTransfer(
+        .connectionFailed(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isGone: true, now,
+        &out)
     case .received(.own(connection), let bytes):
       if stage == .answering { handleResponseBytes(bytes, context, now, &out) }
-    case .finished(.own(connection)): if stage == .answering { handleConnectionClosed(isReset: false, context, now, &out) }
+    case .finished(.own(connection)):
+      if stage == .answering { handleConnectionClosed(isReset: false, context, now, &out) }
     case .reset(.own(connection)): if stage == .answering { handleConnectionClosed(isReset: true, context, now, &out) }
     case .finished(.own(let number)), .reset(.own(let number)): idle.removeAll { $0.number == number }
     case .signal(let signal):
@@ -179,7 +182,10 @@ struct Curl: NetProgram {
     sink.removeAll()
     isRedirected = false
     deadline = options.duration.map { now + $0 + .milliseconds(1) }
-    if showsMeter { out.post(.write(.error, Array((CurlProgressMeter.head + CurlProgressMeter.formatStatusLine(facts, at: now)).utf8))) }
+    if showsMeter {
+      out.post(
+        .write(.error, Array((CurlProgressMeter.head + CurlProgressMeter.formatStatusLine(facts, at: now)).utf8)))
+    }
     url = WebURL(facts.url)
     if options.putsDataInURL, let data = options.buildRequestData({ $0 == "-" ? input : context.read($0) }) {
       url.target += (url.target.includes("?") ? "&" : "?") + String(decoding: data, as: UTF8.self)

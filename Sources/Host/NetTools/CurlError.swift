@@ -11,7 +11,9 @@ struct CurlError: Error, Equatable {
   var reason: String?
 
   static func urlRejected(_ reason: String) -> CurlError { CurlError(code: 3, text: "URL rejected: \(reason)") }
-  static func unsupportedScheme(_ name: String) -> CurlError { CurlError(code: 1, text: "Protocol \"\(name)\" not supported") }
+  static func unsupportedScheme(_ name: String) -> CurlError {
+    CurlError(code: 1, text: "Protocol \"\(name)\" not supported")
+  }
   static func unknownHost(_ host: String) -> CurlError {
     CurlError(code: 6, text: "Could not resolve host: \(host)", reason: ": timeout")
   }

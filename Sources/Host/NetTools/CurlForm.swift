@@ -29,7 +29,8 @@ struct CurlForm {
       if field.name == "F", let mark = value.first, mark == "@" || mark == "<" {
         let words = value.dropFirst().split(separator: ";").map { $0.trimmed() }
         guard let path = words.first, let bytes = read(path) else { return nil }
-        let name = CurlForm.attributeValue("filename", words) ?? path.split(separator: "/").last.map(String.init) ?? path
+        let name =
+          CurlForm.attributeValue("filename", words) ?? path.split(separator: "/").last.map(String.init) ?? path
         let type = CurlForm.attributeValue("type", words) ?? CurlForm.mimeType(of: name)
         if mark == "@" {
           lines[1] += "; filename=\"\(name)\""

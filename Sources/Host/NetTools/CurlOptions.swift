@@ -223,7 +223,8 @@ struct CurlOptions {
     if let user = proxy.map({ options["U"] ?? $0.credentials }) ?? nil {
       addDefaultHeader("Proxy-Authorization", "Basic " + Base64.encode(Array(user.utf8)))
     }
-    addDefaultHeader("Authorization", (options["u"] ?? url.credentials).map { "Basic " + Base64.encode(Array($0.utf8)) })
+    addDefaultHeader(
+      "Authorization", (options["u"] ?? url.credentials).map { "Basic " + Base64.encode(Array($0.utf8)) })
     addDefaultHeader("Range", options["r"].map { "bytes=" + $0 })
     let agent = options["A"] ?? "curl/\(version)"
     addDefaultHeader("User-Agent", agent.isEmpty ? nil : agent)

@@ -20,7 +20,9 @@ struct DatabaseReadinessCheck: NetProgram {
   }
 
   /// Returns the host given with `-h` or `--host`, or nil if there is none.
-  static func parseHostOption(_ words: some Collection<String>) -> String? { parseOptionValue(["--host", "-h"], words) }
+  static func parseHostOption(_ words: some Collection<String>) -> String? {
+    parseOptionValue(["--host", "-h"], words)
+  }
 
   private static func parseOptionValue(_ names: [String], _ words: some Collection<String>) -> String? {
     var rest = words[...]
@@ -39,7 +41,11 @@ struct DatabaseReadinessCheck: NetProgram {
     switch event {
     case .started:
       deadline = now + .seconds(3)
-      if let address = IPv4Address(typed: host) { openConnection(address, &out) } else { out.post(.resolve(DNSLookup(host))) }
+      if let address = IPv4Address(typed: host) {
+        openConnection(address, &out)
+      } else {
+        out.post(.resolve(DNSLookup(host)))
+      }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
         openConnection(first, &out)

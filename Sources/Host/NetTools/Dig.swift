@@ -84,7 +84,9 @@ struct Dig: NetProgram {
     }
   }
 
-  private func printResponse(_ answer: DNSLookupResult, _ server: String, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private func printResponse(
+    _ answer: DNSLookupResult, _ server: String, _ now: Instant, _ out: inout Outbox<NetAction>
+  ) {
     let isShort = shown["short"] ?? false
     let version = flavor == .debian ? "9.18.49-1~deb12u3-Debian" : "9.20.10"
     let banner = "\n; <<>> DiG \(version) <<>> \(arguments)\n;; global options: +cmd"

@@ -92,8 +92,12 @@ struct GNUWget: NetProgram {
     guard let text = urls.popFirst() else {
       if options.urls.count > 1, files > 0 {
         let speed = GNUWgetProgressMeter.formatSpeed(total, in: totalTime)
-        logProgress("FINISHED --\(formatTimestamp(now))--\nTotal wall clock time: \(GNUWgetProgressMeter.formatSeconds(now - start))s\n", &out)
-        logProgress("Downloaded: \(files) files, \(total) in \(GNUWgetProgressMeter.formatSeconds(totalTime))s (\(speed))\n", &out)
+        logProgress(
+          "FINISHED --\(formatTimestamp(now))--\nTotal wall clock time: \(GNUWgetProgressMeter.formatSeconds(now - start))s\n",
+          &out)
+        logProgress(
+          "Downloaded: \(files) files, \(total) in \(GNUWgetProgressMeter.formatSeconds(totalTime))s (\(speed))\n", &out
+        )
       }
       return out.post(.exit(code))
     }
@@ -113,7 +117,9 @@ struct GNUWget: NetProgram {
 
   private mutating func requestCurrentURL(_ now: Instant, _ out: inout Outbox<NetAction>) {
     tries += 1
-    logProgress("--\(formatTimestamp(now))--  \(tries > 1 ? "(try:\(String(tries).leftPadded(to: 2)))  " : "")\(url.text)\n", &out)
+    logProgress(
+      "--\(formatTimestamp(now))--  \(tries > 1 ? "(try:\(String(tries).leftPadded(to: 2)))  " : "")\(url.text)\n", &out
+    )
     head = nil
     content = []
     count = 0
@@ -134,7 +140,9 @@ struct GNUWget: NetProgram {
     _ answer: DNSLookupResult, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     guard case .addresses(let all) = answer, let first = all.first else {
-      logProgress("failed: \(ToolErrorMessages.lookupFailureMessage(answer)).\nwget: unable to resolve host address ‘\(url.host)’\n", &out)
+      logProgress(
+        "failed: \(ToolErrorMessages.lookupFailureMessage(answer)).\nwget: unable to resolve host address ‘\(url.host)’\n",
+        &out)
       return finishURL(4, place, now, &out)
     }
     logProgress(all.map(\.description).joined(separator: ", ") + "\n", &out)
@@ -236,8 +244,11 @@ struct GNUWget: NetProgram {
     let sizes = "[\(count)\(size.map { "/\($0)" } ?? "")]"
     logProgress("\n" + GNUWgetProgressMeter.formatDotRows(count, of: size, in: time), &out)
     let target = fileName == "-" ? "written to stdout" : "‘\(fileName)’ saved"
-    logProgress("\n\(formatTimestamp(now)) (\(GNUWgetProgressMeter.formatSpeed(count, in: time))) - \(target) \(sizes)\n\n", &out)
-    if options.isBrief { out.writeError("\(formatTimestamp(now)) URL:\(url.text) \(sizes) -> \"\(fileName)\" [\(tries)]") }
+    logProgress(
+      "\n\(formatTimestamp(now)) (\(GNUWgetProgressMeter.formatSpeed(count, in: time))) - \(target) \(sizes)\n\n", &out)
+    if options.isBrief {
+      out.writeError("\(formatTimestamp(now)) URL:\(url.text) \(sizes) -> \"\(fileName)\" [\(tries)]")
+    }
     if fileName != "-" { out.post(.save(path: fileName, content)) }
     files += 1
     total += count
@@ -272,7 +283,8 @@ struct GNUWget: NetProgram {
   ) {
     deadline = nil
     let mayTry = options.tries == 0 || tries < options.tries
-    logProgress((reason.map { $0 + (count > 0 ? " " : "\n") } ?? "") + (mayTry ? "Retrying.\n\n" : "Giving up.\n\n"), &out)
+    logProgress(
+      (reason.map { $0 + (count > 0 ? " " : "\n") } ?? "") + (mayTry ? "Retrying.\n\n" : "Giving up.\n\n"), &out)
     if !mayTry { return finishURL(4, place, now, &out) }
     wake = now + .seconds(Int64(min(tries, 10)))
   }

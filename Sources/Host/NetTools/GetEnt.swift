@@ -57,7 +57,9 @@ struct GetEnt: NetProgram {
         }
         return out.post(.resolve(address.map { DNSLookup("\($0)", .pointer) } ?? DNSLookup(key)))
       }
-      guard let line = readDatabaseLines(place).first(where: { isEntryMatching($0, to: key) }) else { return out.post(.exit(2)) }
+      guard let line = readDatabaseLines(place).first(where: { isEntryMatching($0, to: key) }) else {
+        return out.post(.exit(2))
+      }
       out.print(line)
     }
     out.post(.exit(0))

@@ -32,7 +32,8 @@ struct Netcat: NetProgram {
   private var isPeerOver = false
 
   /// Creates the `nc` program for these arguments: a client, or with `-l` a listener.
-  static func makeProgram(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) -> any NetProgram {
+  static func makeProgram(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) -> any NetProgram
+  {
     let options: ToolOptions
     do throws(ToolOptions.ParseError) {
       options = try ToolOptions(
@@ -97,13 +98,16 @@ struct Netcat: NetProgram {
         address = first
         openConnection(now, &out)
       } else {
-        let reason = "getaddrinfo for host \"\(host)\" port \(ports[0]): \(ToolErrorMessages.lookupFailureMessage(answer))"
-        out.writeError("nc: " + (flavor == .busybox ? ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) : reason))
+        let reason =
+          "getaddrinfo for host \"\(host)\" port \(ports[0]): \(ToolErrorMessages.lookupFailureMessage(answer))"
+        out.writeError(
+          "nc: " + (flavor == .busybox ? ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) : reason))
         out.post(.exit(1))
       }
     case .due: if let deadline, deadline <= now { handleTimeout(context, now, &out) }
     case .connected(.own(index)): handleConnected(context, now, &out)
-    case .failed(.own(index), let failure): handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, flavor), now, &out)
+    case .failed(.own(index), let failure):
+      handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, flavor), now, &out)
     case .received(.own(index), let bytes):
       out.post(.write(.output, bytes))
       resetIdleTimer(from: now)

@@ -88,7 +88,8 @@ struct RedisCLI: NetProgram {
       isUp = true
       sendNextCommand(&out)
       if isUp, !isWaiting { printPrompt(&out) }
-    case .failed(.own(connection), let failure): handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, .debian), &out)
+    case .failed(.own(connection), let failure):
+      handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, .debian), &out)
     case .received(.own(connection), let bytes): handleReplies(bytes, now, &out)
     case .finished(.own(connection)), .reset(.own(connection)): handleDisconnect(&out)
     case .input(let bytes): handleInput(bytes, &out)

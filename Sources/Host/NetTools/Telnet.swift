@@ -46,11 +46,16 @@ struct Telnet: NetProgram {
   {
     switch event {
     case .started:
-      if let address = IPv4Address(typed: host) { openConnection(address, &out) } else { out.post(.resolve(DNSLookup(host))) }
+      if let address = IPv4Address(typed: host) {
+        openConnection(address, &out)
+      } else {
+        out.post(.resolve(DNSLookup(host)))
+      }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first { return openConnection(first, &out) }
       let reason = "Server lookup failure:  \(host):\(port), \(ToolErrorMessages.lookupFailureMessage(answer))"
-      out.writeError(flavor == .busybox ? "telnet: " + ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) : reason)
+      out.writeError(
+        flavor == .busybox ? "telnet: " + ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) : reason)
       out.post(.exit(1))
     case .connected:
       isUp = true

@@ -68,7 +68,11 @@ struct Traceroute: NetProgram {
   {
     switch event {
     case .started:
-      if let address = IPv4Address(typed: host) { startTrace(address, &out) } else { out.post(.resolve(DNSLookup(host))) }
+      if let address = IPv4Address(typed: host) {
+        startTrace(address, &out)
+      } else {
+        out.post(.resolve(DNSLookup(host)))
+      }
     case .resolved(let question, let answer):
       if question.kind == .pointer {
         isAsking = false
@@ -79,7 +83,8 @@ struct Traceroute: NetProgram {
         let hint = "\nCannot handle \"host\" cmdline arg `\(host)' on position 1 (argc 1)"
         out.writeError(
           flavor == .busybox
-            ? "traceroute: bad address '\(host)'" : ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) + hint)
+            ? "traceroute: bad address '\(host)'" : ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) + hint
+        )
         return out.post(.exit(flavor == .busybox ? 1 : 2))
       }
     case .due:

@@ -108,7 +108,9 @@ struct PersonaParser {
     }
     persona.config.exposedPorts = SortedMap(persona.config.exposedPorts.map { ($0, true) }).keys
     persona.config.volumes += try fields["volumes"]?.stringValues() ?? []
-    for (key, value) in try fields["labels"]?.keyValueStrings() ?? [] { persona.config.labels.append(.init(key, value)) }
+    for (key, value) in try fields["labels"]?.keyValueStrings() ?? [] {
+      persona.config.labels.append(.init(key, value))
+    }
     persona.config.labels.sort { $0.key < $1.key }
     if let signal = fields["stop-signal"] {
       let name = try signal.stringValue()
@@ -167,7 +169,8 @@ struct PersonaParser {
 
   private mutating func readServices(_ fields: YAMLMappingFields) throws(YAMLFileError) {
     for (port, value) in try fields["serves"]?.pairs() ?? [] {
-      let service = PersonaService(try self.parsePort(port, at: value).number, try PersonaServerParser(value).parseServer())
+      let service = PersonaService(
+        try self.parsePort(port, at: value).number, try PersonaServerParser(value).parseServer())
       // Replace the base image's server on this port, if it has one.
       persona.services.removeAll { $0.port == service.port }
       persona.services.append(service)

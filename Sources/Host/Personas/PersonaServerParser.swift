@@ -18,7 +18,8 @@ struct PersonaServerParser {
       let word = try field.stringValue()
       if let known = PersonaServerParser.known.first(where: { $0.word == word }) { return known.value }
       throw field.validationError(
-        "'\(word)' is none of \(PersonaServerParser.known.map(\.word).joined(separator: ", ")); write a page as {page: TEXT}.")
+        "'\(word)' is none of \(PersonaServerParser.known.map(\.word).joined(separator: ", ")); write a page as {page: TEXT}."
+      )
     }
     var values: [String: YAMLField] = [:]
     for (key, value) in try field.pairs() {
@@ -42,7 +43,8 @@ struct PersonaServerParser {
   private func parseShorthandServer(_ values: [String: YAMLField]) throws(YAMLFileError) -> ServerDescription {
     if let host = values["visits-in"] { return .visitCounter(in: try host.stringValue()) }
     if let page = values["page"] {
-      return .page(Template(try page.stringValue()), type: try values["type"]?.stringValue() ?? WebRouteParser.plainText)
+      return .page(
+        Template(try page.stringValue()), type: try values["type"]?.stringValue() ?? WebRouteParser.plainText)
     }
     if let type = values["type"] {
       throw type.validationError("it goes with `page`; under `paths` each answer has its own.")

@@ -77,7 +77,9 @@ struct ServiceCallParser {
     }
     scope.names.append(job.name)
     var worker = QueueWorker(job: job, work: [])
-    if let calls = fieldForKey("calls") { worker.work = try ServiceCallParser(calls).parseCalls(scope, at: fieldForKey("at")) }
+    if let calls = fieldForKey("calls") {
+      worker.work = try ServiceCallParser(calls).parseCalls(scope, at: fieldForKey("at"))
+    }
     worker.line = try fieldForKey("says")?.parseTemplate(scope)
     return worker
   }

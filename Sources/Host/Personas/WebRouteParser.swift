@@ -19,7 +19,9 @@ struct WebRouteParser {
       let (methods, path) = try parseRouteKey(key, at: value)
       let parts = path.split(separator: "/")
       var names: [String] = []
-      for part in parts { if let name = try parseParameterName(of: part, isLast: part == parts.last, value) { names.append(name) } }
+      for part in parts {
+        if let name = try parseParameterName(of: part, isLast: part == parts.last, value) { names.append(name) }
+      }
       let shape =
         parts.map { $0.hasPrefix("{") ? "{}" : String($0) }.joined(separator: "/") + (path.hasSuffix("/") ? "/" : "")
       for method in methods.isEmpty ? ["*"] : methods where !seen.insert("\(method) /\(shape)").inserted {
@@ -61,7 +63,8 @@ struct WebRouteParser {
   private static let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
 
   /// Returns the parameter name in a path segment such as `{id}`, or nil for a literal segment or a final `*`.
-  private func parseParameterName(of part: Substring, isLast: Bool, _ value: YAMLField) throws(YAMLFileError) -> String? {
+  private func parseParameterName(of part: Substring, isLast: Bool, _ value: YAMLField) throws(YAMLFileError) -> String?
+  {
     if part == "*", isLast { return nil }
     if part.contains("*") { throw value.validationError("'*' stands for all that follows: alone, after the last '/'.") }
     if !part.contains("{"), !part.contains("}") { return nil }
@@ -76,7 +79,8 @@ struct WebRouteParser {
 
   // MARK: Responses
 
-  private func parseRoute(_ field: YAMLField, _ path: URLPathPattern, names: [String]) throws(YAMLFileError) -> WebRoute {
+  private func parseRoute(_ field: YAMLField, _ path: URLPathPattern, names: [String]) throws(YAMLFileError) -> WebRoute
+  {
     if field.isText {
       if try field.stringValue() == "echo-socket" {
         var route = WebRoute(nil, path, WebReply(400, "Bad Request\n"))

@@ -39,7 +39,9 @@ public struct UserIdentity: Sendable, Equatable {
   }
 
   /// Returns the name for a user ID from `/etc/passwd`, or the ID as text if it is not listed.
-  public static func userName(of user: Int, in files: FileTree) -> String { AccountFile.readPasswdFile(files).displayName(user) }
+  public static func userName(of user: Int, in files: FileTree) -> String {
+    AccountFile.readPasswdFile(files).displayName(user)
+  }
 
   /// Resolves a group name or number to a group ID.
   public static func resolveGroupID(_ text: String, in files: FileTree) throws(UnknownAccountError) -> Int {

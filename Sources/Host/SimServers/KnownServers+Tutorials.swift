@@ -14,7 +14,10 @@ extension KnownServers {
     (["api-gateway"], [ImageServer(4_000, .site(makeSpringBootSite()))]),
     (["alarm-service"], [ImageServer(8_763, .site(makeSpringBootSite()))]),
     (["board-service"], [ImageServer(3_000, .site(titleOnlySite("Boards", .express)))]),
-    (["board-service-sidecar"], [ImageServer(5_678, .site(makeSpringBootSite())), ImageServer(8_766, .site(makeSpringBootSite()))]),
+    (
+      ["board-service-sidecar"],
+      [ImageServer(5_678, .site(makeSpringBootSite())), ImageServer(8_766, .site(makeSpringBootSite()))]
+    ),
   ]
 
   /// The `friendlyhello` app of Docker's first tutorial. Without Redis, the page says that the counter is disabled.
@@ -64,7 +67,8 @@ extension KnownServers {
   /// Returns a Spring Boot service that has only health endpoints.
   static func makeSpringBootSite() -> WebSite {
     let health = WebReply(type: "application/vnd.spring-boot.actuator.v1+json;charset=UTF-8", "{\"status\":\"UP\"}")
-    return WebSite(.spring, routes: ["/health", "/actuator/health"].map { WebRoute("GET", URLPathPattern($0), health) })
+    return WebSite(
+      .spring, routes: ["/health", "/actuator/health"].map { WebRoute("GET", URLPathPattern($0), health) })
   }
 
   /// An empty Eureka service registry; the simulated tutorial services never register.

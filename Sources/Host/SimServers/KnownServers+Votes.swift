@@ -68,7 +68,8 @@ extension KnownServers {
 
       """
     let calls = [
-      ServiceCall.databaseCall("a", "COUNT votes a"), .databaseCall("b", "COUNT votes b"), .databaseCall("all", "COUNT votes"),
+      ServiceCall.databaseCall("a", "COUNT votes a"), .databaseCall("b", "COUNT votes b"),
+      .databaseCall("all", "COUNT votes"),
     ]
     return WebSite(.express, routes: [WebRoute("GET", "/", .html(page), calls: calls)])
   }()

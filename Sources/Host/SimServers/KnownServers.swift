@@ -77,7 +77,8 @@ public enum KnownServers {
 
   /// httpd with the configuration of its image.
   public static let httpd = WebSite(
-    .apache, folder: StaticFileDirectory("/usr/local/apache2/htdocs", date: Timestamp(year: 2007, month: 6, day: 11, hour: 18)),
+    .apache,
+    folder: StaticFileDirectory("/usr/local/apache2/htdocs", date: Timestamp(year: 2007, month: 6, day: 11, hour: 18)),
     log: .common)
 
   /// A busybox `httpd` with one CGI script, which prints the server's host name and the client's address.

@@ -118,7 +118,9 @@ extension RedisServer {
     let keys = request.words.indices.dropFirst().dropLast().map { request.keyArgument($0) }
     let isLeft = request.name == "blpop"
     for key in keys {
-      if let value = try store.popListEntry(key, left: isLeft, at: request.now) { return .bulkArray([key.bytes, value]) }
+      if let value = try store.popListEntry(key, left: isLeft, at: request.now) {
+        return .bulkArray([key.bytes, value])
+      }
     }
     if !mayWait { return .nullArray }
     let deadline = seconds == 0 ? nil : request.now + .nanoseconds(Int64(seconds * 1e9))

@@ -63,7 +63,9 @@ extension RedisServer {
       if texts.isEmpty || texts.count % 2 == 1 {
         throw RedisError("ERR wrong number of arguments for 'config|set' command")
       }
-      for index in stride(from: 0, to: texts.count, by: 2) { try applyConfigSetting(texts[index], as: texts[index + 1]) }
+      for index in stride(from: 0, to: texts.count, by: 2) {
+        try applyConfigSetting(texts[index], as: texts[index + 1])
+      }
       return .ok
     case ("config", "RESETSTAT"): return .ok
     case ("command", "COUNT"): return .integer(RedisCommandInfo.all.count)

@@ -58,7 +58,8 @@ extension RedisServer {
     case "time":
       let microseconds = Epoch.fixed.date(now).unixNanoseconds / 1_000
       return [.bulkArray([microseconds / 1_000_000, microseconds % 1_000_000].map { Array(String($0).utf8) })]
-    case "info": return [.bulk(Array(formatInfoOutput(words.count > 1 ? request.uppercasedArgument(1) : "", at: now).utf8))]
+    case "info":
+      return [.bulk(Array(formatInfoOutput(words.count > 1 ? request.uppercasedArgument(1) : "", at: now).utf8))]
     case "config", "command", "client", "object", "debug", "memory":
       return [try runAdminCommand(request, socket, in: context)]
     default: return nil

@@ -162,7 +162,9 @@ extension RedisStore {
   func encodeSnapshot(at now: Instant) -> [UInt8] {
     var bytes: [UInt8] = []
     var database: UInt8 = 0
-    func appendCommand(_ name: String, _ words: [[UInt8]]) { RedisReply.bulkArray([Array(name.utf8)] + words).write(to: &bytes) }
+    func appendCommand(_ name: String, _ words: [[UInt8]]) {
+      RedisReply.bulkArray([Array(name.utf8)] + words).write(to: &bytes)
+    }
     for (key, entry) in entries where entry.expiry.map({ $0 > now }) ?? true {
       if key.database != database {
         database = key.database
@@ -174,7 +176,8 @@ extension RedisStore {
         appendCommand(name, [key.bytes] + words[start..<min(start + 1_000, words.count)])
       }
       if let expiry = entry.expiry {
-        appendCommand("pexpireat", [key.bytes, Array(String(Epoch.fixed.date(expiry).unixNanoseconds / 1_000_000).utf8)])
+        appendCommand(
+          "pexpireat", [key.bytes, Array(String(Epoch.fixed.date(expiry).unixNanoseconds / 1_000_000).utf8)])
       }
     }
     return bytes

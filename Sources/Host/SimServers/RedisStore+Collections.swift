@@ -26,7 +26,9 @@ extension RedisStore {
         })
     case "rpoplpush":
       guard let moved = try popListEntry(request.keyArgument(), left: false, at: now) else { return .null }
-      try updateCollection(.list, request.keyArgument(2), at: now) { list throws(RedisError) in list.push(moved, left: true) }
+      try updateCollection(.list, request.keyArgument(2), at: now) { list throws(RedisError) in
+        list.push(moved, left: true)
+      }
       return .bulk(moved)
     case "llen": return .integer(try readCollection(.list, request.keyArgument(), at: now).count)
     case "lindex":
@@ -45,7 +47,10 @@ extension RedisStore {
       return .ok
     case "lrange":
       let list = try readCollection(.list, request.keyArgument(), at: now)
-      return .bulkArray(list.slice(RedisRequest.resolveIndexRange(try request.parseIntegerArgument(2), try request.parseIntegerArgument(3), of: list.count)))
+      return .bulkArray(
+        list.slice(
+          RedisRequest.resolveIndexRange(
+            try request.parseIntegerArgument(2), try request.parseIntegerArgument(3), of: list.count)))
     case "ltrim":
       let first = try request.parseIntegerArgument(2)
       let last = try request.parseIntegerArgument(3)
@@ -122,13 +127,18 @@ extension RedisStore {
     case "hmget":
       let fields = try readCollection(.hash, request.keyArgument(), at: now)
       return .array(words.dropFirst(2).map { .bulkOrNull(fields[RedisKey($0)]) })
-    case "hexists": return .integer(try readCollection(.hash, request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
+    case "hexists":
+      return .integer(try readCollection(.hash, request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
     case "hlen": return .integer(try readCollection(.hash, request.keyArgument(), at: now).count)
     case "hkeys": return .bulkArray(try readCollection(.hash, request.keyArgument(), at: now).keys.map(\.bytes))
     case "hvals": return .bulkArray(try readCollection(.hash, request.keyArgument(), at: now).values)
-    case "hgetall": return .bulkArray(try readCollection(.hash, request.keyArgument(), at: now).flatMap { [$0.key.bytes, $0.value] })
+    case "hgetall":
+      return .bulkArray(try readCollection(.hash, request.keyArgument(), at: now).flatMap { [$0.key.bytes, $0.value] })
     case "hscan":
-      return .array([.bulk([48]), .bulkArray(try readCollection(.hash, request.keyArgument(), at: now).flatMap { [$0.key.bytes, $0.value] })])
+      return .array([
+        .bulk([48]),
+        .bulkArray(try readCollection(.hash, request.keyArgument(), at: now).flatMap { [$0.key.bytes, $0.value] }),
+      ])
     default: return nil
     }
   }
@@ -160,9 +170,13 @@ extension RedisStore {
           return first?.bytes
         })
     case "smembers": return .bulkArray(try readCollection(.set, request.keyArgument(), at: now).keys.map(\.bytes))
-    case "sscan": return .array([.bulk([48]), .bulkArray(try readCollection(.set, request.keyArgument(), at: now).keys.map(\.bytes))])
+    case "sscan":
+      return .array([
+        .bulk([48]), .bulkArray(try readCollection(.set, request.keyArgument(), at: now).keys.map(\.bytes)),
+      ])
     case "scard": return .integer(try readCollection(.set, request.keyArgument(), at: now).count)
-    case "sismember": return .integer(try readCollection(.set, request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
+    case "sismember":
+      return .integer(try readCollection(.set, request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
     case "smismember":
       let members = try readCollection(.set, request.keyArgument(), at: now)
       return .array(words.dropFirst(2).map { .integer(members.contains(RedisKey($0)) ? 1 : 0) })

@@ -25,7 +25,8 @@ extension RedisStore {
         })
     case "zcard": return .integer(try readCollection(.scores, request.keyArgument(), at: now).count)
     case "zscore":
-      return .bulkOrNull(try readCollection(.scores, request.keyArgument(), at: now)[RedisKey(words[2])].map(RedisRequest.formatNumber))
+      return .bulkOrNull(
+        try readCollection(.scores, request.keyArgument(), at: now)[RedisKey(words[2])].map(RedisRequest.formatNumber))
     case "zrank", "zrevrank":
       let order = try membersByScore(request.keyArgument(), at: now, backwards: request.name == "zrevrank")
       return order.firstIndex { $0.member == words[2] }.map { .integer($0) } ?? .null
@@ -47,7 +48,8 @@ extension RedisStore {
   private typealias Ranked = (member: [UInt8], score: Double)
 
   /// Returns the members by score, with ties by name. Sorting on demand is enough, as sets in a lab are small.
-  private mutating func membersByScore(_ key: RedisKey, at now: Instant, backwards: Bool) throws(RedisError) -> [Ranked] {
+  private mutating func membersByScore(_ key: RedisKey, at now: Instant, backwards: Bool) throws(RedisError) -> [Ranked]
+  {
     let members = try readCollection(.scores, key, at: now).map { (key: $0.key, score: $0.value) }
     let sorted = members.sorted { $0.score == $1.score ? $0.key < $1.key : $0.score < $1.score }
     let ranked = sorted.map { (member: $0.key.bytes, score: $0.score) }
@@ -65,7 +67,8 @@ extension RedisStore {
       }
     }
     let order = try membersByScore(request.keyArgument(), at: request.now, backwards: backwards)
-    let range = RedisRequest.resolveIndexRange(try request.parseIntegerArgument(2), try request.parseIntegerArgument(3), of: order.count)
+    let range = RedisRequest.resolveIndexRange(
+      try request.parseIntegerArgument(2), try request.parseIntegerArgument(3), of: order.count)
     return RedisStore.makeRangeReply(order[range], withScores: withScores)
   }
 
@@ -85,7 +88,9 @@ extension RedisStore {
   private mutating func runZAdd(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var place = 2
     var options: [String] = []
-    while place < request.words.count, ["NX", "XX", "GT", "LT", "CH", "INCR"].contains(request.uppercasedArgument(place)) {
+    while place < request.words.count,
+      ["NX", "XX", "GT", "LT", "CH", "INCR"].contains(request.uppercasedArgument(place))
+    {
       options.append(request.uppercasedArgument(place))
       place += 1
     }

@@ -15,12 +15,18 @@ extension RedisStore {
       return .integer(1)
     case "setex", "psetex":
       let unit = request.name == "setex" ? Duration.seconds(1) : .milliseconds(1)
-      if try request.parseIntegerArgument(2) <= 0 { throw RedisError("ERR invalid expire time in '\(request.name)' command") }
+      if try request.parseIntegerArgument(2) <= 0 {
+        throw RedisError("ERR invalid expire time in '\(request.name)' command")
+      }
       set(request.keyArgument(), .text(words[3]), expiry: try request.parseExpiry(2, unit: unit))
       return .ok
     case "getset", "getdel":
       let old = try stringValue(request.keyArgument(), at: now)
-      if request.name == "getset" { set(request.keyArgument(), .text(words[2])) } else { _ = remove(request.keyArgument(), at: now) }
+      if request.name == "getset" {
+        set(request.keyArgument(), .text(words[2]))
+      } else {
+        _ = remove(request.keyArgument(), at: now)
+      }
       return .bulkOrNull(old)
     case "incr": return try incrementInteger(1, request)
     case "decr": return try incrementInteger(-1, request)
@@ -39,7 +45,9 @@ extension RedisStore {
     case "strlen": return .integer(try stringValue(request.keyArgument(), at: now)?.count ?? 0)
     case "mget":
       return .array(
-        words.indices.dropFirst().map { place in .bulkOrNull((try? stringValue(request.keyArgument(place), at: now)) ?? nil) })
+        words.indices.dropFirst().map { place in
+          .bulkOrNull((try? stringValue(request.keyArgument(place), at: now)) ?? nil)
+        })
     case "mset", "msetnx":
       if words.count % 2 == 0 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
       let places = Array(stride(from: 1, to: words.count, by: 2))
@@ -77,7 +85,9 @@ extension RedisStore {
       case "KEEPTTL": keepsTime = true
       case "EX", "PX", "EXAT", "PXAT":
         if expiry != nil { throw .syntax }
-        if try request.parseIntegerArgument(place + 1) <= 0 { throw RedisError("ERR invalid expire time in 'set' command") }
+        if try request.parseIntegerArgument(place + 1) <= 0 {
+          throw RedisError("ERR invalid expire time in 'set' command")
+        }
         let unit = option.hasPrefix("EX") ? Duration.seconds(1) : .milliseconds(1)
         expiry = try request.parseExpiry(place + 1, unit: unit, isDate: option.hasSuffix("AT"))
         place += 1
@@ -107,7 +117,11 @@ extension RedisStore {
       let unit = request.name.hasPrefix("p") ? Duration.milliseconds(1) : .seconds(1)
       let instant = try request.parseExpiry(2, unit: unit, isDate: request.name.hasSuffix("at"))
       if unexpiredEntry(request.keyArgument(), at: now) == nil { return .integer(0) }
-      if instant <= now { _ = remove(request.keyArgument(), at: now) } else { setExpiry(request.keyArgument(), at: instant) }
+      if instant <= now {
+        _ = remove(request.keyArgument(), at: now)
+      } else {
+        setExpiry(request.keyArgument(), at: instant)
+      }
       return .integer(1)
     case "ttl", "pttl":
       guard let entry = unexpiredEntry(request.keyArgument(), at: now) else { return .integer(-2) }
@@ -125,7 +139,8 @@ extension RedisStore {
       set(request.keyArgument(2), old.value, expiry: old.expiry)
       return request.name == "rename" ? .ok : .integer(1)
     case "keys":
-      return .bulkArray(keys(in: request.database, at: now).map(\.bytes).filter { RedisRequest.matchesGlob($0, words[1]) })
+      return .bulkArray(
+        keys(in: request.database, at: now).map(\.bytes).filter { RedisRequest.matchesGlob($0, words[1]) })
     case "scan": return try runScan(request)
     case "randomkey": return .bulkOrNull(keys(in: request.database, at: now).first?.bytes)
     case "dbsize": return .integer(keys(in: request.database, at: now).count)
@@ -138,7 +153,9 @@ extension RedisStore {
 
   /// Runs `SCAN`. The cursor is the number of keys already visited.
   private func runScan(_ request: RedisRequest) throws(RedisError) -> RedisReply {
-    guard let cursor = RedisProtocolParser.parseInteger(request.words[1]), cursor >= 0 else { throw RedisError("ERR invalid cursor") }
+    guard let cursor = RedisProtocolParser.parseInteger(request.words[1]), cursor >= 0 else {
+      throw RedisError("ERR invalid cursor")
+    }
     var pattern: [UInt8] = [UInt8(ascii: "*")]
     var kind: String?
     var count = 10

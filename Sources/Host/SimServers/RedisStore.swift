@@ -93,7 +93,9 @@ struct RedisStore: Sendable {
   }
 
   /// Returns the collection at a key, or an empty one if the key does not exist.
-  mutating func readCollection<C>(_ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant) throws(RedisError) -> C {
+  mutating func readCollection<C>(_ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant) throws(RedisError)
+    -> C
+  {
     guard var value = unexpiredEntry(key, at: now)?.value else { return kind.empty }
     guard let collection = kind.take(&value) else { throw .wrongType }
     return collection

@@ -34,7 +34,9 @@ enum RegistryCatalogEndpoint {
     return makeJSONReply(200, "{\"name\":\(jsonQuoted(repository)),\"tags\":[\(formatQuotedList(tags.keys))]}\n")
   }
 
-  private static func jsonQuoted(_ text: String) -> String { String(decoding: JSONFieldScanner.quoted(text.utf8), as: UTF8.self) }
+  private static func jsonQuoted(_ text: String) -> String {
+    String(decoding: JSONFieldScanner.quoted(text.utf8), as: UTF8.self)
+  }
 
   private static func formatQuotedList(_ names: [String]) -> String { names.map(jsonQuoted).joined(separator: ",") }
 

@@ -26,7 +26,8 @@ public enum ServerDescription: Hashable, Sendable {
     in host: String, counting key: String = "hits", page: String = "Hello World! I have been seen {visits} times.\n",
     otherwise excuse: String? = nil
   ) -> ServerDescription {
-    let call = ServiceCall.redisCall("visits", "INCR \(key)", at: Template(host), otherwise: excuse.map { Template($0) })
+    let call = ServiceCall.redisCall(
+      "visits", "INCR \(key)", at: Template(host), otherwise: excuse.map { Template($0) })
     let route = WebRoute("GET", "/", .html(Template(page)), calls: [call])
     return .site(WebSite(.flask, routes: [route], log: .python))
   }
@@ -36,7 +37,8 @@ public enum ServerDescription: Hashable, Sendable {
     let reply = WebReply(
       headers: [.init("X-App-Name", "http-echo"), .init("X-App-Version", "1.0.0")],
       "{argument:text?env:ECHO_TEXT|hello-world}\n")
-    let log = AccessLogFormat("{log-time} {header:Host} {remote} \"{request-line}\" {status} {size} \"{header:User-Agent}\" 0s")
+    let log = AccessLogFormat(
+      "{log-time} {header:Host} {remote} \"{request-line}\" {status} {size} \"{header:User-Agent}\" 0s")
     var site = WebSite(.go, routes: [WebRoute(nil, "/*", reply)], log: log)
     site.portOption = "listen"
     return .site(site)

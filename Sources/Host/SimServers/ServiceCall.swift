@@ -45,7 +45,9 @@ public struct ServiceCall: Hashable, Sendable {
   }
 
   /// Creates a call to a `DatabaseServer`, such as `COUNT votes a`.
-  public static func databaseCall(_ name: String, _ line: Template, at host: Template = "db:5432", otherwise: Template? = nil)
+  public static func databaseCall(
+    _ name: String, _ line: Template, at host: Template = "db:5432", otherwise: Template? = nil
+  )
     -> ServiceCall
   {
     ServiceCall(name, .rows(host: host, line: line), otherwise: otherwise)

@@ -58,7 +58,8 @@ extension Template {
       else { continue }
       let word = String(decoding: part[..<colon], as: UTF8.self)
       let isShuffled = prefixes.first { $0.utf8.sorted() == word.utf8.sorted() }
-      guard word.utf8.count > 3, let near = isShuffled ?? closestMatch(to: word, among: prefixes, within: 1), near != word
+      guard word.utf8.count > 3, let near = isShuffled ?? closestMatch(to: word, among: prefixes, within: 1),
+        near != word
       else { continue }
       let name = String(decoding: part[colon..<end], as: UTF8.self)
       return UnknownPlaceholder(word: word + name, suggestion: near + name)

@@ -29,7 +29,8 @@ extension TemplateContext {
     func jsonQuoted(_ text: String) -> String { String(decoding: JSONFieldScanner.quoted(text.utf8), as: UTF8.self) }
     var fields = ["\"hostname\":\(jsonQuoted(place.hostname))"]
     fields.append(
-      "\"ip\":[" + (["127.0.0.1", "::1"] + place.addresses.map(\.description)).map(jsonQuoted).joined(separator: ",") + "]")
+      "\"ip\":[" + (["127.0.0.1", "::1"] + place.addresses.map(\.description)).map(jsonQuoted).joined(separator: ",")
+        + "]")
     let headers = SortedMap(goHeaders.filter { $0.name != "Host" }.map { ($0.name, $0.value) })
     fields.append(
       "\"headers\":{" + headers.map { "\(jsonQuoted($0.key)):[\(jsonQuoted($0.value))]" }.joined(separator: ",") + "}")
@@ -46,9 +47,12 @@ extension TemplateContext {
   /// Writes as many filler bytes as the query's `size` and `unit` request, up to 100 MiB: repeated letters between `|`.
   func writeFiller(to bytes: inout [UInt8]) {
     let query = URLEncodedForm.query(of: request?.target ?? "")
-    func queryParameter(_ name: String) -> String { String(decoding: URLEncodedForm.value(of: name, in: query) ?? [], as: UTF8.self) }
+    func queryParameter(_ name: String) -> String {
+      String(decoding: URLEncodedForm.value(of: name, in: query) ?? [], as: UTF8.self)
+    }
     let units = ["KB": 1 << 10, "MB": 1 << 20, "GB": 1 << 30]
-    let wanted = max(1, Int(queryParameter("size")) ?? 1).multipliedReportingOverflow(by: units[queryParameter("unit").uppercased()] ?? 1)
+    let wanted = max(1, Int(queryParameter("size")) ?? 1).multipliedReportingOverflow(
+      by: units[queryParameter("unit").uppercased()] ?? 1)
     let size = wanted.overflow ? 100 << 20 : min(wanted.partialValue, 100 << 20)
     let letters = Array("-ABCDEFGHIJKLMNOPQRSTUVWXYZ".utf8)
     bytes.reserveCapacity(bytes.count + size)

@@ -72,8 +72,10 @@ struct TemplateContext {
     case .filler: writeFiller(to: &bytes)
     case .header(let name): return bytes.append(optional: request?.header(name)?.utf8)
     case .query(let name):
-      return bytes.append(optional: request.flatMap { URLEncodedForm.value(of: name, in: URLEncodedForm.query(of: $0.target)) })
-    case .form(let name): return bytes.append(optional: request.flatMap { URLEncodedForm.value(of: name, in: $0.body[...]) })
+      return bytes.append(
+        optional: request.flatMap { URLEncodedForm.value(of: name, in: URLEncodedForm.query(of: $0.target)) })
+    case .form(let name):
+      return bytes.append(optional: request.flatMap { URLEncodedForm.value(of: name, in: $0.body[...]) })
     case .cookie(let name): return bytes.append(optional: request.flatMap { URLEncodedForm.cookie(name, in: $0) })
     case .environment(let name): return bytes.append(optional: place.environmentVariable(name)?.utf8)
     case .argument(let name): return bytes.append(optional: place.commandLineOption(name)?.utf8)

@@ -3,7 +3,9 @@ import SimSockets
 
 extension WebServer {
   /// Upgrades a connection to a WebSocket if the request asks for it. Returns false otherwise.
-  mutating func upgradeToWebSocket(_ request: WebMessage, _ socket: SocketNumber, into out: inout Outbox<NetAction>) -> Bool {
+  mutating func upgradeToWebSocket(_ request: WebMessage, _ socket: SocketNumber, into out: inout Outbox<NetAction>)
+    -> Bool
+  {
     guard request.hasToken("websocket", in: "Upgrade"), let key = request.header("Sec-WebSocket-Key") else {
       return false
     }

@@ -31,7 +31,8 @@ public struct WebSite: Hashable, Sendable {
   public var isReloaded: Bool = false
 
   public init(
-    _ style: WebServerFlavor = .go, routes: [WebRoute] = [], folder: StaticFileDirectory? = nil, log: AccessLogFormat? = nil, crash: Crash? = nil
+    _ style: WebServerFlavor = .go, routes: [WebRoute] = [], folder: StaticFileDirectory? = nil,
+    log: AccessLogFormat? = nil, crash: Crash? = nil
   ) {
     self.style = style
     self.routes = routes
@@ -75,7 +76,8 @@ public struct WebRoute: Hashable, Sendable {
 
   /// Creates a route. A nil `method` accepts every method.
   public init(
-    _ method: String? = "GET", _ path: URLPathPattern, _ reply: WebReply, calls: [ServiceCall] = [], failure: WebReply? = nil,
+    _ method: String? = "GET", _ path: URLPathPattern, _ reply: WebReply, calls: [ServiceCall] = [],
+    failure: WebReply? = nil,
     delay: Duration = .zero
   ) {
     methods = method.map { [$0] } ?? []

@@ -23,7 +23,8 @@ struct InformationalCommand {
     let version = isOwn ? persona.release ?? page.version : page.version
     let text = asked.answer.replacing("{version}", with: version)
     let check =
-      name == "nginx" && ["-t", "-s"].contains(words[1]) ? [ProgramStep.checkProxy(reloads: words.last == "reload")] : []
+      name == "nginx" && ["-t", "-s"].contains(words[1])
+      ? [ProgramStep.checkProxy(reloads: words.last == "reload")] : []
     return SimulatedProgram(
       prologue: check + [asked.isComplaint ? .writeError(text) : .print(text)], ending: .exit(0), onStop: .none)
   }
@@ -49,7 +50,8 @@ struct InformationalCommand {
 
   private static let knownPrograms: SortedMap<String, ProgramInfo> = {
     let nginx = ProgramInfo(
-      "nginx", "1.29.3", InformationalCommand(words: ["-v", "-V"], answer: "nginx version: nginx/{version}", isComplaint: true),
+      "nginx", "1.29.3",
+      InformationalCommand(words: ["-v", "-V"], answer: "nginx version: nginx/{version}", isComplaint: true),
       InformationalCommand(
         words: ["-t"],
         answer: "nginx: the configuration file /etc/nginx/nginx.conf syntax is ok\n"
@@ -67,19 +69,22 @@ struct InformationalCommand {
       "node": ProgramInfo("node", "22.20.0", makeVersionCommand("v{version}", "-v")),
       "npm": ProgramInfo("", "10.9.3", makeVersionCommand("{version}", "-v")),
       "redis-server": ProgramInfo(
-        "redis", "8.2.1", makeVersionCommand("Redis server v={version} sha=00000000:1 malloc=jemalloc-5.3.0 bits=64", "-v")),
+        "redis", "8.2.1",
+        makeVersionCommand("Redis server v={version} sha=00000000:1 malloc=jemalloc-5.3.0 bits=64", "-v")),
       "mysqld": ProgramInfo(
         "mysql", "9.4.0",
         makeVersionCommand("/usr/sbin/mysqld  Ver {version} for Linux on x86_64 (MySQL Community Server - GPL)", "-V")),
       "mariadbd": ProgramInfo(
         "mariadb", "12.0.2",
-        makeVersionCommand("mariadbd  Ver {version}-MariaDB-ubu2404 for debian-linux-gnu on x86_64 (mariadb.org binary)", "-V")),
+        makeVersionCommand(
+          "mariadbd  Ver {version}-MariaDB-ubu2404 for debian-linux-gnu on x86_64 (mariadb.org binary)", "-V")),
       "mongod": ProgramInfo("mongo", "8.2.1", makeVersionCommand("db version v{version}")),
       "memcached": ProgramInfo("memcached", "1.6.39", makeVersionCommand("memcached {version}", "-V")),
       "traefik": ProgramInfo(
         "traefik", "3.5.3", makeVersionCommand("Version:      {version}\nCodename:     chabichou", "version")),
       "registry": ProgramInfo(
-        "registry", "3.0.0", makeVersionCommand("/bin/registry github.com/distribution/distribution/v3 v{version}", "-v")),
+        "registry", "3.0.0",
+        makeVersionCommand("/bin/registry github.com/distribution/distribution/v3 v{version}", "-v")),
     ]
     for name in ["httpd", "apachectl"] { manual[name] = httpd }
     for name in ["postgres", "psql", "pg_isready", "pg_dump"] {

@@ -67,7 +67,9 @@ public struct LocalImage: Sendable {
   /// Returns the file that a command argument names, searching the working directory and then `PATH`.
   func findFile(_ word: String) -> (path: String, bytes: [UInt8])? {
     let search = (config.env.last { $0.hasPrefix("PATH=") } ?? Persona.usualPath).dropFirst(5)
-    let path = files.exists(absolutePath(word)) ? absolutePath(word) : files.findProgram(named: word, on: search) ?? absolutePath(word)
+    let path =
+      files.exists(absolutePath(word))
+      ? absolutePath(word) : files.findProgram(named: word, on: search) ?? absolutePath(word)
     return (try? files.read(path)).map { (path, $0) }
   }
 }

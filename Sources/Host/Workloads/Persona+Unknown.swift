@@ -11,7 +11,9 @@ extension Persona {
   }
 
   /// Returns whether a command in an unknown image starts a recognized server, such as `caddy file-server`.
-  func startsServer(_ words: [String]) -> Bool { runsAnything && RecognizedServerCommand.recognize(words, in: "/") != nil }
+  func startsServer(_ words: [String]) -> Bool {
+    runsAnything && RecognizedServerCommand.recognize(words, in: "/") != nil
+  }
 
   /// Returns whether `name` is an interpreter that the image has.
   public func isInterpreter(_ name: String) -> Bool { Persona.interpreters.contains(name) && has(tool: name) }

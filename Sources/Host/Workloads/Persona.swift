@@ -191,7 +191,9 @@ extension Persona {
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
     let arguments = Array(words.dropFirst())
     let program = binaries.first { $0.names.contains(name) && ($0.arguments ?? arguments) == arguments }?.program
-    if program != nil || has(tool: name), let answer = InformationalCommand.makeProgram(words, in: self) { return Shared(answer) }
+    if program != nil || has(tool: name), let answer = InformationalCommand.makeProgram(words, in: self) {
+      return Shared(answer)
+    }
     return program
   }
 

@@ -9,7 +9,8 @@ extension PersonaLibrary {
     makeBaseImagePersona("debian", [.debian, .init("debian extras", size: 38_400_000)], .debian, shell: ["bash"]),
     makeBaseImagePersona("ubuntu", [.init("ubuntu 24.04", size: 78_100_000)], .debian, shell: ["/bin/bash"]),
     makeBaseImagePersona("centos", [.init("centos 7", size: 204_000_000)], .debian, shell: ["/bin/bash"]),
-    makeBaseImagePersona("bash", [.alpine, .init("bash 5.3", size: 6_200_000)], .busybox, shell: ["bash"], extra: ["bash"]),
+    makeBaseImagePersona(
+      "bash", [.alpine, .init("bash 5.3", size: 6_200_000)], .busybox, shell: ["bash"], extra: ["bash"]),
     makeBaseImagePersona(
       "nicolaka/netshoot", [.alpine, .init("netshoot", size: 480_000_000)], .busybox, shell: ["zsh"],
       extra: ["zsh", "bash", "curl", "dig"]),
@@ -58,7 +59,9 @@ extension PersonaLibrary {
     persona.toolbox = .none
     persona.config.env = [Persona.usualPath]
     persona.config.command = ["/hello"]
-    persona.binaries = [Persona.Binary("hello", program: SimulatedProgram(prologue: lines.map { .print($0) }, ending: .exit(0)))]
+    persona.binaries = [
+      Persona.Binary("hello", program: SimulatedProgram(prologue: lines.map { .print($0) }, ending: .exit(0)))
+    ]
     return persona
   }
 }

@@ -12,7 +12,8 @@ extension PersonaLibrary {
     makeLabServerPersona(
       "lab/chatty", command: ["polite", "sh", "-c", "i=0; while true; do i=$((i+1)); echo line $i; sleep 1; done"],
       SimulatedProgram(rounds: [.print("line {n}"), .pause(.seconds(1))])),
-    makeLabServerPersona("lab/whoami", command: ["polite", "httpd", "-f", "-p", "80", "-h", "/var/www"], SimulatedProgram(), port: 80),
+    makeLabServerPersona(
+      "lab/whoami", command: ["polite", "httpd", "-f", "-p", "80", "-h", "/var/www"], SimulatedProgram(), port: 80),
     makeLabServerPersona("lab/sick", command: ["polite", "sleep", "1000000"], SimulatedProgram(), health: "false"),
     makeLabServerPersona("lab/well", command: ["polite", "sleep", "1000000"], SimulatedProgram(), health: "true"),
     makeLabScriptPersona(
@@ -21,7 +22,9 @@ extension PersonaLibrary {
   ]
 
   /// Creates an image whose script is simulated directly, without a shell, because a storm starts thousands of them.
-  private static func makeLabScriptPersona(_ name: String, tag: String, script: String, _ program: SimulatedProgram) -> Persona {
+  private static func makeLabScriptPersona(_ name: String, tag: String, script: String, _ program: SimulatedProgram)
+    -> Persona
+  {
     var persona = makeLabImagePersona(name, tag: tag, command: ["sh", "-c", script])
     persona.binaries = [Persona.Binary("sh", arguments: ["-c", script], program: program)]
     return persona

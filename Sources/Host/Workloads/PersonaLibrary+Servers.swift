@@ -5,12 +5,14 @@ import SimServers
 
 extension PersonaLibrary {
   static let servers: [Persona] = [
-    makeNginxPersona(tags: ["alpine", "stable-alpine", "mainline-alpine"], [.alpine, .init("nginx alpine", size: 44_200_000)]),
+    makeNginxPersona(
+      tags: ["alpine", "stable-alpine", "mainline-alpine"], [.alpine, .init("nginx alpine", size: 44_200_000)]),
     makeNginxPersona(tags: [], [.debian, .init("nginx", size: 113_500_000)]),
     makeHttpdPersona(tags: ["alpine", "2.4-alpine"], [.alpine, .init("httpd alpine", size: 54_600_000)]),
     makeHttpdPersona(tags: [], [.debian, .init("httpd 2.4", size: 69_300_000)]),
     makeRedisPersona(tags: ["alpine", "7-alpine"], [.alpine, .init("redis alpine", size: 33_100_000)]),
-    makeRedisPersona(tags: ["3.0.6", "3.0.7"], [.init("debian 8", size: 125_000_000), .init("redis 3.0", size: 26_000_000)]),
+    makeRedisPersona(
+      tags: ["3.0.6", "3.0.7"], [.init("debian 8", size: 125_000_000), .init("redis 3.0", size: 26_000_000)]),
     makeRedisPersona(tags: [], [.debian, .init("redis", size: 58_200_000)]),
     makeServerPersona(
       "hashicorp/http-echo", [.init("http-echo", size: 7_840_000)], port: 5678,

@@ -28,13 +28,17 @@ public struct RecognizedServerCommand: Sendable {
       return server
     case "caddy" where rest.first == "file-server":
       return makeFileServer(
-        "caddy file-server", .go, absolutePath(optionValue(of: ["--root", "-r"], in: rest)), parsePortOption(rest, ["--listen", "-l"], 80))
+        "caddy file-server", .go, absolutePath(optionValue(of: ["--root", "-r"], in: rest)),
+        parsePortOption(rest, ["--listen", "-l"], 80))
     case "php":
       guard let address = optionValue(of: ["-S"], in: rest) else { return nil }
       return makeFileServer("php -S", .go, absolutePath(optionValue(of: ["-t"], in: rest)), parsePort(address) ?? 80)
     case "ruby" where rest.starts(with: ["-run", "-e", "httpd"]):
-      return makeFileServer("ruby -run -e httpd", .go, absolutePath(rest.dropFirst(3).first), parsePortOption(rest, ["-p", "--port"], 8_080))
-    case "http-server": return makeFileServer(name, .express, absolutePath(nil), parsePortOption(rest, ["-p", "--port"], 8_080))
+      return makeFileServer(
+        "ruby -run -e httpd", .go, absolutePath(rest.dropFirst(3).first),
+        parsePortOption(rest, ["-p", "--port"], 8_080))
+    case "http-server":
+      return makeFileServer(name, .express, absolutePath(nil), parsePortOption(rest, ["-p", "--port"], 8_080))
     case "npx" where rest.contains("http-server"):
       return makeFileServer("http-server", .express, absolutePath(nil), parsePortOption(rest, ["-p", "--port"], 8_080))
     default: return name.hasPrefix("python") ? recognizePythonServer(name, rest, absolutePath) : nil
@@ -42,7 +46,9 @@ public struct RecognizedServerCommand: Sendable {
   }
 
   /// Recognizes `python -m http.server`. That server has no signal handlers, so as PID 1 only SIGKILL stops it.
-  private static func recognizePythonServer(_ name: String, _ words: [String], _ path: (String?) -> String) -> RecognizedServerCommand? {
+  private static func recognizePythonServer(_ name: String, _ words: [String], _ path: (String?) -> String)
+    -> RecognizedServerCommand?
+  {
     guard let flag = words.firstIndex(of: "-m"), flag + 1 < words.count,
       ["http.server", "SimpleHTTPServer"].contains(words[flag + 1])
     else { return nil }
@@ -56,8 +62,11 @@ public struct RecognizedServerCommand: Sendable {
     return server
   }
 
-  private static func makeFileServer(_ name: String, _ style: WebServerFlavor, _ path: String, _ port: UInt16) -> RecognizedServerCommand {
-    RecognizedServerCommand(name: name, service: PersonaService(port, .site(WebSite(style, folder: StaticFileDirectory(path)))))
+  private static func makeFileServer(_ name: String, _ style: WebServerFlavor, _ path: String, _ port: UInt16)
+    -> RecognizedServerCommand
+  {
+    RecognizedServerCommand(
+      name: name, service: PersonaService(port, .site(WebSite(style, folder: StaticFileDirectory(path)))))
   }
 
   // MARK: Argument parsing
@@ -83,7 +92,9 @@ public struct RecognizedServerCommand: Sendable {
 
 extension RecognizedServerCommand {
   /// Returns the program and services of a server that was installed as a package, taken from its official image.
-  static func installedPackageServer(_ name: String, in image: LocalImage, on base: Persona) -> (SimulatedProgram, [PersonaService])? {
+  static func installedPackageServer(_ name: String, in image: LocalImage, on base: Persona) -> (
+    SimulatedProgram, [PersonaService]
+  )? {
     guard let known = packages[name], base.extraTools.contains(name), base.program(for: [name]) == nil,
       let persona = PersonaLibrary.servers.first(where: { $0.name == known && $0.tags.isEmpty }),
       let main = persona.binaries.first

@@ -281,7 +281,9 @@ public struct SimulatedProcess: Sendable {
     return true
   }
 
-  private mutating func signalProgram(_ signal: Signal, to id: ExternalProcessID, isInit: Bool, at now: Instant) -> [ShellInput]? {
+  private mutating func signalProgram(_ signal: Signal, to id: ExternalProcessID, isInit: Bool, at now: Instant)
+    -> [ShellInput]?
+  {
     if commands[0].programs[id] == nil { return nil }
     var out = Outbox<ProcessAction>()
     commands[0].programs[existing: id].handleSignal(

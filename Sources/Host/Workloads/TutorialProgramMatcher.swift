@@ -36,7 +36,8 @@ enum TutorialProgramMatcher {
         ?? HitCounterSource(text).map({ _ in counter }),
         let persona = library.matchingPersona(named: known)
       {
-        return PersonaMatch(persona: adaptPersona(persona, to: text, words, image), behaviour: .program(name, like: known))
+        return PersonaMatch(
+          persona: adaptPersona(persona, to: text, words, image), behaviour: .program(name, like: known))
       }
       // Scripts are recognized by their content only; binaries also by their file name.
       let isScript = ["py", "js", "rb", "php", "sh"].contains { name.hasSuffix(".\($0)") } || text.hasPrefix("#!")
@@ -75,7 +76,9 @@ enum TutorialProgramMatcher {
   // MARK: Ports and hosts
 
   /// Adapts a persona to the port that the source, command or image specifies, and to a hit counter's page and Redis.
-  private static func adaptPersona(_ persona: Persona, to text: String, _ words: [String], _ image: LocalImage) -> Persona {
+  private static func adaptPersona(_ persona: Persona, to text: String, _ words: [String], _ image: LocalImage)
+    -> Persona
+  {
     guard persona.services.count == 1, let old = persona.services[0].port?.number else { return persona }
     var persona = persona
     if let counter = HitCounterSource(text) {

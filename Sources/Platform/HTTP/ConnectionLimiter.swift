@@ -77,7 +77,9 @@ package final class ConnectionLimiter {
     for endpoint in endpoints.values { setAccepting(at: endpoint, true) }
   }
 
-  private func setAccepting(at endpoint: any Channel, _ listens: Bool) { _ = endpoint.setOption(.autoRead, value: listens) }
+  private func setAccepting(at endpoint: any Channel, _ listens: Bool) {
+    _ = endpoint.setOption(.autoRead, value: listens)
+  }
 }
 
 /// A handler on a listening socket that reports accepted connections to the `ConnectionLimiter`.

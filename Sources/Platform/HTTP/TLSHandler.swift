@@ -52,7 +52,9 @@ package final class TLSHandler: ChannelDuplexHandler {
       if start.readableBytes < 5 { return }
       bytes = start
       beginning = nil
-      if case .failure(let failure) = session { return sendPlainHTTPError("501 Not Implemented", failure.reason, context) }
+      if case .failure(let failure) = session {
+        return sendPlainHTTPError("501 Not Implemented", failure.reason, context)
+      }
       if TLSHandler.httpBeginnings.contains(String(buffer: start.getSlice(at: start.readerIndex, length: 5) ?? start)) {
         return sendPlainHTTPError("400 Bad Request", "Client sent an HTTP request to an HTTPS server.", context)
       }
@@ -72,7 +74,9 @@ package final class TLSHandler: ChannelDuplexHandler {
       if plain.readableBytes == 0 { break }
       context.fireChannelRead(wrapInboundOut(plain))
     }
-    if session.outgoingCount > 0 { context.writeAndFlush(wrapOutboundOut(takeEncryptedOutput(session, context)), promise: nil) }
+    if session.outgoingCount > 0 {
+      context.writeAndFlush(wrapOutboundOut(takeEncryptedOutput(session, context)), promise: nil)
+    }
     if let failure = session.failure {
       handshake.take()?.fail(failure)
       if isClient { context.fireErrorCaught(failure) }
@@ -117,7 +121,9 @@ package final class TLSHandler: ChannelDuplexHandler {
   package func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
     if mode != .input, case .success(let session) = session {
       session.finish()
-      if session.outgoingCount > 0 { context.writeAndFlush(wrapOutboundOut(takeEncryptedOutput(session, context)), promise: nil) }
+      if session.outgoingCount > 0 {
+        context.writeAndFlush(wrapOutboundOut(takeEncryptedOutput(session, context)), promise: nil)
+      }
     }
     context.close(mode: mode, promise: promise)
   }

@@ -44,7 +44,8 @@ extension ClusterBackend {
 
   package func runsInCluster(_ words: [String]) -> Bool {
     let name = words.first ?? ""
-    return NetTool.names.contains(name) && !(name == "curl" && CurlCommandLine.targetsDockerEngine(Array(words.dropFirst())))
+    return NetTool.names.contains(name)
+      && !(name == "curl" && CurlCommandLine.targetsDockerEngine(Array(words.dropFirst())))
   }
 
   package func files(of node: String) -> FileTree? { nil }

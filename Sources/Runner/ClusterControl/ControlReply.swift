@@ -95,7 +95,9 @@ package struct ExplanationReply {
     state = json["state"].string ?? ""
     causes = json["causes"].strings
     outlook = json["outlook"].string ?? ""
-    steps = (json["steps"].array ?? []).map { RemedyCommandLine(node: $0["node"].string, arguments: $0["words"].strings) }
+    steps = (json["steps"].array ?? []).map {
+      RemedyCommandLine(node: $0["node"].string, arguments: $0["words"].strings)
+    }
     self.json = json
   }
 }

@@ -55,7 +55,8 @@ package final class CooperativeScheduler {
   ) -> Bool {
     if condition() { return true }
     let own = BinarySemaphore()
-    queue.append(WaitingTask(resume: own, alarm: alarm, timeout: duration.map { clock.elapsed + $0 }, condition: condition))
+    queue.append(
+      WaitingTask(resume: own, alarm: alarm, timeout: duration.map { clock.elapsed + $0 }, condition: condition))
     dequeueRunnableTask().signal()
     own.wait()
     return condition()

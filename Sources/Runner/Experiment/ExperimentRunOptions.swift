@@ -37,7 +37,8 @@ package struct ExperimentRunOptions: ParsableArguments {
   ///
   /// `opening` maps a scenario's title and a seed to the command that opens that run as a lab, or to "" for none.
   package func runAndReport(
-    in host: any CLIHost, reading input: ExperimentInputReader, isReal: Bool = false, opening: (String, UInt64) -> String,
+    in host: any CLIHost, reading input: ExperimentInputReader, isReal: Bool = false,
+    opening: (String, UInt64) -> String,
     run: ([ExperimentPlan], _ seeds: [UInt64]) throws -> [SeedResult]
   ) throws -> Int32 {
     let files = [(junit, \ExperimentReport.junit), (csv, \.csv), (html, \.html)].compactMap { path, text in

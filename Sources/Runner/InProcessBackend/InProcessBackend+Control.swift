@@ -10,7 +10,9 @@ import Workloads
 import World
 
 extension InProcessBackend {
-  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply {
+  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError)
+    -> ControlReply
+  {
     switch command {
     case .fault(let words):
       defer { simulation.collectOutputs() }
@@ -32,7 +34,9 @@ extension InProcessBackend {
     }
   }
 
-  private func applyClockOperation(_ change: ControlCommand.ClockOperation, for program: any BlockingWaiter) throws(LabError) -> ClockStatus {
+  private func applyClockOperation(_ change: ControlCommand.ClockOperation, for program: any BlockingWaiter)
+    throws(LabError) -> ClockStatus
+  {
     switch change {
     case .status: break
     case .pause, .resume: isPaused = change == .pause
@@ -56,7 +60,9 @@ extension InProcessBackend {
     return duration
   }
 
-  private func runNetworkTool(_ words: [String], at place: LabLocation, for program: any CLIHost & BlockingWaiter) -> Int32 {
+  private func runNetworkTool(_ words: [String], at place: LabLocation, for program: any CLIHost & BlockingWaiter)
+    -> Int32
+  {
     let host = place == .laptop ? nil : simulation.world.host(named: place.name)
     let id = simulation.startCommand(words, at: host.map(Origin.node) ?? .outside)
     defer { simulation.closeRequest(id) }

@@ -24,7 +24,9 @@ extension InProcessBackend: ExperimentBackend {
 
   package var unmodelled: [String] { simulation.world.unmodelled }
 
-  package func missingReplicaCauses(of service: String) -> [String] { Explanation.causes(of: service, in: simulation.world) }
+  package func missingReplicaCauses(of service: String) -> [String] {
+    Explanation.causes(of: service, in: simulation.world)
+  }
 
   package var haveFaultsHadEffect: Bool {
     simulation.world.effectiveFaults > 0

@@ -91,7 +91,8 @@ package final class InProcessBackend: ClusterBackend {
     guard let host = place == .laptop ? simulation.world.laptop : simulation.world.host(named: place.name) else {
       throw EngineUnreachableError(reason: "there is no node \(place.name)")
     }
-    return SimulatedExchange(simulation.openRequest(RequestDateRewriter.rewrite(request, with: .fixed), at: host), on: self)
+    return SimulatedExchange(
+      simulation.openRequest(RequestDateRewriter.rewrite(request, with: .fixed), at: host), on: self)
   }
 
   package func files(of node: String) -> FileTree? {

@@ -36,7 +36,8 @@ package enum ParallelSeedRunner {
     var result = SeedResult()
     for plan in plans {
       do {
-        result.runs += try plan.runAllScenarios(seed: seed, prepare: { try InProcessBackend(plan, seed: seed) }, done: progress)
+        result.runs += try plan.runAllScenarios(
+          seed: seed, prepare: { try InProcessBackend(plan, seed: seed) }, done: progress)
       } catch {
         result.runs += plan.scenarios.map { _ in
           ScenarioResult(seed: seed, undecided: "the swarm could not be formed: \(error)")

@@ -3,10 +3,13 @@ import SimBase
 
 extension OutputMatcher {
   /// Compares a command's output with the lab file's expected output. A nil `status` means that the command timed out.
-  mutating func compare(_ command: LabCommand, of file: String, printing output: [UInt8], status: Int?) -> LabCommandResult {
+  mutating func compare(_ command: LabCommand, of file: String, printing output: [UInt8], status: Int?)
+    -> LabCommandResult
+  {
     var step = LabCommandResult(
       file: file, line: command.line, place: command.place, script: substitutingBoundIDs(command.script),
-      expected: command.expected.map(substitutingBoundIDs), actual: Self.splitOutputLines(output, status), status: status, verdict: .failed)
+      expected: command.expected.map(substitutingBoundIDs), actual: Self.splitOutputLines(output, status),
+      status: status, verdict: .failed)
     let actual = command.expected.contains(where: Self.isOptionalLine) ? step.actual : step.actualWithoutOptionalLines
     // The output of a `swarmlab` command is compared only if the lab file shows some.
     let counts = !command.isSwarmlabCommand || !OutputMatcher.normalize(command.expected).isEmpty
@@ -54,5 +57,7 @@ extension LabCommand {
   package var isEndless: Bool { lastLine == "[no answer]" }
 
   /// Returns whether the exit status is acceptable: success, or the failure that the lab file shows.
-  package func acceptsExit(with status: Int?) -> Bool { status == 0 || isEndless || status.map { "[exit \($0)]" } == lastLine }
+  package func acceptsExit(with status: Int?) -> Bool {
+    status == 0 || isEndless || status.map { "[exit \($0)]" } == lastLine
+  }
 }

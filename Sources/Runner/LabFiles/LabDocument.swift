@@ -128,7 +128,8 @@ public struct LabCommand: Sendable, Equatable {
 
   /// Returns the script without a trailing `# always` or `# any order` comment, which only `lab test` reads.
   package static func removingTestDirective(_ script: String) -> String {
-    guard ["always", "any order"].contains(PromptLine.trailingComment(script)), let mark = script.lastIndex(of: "#") else {
+    guard ["always", "any order"].contains(PromptLine.trailingComment(script)), let mark = script.lastIndex(of: "#")
+    else {
       return script
     }
     let plain = script[..<mark].trimmed()

@@ -79,7 +79,9 @@ struct LabParser {
       let line = lines[at]
       at += 1
       if line.trimmed().isEmpty || line.hasPrefix("#") { continue }
-      guard let (key, value) = parseKeyValue(line) else { throw LabFileError(line: number, "not a `key: value`: \(line)") }
+      guard let (key, value) = parseKeyValue(line) else {
+        throw LabFileError(line: number, "not a `key: value`: \(line)")
+      }
       var inner: [(key: String, value: String)] = []
       if value.isEmpty {
         while at < lines.count, lines[at].hasPrefix(" ") || lines[at].hasPrefix("- ") {
@@ -309,7 +311,9 @@ struct PromptLine: Equatable {
       self.init(place: place, command: line.dropFirst(prefix.count).trimmed())
       return
     }
-    if let inner = PromptLine.parseBracketedPrompt(line) ?? PromptLine.parseUserAtHostPrompt(line) ?? PromptLine.parseArrowPrompt(line) ?? PromptLine.parseShortPrompt(line) {
+    if let inner = PromptLine.parseBracketedPrompt(line) ?? PromptLine.parseUserAtHostPrompt(line)
+      ?? PromptLine.parseArrowPrompt(line) ?? PromptLine.parseShortPrompt(line)
+    {
       self = inner
     } else {
       return nil

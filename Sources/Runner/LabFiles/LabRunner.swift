@@ -103,10 +103,14 @@ package final class LabRunner {
   // MARK: Commands and files
 
   /// Returns a command's text, with the lab file's IDs and tokens replaced by this run's.
-  package func resolvedScript(of command: LabCommand) -> String { currentMatcher(for: command.script).substitutingBoundIDs(command.script) }
+  package func resolvedScript(of command: LabCommand) -> String {
+    currentMatcher(for: command.script).substitutingBoundIDs(command.script)
+  }
 
   /// Runs a command on its machine and compares its output, regardless of the runner's position in the lab.
-  package func runCommand(_ command: LabCommand) -> LabCommandResult { runCommand(command, limit: options.commandTimeout) }
+  package func runCommand(_ command: LabCommand) -> LabCommandResult {
+    runCommand(command, limit: options.commandTimeout)
+  }
 
   /// Runs a command with the given time limit. `typed` is the user's own text for the command, if any.
   package func runCommand(_ command: LabCommand, as typed: String? = nil, limit: Duration?) -> LabCommandResult {
@@ -173,5 +177,7 @@ package final class LabRunner {
   }
 
   /// Runs a solution's commands, ignoring their output.
-  func runSolution(_ script: LabSolution) { for command in script.commands where backend.failure == nil { _ = runCommand(command) } }
+  func runSolution(_ script: LabSolution) {
+    for command in script.commands where backend.failure == nil { _ = runCommand(command) }
+  }
 }

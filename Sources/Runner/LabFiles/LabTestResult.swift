@@ -77,7 +77,9 @@ public struct LabTestResult: Sendable, Equatable {
     _ document: LabDocument, file: String, seeds: [UInt64], options: LabRunner.Options = .init(),
     makeBackend: (_ seed: UInt64) throws -> any ClusterBackend
   ) throws -> LabTestResult {
-    var agreements = document.commands.map { OutputMatchStatistics(command: $0, runs: 0, differing: [], firstDifference: nil) }
+    var agreements = document.commands.map {
+      OutputMatchStatistics(command: $0, runs: 0, differing: [], firstDifference: nil)
+    }
     var transcript = LabReport?.none
     var problems = [String]()
     var skipped = [String]()

@@ -56,14 +56,16 @@ enum GeneratedIDScanner {
     if before == ".", at > 1, isDigit(scalars[at - 2]), next == "@" { return 12 }
     // A short ID in a table's first column.
     if before == nil || before == "\n", next == " ", end + 1 < scalars.count, scalars[end + 1] == " " { return 12 }
-    guard before.map({ !(isWordCharacter($0) || "./:-".unicodeScalars.contains($0)) }) ?? true, isFree(after: end, [".", "-"]),
+    guard before.map({ !(isWordCharacter($0) || "./:-".unicodeScalars.contains($0)) }) ?? true,
+      isFree(after: end, [".", "-"]),
       scalars[at..<end].contains(where: isDigit)
     else { return nil }
     return 12
   }
 
   private static func tokenLength(_ scalars: [UnicodeScalar], _ at: Int) -> Int? {
-    if matchesText(scalars, at, "SWMTKN-1-"), hasCharacterRun(scalars, at + 9, 50, isLowerOrDigit), at + 59 < scalars.count,
+    if matchesText(scalars, at, "SWMTKN-1-"), hasCharacterRun(scalars, at + 9, 50, isLowerOrDigit),
+      at + 59 < scalars.count,
       scalars[at + 59] == "-", hasCharacterRun(scalars, at + 60, 25, isLowerOrDigit)
     {
       return 85
@@ -78,8 +80,9 @@ enum GeneratedIDScanner {
     scalars[at...].starts(with: text.unicodeScalars)
   }
 
-  private static func hasCharacterRun(_ scalars: [UnicodeScalar], _ at: Int, _ count: Int, _ fits: (UnicodeScalar) -> Bool) -> Bool
-  {
+  private static func hasCharacterRun(
+    _ scalars: [UnicodeScalar], _ at: Int, _ count: Int, _ fits: (UnicodeScalar) -> Bool
+  ) -> Bool {
     at + count <= scalars.count && scalars[at..<at + count].allSatisfy(fits)
   }
 

@@ -63,7 +63,11 @@ public struct OutputMatcher: Sendable {
   /// Returns whether two normalised lines match. Binds their variables only if they do.
   private mutating func matchLine(_ wanted: String, _ found: String) -> Bool {
     let saved = self
-    if matchPieces(GeneratedIDScanner.splitIntoPieces(of: wanted)[...], GeneratedIDScanner.splitIntoPieces(of: found)[...]) { return true }
+    if matchPieces(
+      GeneratedIDScanner.splitIntoPieces(of: wanted)[...], GeneratedIDScanner.splitIntoPieces(of: found)[...])
+    {
+      return true
+    }
     self = saved
     return false
   }
@@ -79,7 +83,8 @@ public struct OutputMatcher: Sendable {
         guard case .text(let other)? = found.first, other.hasPrefix(text) else { return false }
         let rest = other.dropFirst(text.count)
         // The rest of the actual text must match the rest of the expected line.
-        return matchPieces(wanted.dropFirst(), rest.isEmpty ? found.dropFirst() : [.text(String(rest))] + found.dropFirst())
+        return matchPieces(
+          wanted.dropFirst(), rest.isEmpty ? found.dropFirst() : [.text(String(rest))] + found.dropFirst())
       }
       let before = String(text[..<dots.lowerBound])
       let after = String(text[dots.upperBound...])

@@ -44,10 +44,10 @@ enum RandomOutputNormalizer {
       return "<time>" + line[time.range.upperBound...]
     }
     if line.includes("time="), let start = line.firstRange(of: "time=") {
-      return line[..<start.upperBound] + "<span>"
+      return line[..<start.upperBound] + "<duration>"
     }
     for beginning in ["round-trip min/avg/max = ", "rtt min/avg/max/mdev = "] where line.hasPrefix(beginning) {
-      return beginning + "<spans>"
+      return beginning + "<durations>"
     }
     if let start = line.firstRange(of: " after "), let end = line.firstRange(of: " ms: "),
       start.upperBound < end.lowerBound

@@ -72,7 +72,9 @@ package final class RunningLabBackend: ClusterBackend {
     return exchange
   }
 
-  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply {
+  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError)
+    -> ControlReply
+  {
     if case .wait(let duration) = command, fastForward != nil || !isPaused {
       program.sleep(duration)
       return .done

@@ -88,7 +88,8 @@ package struct BackendFile {
     return node
   }
 
-  private static func parseNode(_ name: String, reachedBy key: String, _ field: YAMLField) throws(YAMLFileError) -> Node {
+  private static func parseNode(_ name: String, reachedBy key: String, _ field: YAMLField) throws(YAMLFileError) -> Node
+  {
     if key == "command" {
       let words = try field.commandArguments()
       if words.isEmpty {
@@ -110,7 +111,9 @@ package struct BackendFile {
     return node
   }
 
-  private static func loadTLSCredentials(in folder: String, _ field: YAMLField) throws(YAMLFileError) -> DockerCredentials {
+  private static func loadTLSCredentials(in folder: String, _ field: YAMLField) throws(YAMLFileError)
+    -> DockerCredentials
+  {
     var texts: [String] = []
     for path in ["ca", "cert", "key"].map({ "\(folder)/\($0).pem" }) {
       do { texts.append(Files.exists(path) ? DecodedTextFile(try Files.read(path)).text : "") } catch {

@@ -74,7 +74,8 @@ package final class ExperimentShardJob {
     } catch { throw backend.failure ?? .undecided("--on \(context): \(error.reason)") }
   }
 
-  private func collectTaskLogs(_ name: String, shards: Int, _ output: (String) -> Void) throws(EngineUnreachableError) -> String?
+  private func collectTaskLogs(_ name: String, shards: Int, _ output: (String) -> Void) throws(EngineUnreachableError)
+    -> String?
   {
     var read = Set<String>()
     var lastError = String?.none
@@ -82,7 +83,9 @@ package final class ExperimentShardJob {
     while read.count < shards, backend.now - lastActivity < .seconds(20) {
       backend.scheduler.wait(atMost: .milliseconds(500))
       if backend.failure != nil { throw EngineUnreachableError(reason: "interrupted") }
-      for task in try engine.sendJSONRequest("GET", "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D").array ?? [] {
+      for task in try engine.sendJSONRequest("GET", "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D").array
+        ?? []
+      {
         let id = task["ID"].string ?? ""
         let state = task["Status"]["State"].string ?? ""
         lastError = task["Status"]["Err"].string ?? lastError

@@ -86,7 +86,8 @@ final class FaultInjector {
     {
       let member = backend.members[host.index]
       guard let commands = member.engine.settings.faults[kind] else {
-        throw backend.recordSkippedCommand("\(backend.file.path) has no commands for the fault `\(kind)`", changesCluster: true)
+        throw backend.recordSkippedCommand(
+          "\(backend.file.path) has no commands for the fault `\(kind)`", changesCluster: true)
       }
       let values = more.merging(
         ["node": member.engine.name, "address": member.realAddress], uniquingKeysWith: { own, _ in own })

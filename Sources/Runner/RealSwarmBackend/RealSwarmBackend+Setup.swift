@@ -50,7 +50,9 @@ extension RealSwarmBackend {
   /// A reason to ask the user before running a lab, such as existing services or other nodes; nil if there is none.
   package var confirmationReason: String? {
     let services = ledger?.preexistingSwarmObjects(.services).flatMap(\.names).sorted() ?? []
-    let strangers = ledger?.preexistingSwarmObjects(.nodes).filter { ledger?.isListedInBackendFile($0) == false }.compactMap(\.names.last) ?? []
+    let strangers =
+      ledger?.preexistingSwarmObjects(.nodes).filter { ledger?.isListedInBackendFile($0) == false }.compactMap(
+        \.names.last) ?? []
     func list(_ names: [String]) -> String { names.prefix(5).joined(separator: ", ") + (names.count > 5 ? ", …" : "") }
     if !services.isEmpty { return "the swarm of \(file.path) already has services: \(list(services))" }
     if !strangers.isEmpty {
@@ -68,7 +70,9 @@ extension RealSwarmBackend {
       if let failure { throw failure }
       let engine = members[index].engine
       ledger?.joined.insert(engine.name)
-      do { members[index].realAddress = IPv4Address(try engine.discoverAdvertiseAddress() ?? "")?.description ?? "" } catch {
+      do {
+        members[index].realAddress = IPv4Address(try engine.discoverAdvertiseAddress() ?? "")?.description ?? ""
+      } catch {
         throw .refused("\(file.path): give \(engine.name) an `address`, as it cannot tell its own: \(error.reason)")
       }
     }

@@ -98,15 +98,19 @@ package final class RealSwarmBackend: ClusterBackend {
     return exchange
   }
 
-  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply {
+  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError)
+    -> ControlReply
+  {
     switch command {
     case .fault(let words): return .fault(try faults.applyChaosArguments(words))
     case .listFaults: return .faultTable([FaultParser.listingHeader] + faults.listing)
     case .tool(let words, _):
       throw recordSkippedCommand("`\(words.first ?? "")` runs only in the simulated network", changesCluster: false)
-    case .experiment: throw recordSkippedCommand("`experiment` takes real engines by its own --backend", changesCluster: false)
+    case .experiment:
+      throw recordSkippedCommand("`experiment` takes real engines by its own --backend", changesCluster: false)
     case .storm: throw recordSkippedCommand("`chaos storm` runs only on simulated swarms", changesCluster: false)
-    case .explain: throw recordSkippedCommand("`explain` needs a copy of the cluster, which only a lab has", changesCluster: false)
+    case .explain:
+      throw recordSkippedCommand("`explain` needs a copy of the cluster, which only a lab has", changesCluster: false)
     case .clock(.rewind): throw recordSkippedCommand("a real swarm cannot go back", changesCluster: true)
     case .wait(let duration), .clock(.advance(let duration)):
       if duration > Self.longestWait {

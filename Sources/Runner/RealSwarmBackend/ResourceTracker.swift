@@ -47,7 +47,9 @@ final class ResourceTracker {
   }
 
   /// Finds a pre-existing object by name or ID, on the engine itself or in a swarm that it may have joined since.
-  private func findPreexistingObject(_ kind: EngineObjectInventory.Kind, _ reference: String, at engine: RemoteEngine) -> EngineObjectInventory.Entry? {
+  private func findPreexistingObject(_ kind: EngineObjectInventory.Kind, _ reference: String, at engine: RemoteEngine)
+    -> EngineObjectInventory.Entry?
+  {
     let others = [.containers, .volumes, .images].contains(kind) ? [] : engines.filter(\.wasManager)
     return before[engine.name]?.find(kind, reference)
       ?? others.compactMap { before[$0.name]?.find(kind, reference) }.first { $0.json["Scope"] != "local" }
@@ -104,7 +106,9 @@ final class ResourceTracker {
         creations.append(CreatedObject(engine: holder, kind: .volumes, name: name))
       }
     }
-    if call.kind == .nodes, let node = findPreexistingObject(.nodes, call.reference, at: engine) { updatedNodes.insert(node.id) }
+    if call.kind == .nodes, let node = findPreexistingObject(.nodes, call.reference, at: engine) {
+      updatedNodes.insert(node.id)
+    }
     guard Self.needsResponseForCleanup(call) else { return }
     if let kind = call.kind { return creations.append(CreatedObject(engine: engine, kind: kind, exchange: exchange)) }
     joined.insert(engine.name)
@@ -123,10 +127,12 @@ final class ResourceTracker {
     var steps = removalSteps(of: [.containers, .services])
     for node in preexistingSwarmObjects(.nodes) where updatedNodes.contains(node.id) {
       let what = "the changes to node \(node.names.last ?? node.id)"
-      steps.append((what, { () throws(EngineUnreachableError) in try self.updateNodeSpec(node.id) { _ in node.json["Spec"] } }))
+      steps.append(
+        (what, { () throws(EngineUnreachableError) in try self.updateNodeSpec(node.id) { _ in node.json["Spec"] } }))
     }
     for engine in engines.reversed() where !engine.wasInSwarm && joined.contains(engine.name) {
-      steps.append(("\(engine.name) in a swarm", { () throws(EngineUnreachableError) in try self.removeFromSwarm(engine) }))
+      steps.append(
+        ("\(engine.name) in a swarm", { () throws(EngineUnreachableError) in try self.removeFromSwarm(engine) }))
       creations.append(CreatedObject(engine: engine, kind: .networks, name: "docker_gwbridge"))
     }
     var left = Self.runStepsWithRetry(steps, on: scheduler)
@@ -140,7 +146,8 @@ final class ResourceTracker {
       )
     }
     left += Self.runStepsWithRetry(steps, on: scheduler)
-    return left + Self.runStepsWithRetry(removalSteps(of: [.secrets, .configs, .networks, .volumes, .images]), on: scheduler)
+    return left
+      + Self.runStepsWithRetry(removalSteps(of: [.secrets, .configs, .networks, .volumes, .images]), on: scheduler)
   }
 
   /// Retries the steps for up to 30 seconds, until they succeed. Returns a message for each that did not.
@@ -186,7 +193,8 @@ final class ResourceTracker {
     }
   }
 
-  private func removeObject(_ kind: EngineObjectInventory.Kind, _ name: String, from engine: RemoteEngine) throws(EngineUnreachableError)
+  private func removeObject(_ kind: EngineObjectInventory.Kind, _ name: String, from engine: RemoteEngine)
+    throws(EngineUnreachableError)
   {
     let path = "/\(kind)/" + RequestDateRewriter.percentEncoded(name) + (kind == .containers ? "?force=1&v=1" : "")
     // The objects of a swarm that the run created disappear with that swarm.
@@ -197,7 +205,9 @@ final class ResourceTracker {
   private func removeFromSwarm(_ engine: RemoteEngine) throws(EngineUnreachableError) {
     let swarm = try engine.sendJSONRequest("GET", "/info")["Swarm"]
     if swarm["LocalNodeState"].string == "inactive" {
-      if let id = departed[engine.name] { try findManager(knowing: id)?.sendJSONRequest("DELETE", "/nodes/\(id)?force=true") }
+      if let id = departed[engine.name] {
+        try findManager(knowing: id)?.sendJSONRequest("DELETE", "/nodes/\(id)?force=true")
+      }
       return
     }
     guard let id = swarm["NodeID"].string, !id.isEmpty, let manager = findManager(knowing: id) else {
@@ -222,6 +232,7 @@ final class ResourceTracker {
   private func updateNodeSpec(_ id: String, to spec: (JSON) -> JSON) throws(EngineUnreachableError) {
     guard let manager = findManager(knowing: id) else { throw EngineUnreachableError(reason: "no manager answers") }
     let node = try manager.sendJSONRequest("GET", "/nodes/\(id)")
-    try manager.sendJSONRequest("POST", "/nodes/\(id)/update?version=\(node["Version"]["Index"].int ?? 0)", spec(node["Spec"]))
+    try manager.sendJSONRequest(
+      "POST", "/nodes/\(id)/update?version=\(node["Version"]["Index"].int ?? 0)", spec(node["Spec"]))
   }
 }

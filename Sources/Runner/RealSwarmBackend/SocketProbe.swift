@@ -32,7 +32,8 @@ final class SocketProbe: RunningProbe {
   func stop() { task.cancel() }
 
   /// Sends one probe request. The future holds the kind of failure, or nil if the request succeeded.
-  private static func sendRequest(_ probe: AvailabilityProbe, to address: String, on loop: any EventLoop) -> EventLoopFuture<ProbeOutcome?>
+  private static func sendRequest(_ probe: AvailabilityProbe, to address: String, on loop: any EventLoop)
+    -> EventLoopFuture<ProbeOutcome?>
   {
     let outcome = loop.makePromise(of: ProbeOutcome?.self)
     let timeout = TimeAmount.nanoseconds(probe.timeout.nanoseconds)

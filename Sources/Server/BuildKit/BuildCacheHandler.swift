@@ -10,7 +10,8 @@ struct BuildCacheHandler {
   let call: GRPCCall
 
   func sendDiskUsage() {
-    fetchCacheRecords { records in call.finish(with: PBUsageResponse.with { $0.records = records.map(makeUsageRecord) }) }
+    fetchCacheRecords { records in call.finish(with: PBUsageResponse.with { $0.records = records.map(makeUsageRecord) })
+    }
   }
 
   func prune(_ request: PBPruneRequest) {
@@ -24,7 +25,8 @@ struct BuildCacheHandler {
       return call.finish(GRPCError("a lab does not prune its build cache by size: prune all, or by --filter until=1h"))
     }
     fetchCacheRecords { records in
-      requestJSON("POST", "/build/prune?filters=" + RequestDateRewriter.percentEncoded(JSON.object(filters).text)) { answer in
+      requestJSON("POST", "/build/prune?filters=" + RequestDateRewriter.percentEncoded(JSON.object(filters).text)) {
+        answer in
         let gone = answer["CachesDeleted"].array ?? []
         for record in records where gone.contains(record["ID"]) { call.send(makeUsageRecord(record)) }
         call.finish()

@@ -44,7 +44,8 @@ final class BuildContextFetcher {
   private func processDockerfile(_ dockerfile: [UInt8]?, then done: @escaping (BuildKitRequest) -> Void) {
     progress.report(.done())
     guard let dockerfile else {
-      return session.fail(BuildKitError("failed to read dockerfile: open \(request.filename): no such file or directory"))
+      return session.fail(
+        BuildKitError("failed to read dockerfile: open \(request.filename): no such file or directory"))
     }
     order.dockerfile = Dockerfile.decodeText(of: dockerfile)
     order.isPartial = !wantsAll && request.upload == nil
@@ -83,7 +84,9 @@ final class BuildContextFetcher {
       let isContext = folder == BuildKitRequest.context
       let ignoreFile = (isContext ? ownIgnoreFile : nil) ?? files.fileContent(".dockerignore") ?? []
       if isContext { order.ignoreFileBytes = ignoreFile.count }
-      session.fetchFolder(folder, only: isAll ? [] : paths, without: BuildContextFetcher.parseIgnorePatterns(in: ignoreFile)) {
+      session.fetchFolder(
+        folder, only: isAll ? [] : paths, without: BuildContextFetcher.parseIgnorePatterns(in: ignoreFile)
+      ) {
         [self] files in
         order.folders[folder] = files
         resume()

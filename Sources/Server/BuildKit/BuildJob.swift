@@ -153,7 +153,8 @@ extension GRPCError {
       return ["start": position, "end": position]
     }
     let source: JSON = [
-      "info": ["filename": .string(filename), "data": .string(Base64.encode(Array(text.utf8)))], "ranges": .array(ranges),
+      "info": ["filename": .string(filename), "data": .string(Base64.encode(Array(text.utf8)))],
+      "ranges": .array(ranges),
     ]
     let detail = PBStatus.Detail.with {
       $0.type = "github.com/moby/buildkit/errdefs.Source+json"

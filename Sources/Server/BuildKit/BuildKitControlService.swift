@@ -28,12 +28,15 @@ final class BuildKitControlService {
     case "Control/Session": openTunnelledSession(call)
     case "Control/Info": answer(PBInfoResponse.with { $0.version = Self.worker.version })
     case "Control/ListWorkers": answer(PBWorkersResponse.with { $0.worker = Self.worker })
-    case "Control/Solve": call.onMessage(PBSolveRequest.self) { [self] in findOrCreateJob($0.ref).handleControlSolve($0, call) }
-    case "Control/Status": call.onMessage(PBStatusRequest.self) { [self] in findOrCreateJob($0.ref).progress.attachStatusCall(call) }
+    case "Control/Solve":
+      call.onMessage(PBSolveRequest.self) { [self] in findOrCreateJob($0.ref).handleControlSolve($0, call) }
+    case "Control/Status":
+      call.onMessage(PBStatusRequest.self) { [self] in findOrCreateJob($0.ref).progress.attachStatusCall(call) }
     case "Control/DiskUsage": call.onMessage(PBEmpty.self) { _ in cache.sendDiskUsage() }
     case "Control/Prune": call.onMessage(PBPruneRequest.self, cache.prune)
     case "LLBBridge/Ping": answer(Self.capabilities)
-    case "LLBBridge/Solve": call.onMessage(PBGatewayRequest.self) { [self] in findOrCreateJob(build).handleGatewaySolve($0, call) }
+    case "LLBBridge/Solve":
+      call.onMessage(PBGatewayRequest.self) { [self] in findOrCreateJob(build).handleGatewaySolve($0, call) }
     case "LLBBridge/Return":
       call.onMessage(PBReturnRequest.self) { [self] request in
         call.finish(with: PBEmpty())

@@ -66,7 +66,9 @@ public final class BuildKitServer {
   }
 
   /// Starts speaking gRPC on an HTTP connection that has been upgraded at `/grpc` or `/session`.
-  public func openGRPCConnection(_ request: EngineRequest, write: @escaping ([UInt8]) -> Void, hangUp: @escaping () -> Void)
+  public func openGRPCConnection(
+    _ request: EngineRequest, write: @escaping ([UInt8]) -> Void, hangUp: @escaping () -> Void
+  )
     -> GRPCConnection
   {
     if BuildKitServer.unversionedPath(of: request) == "session" {

@@ -46,7 +46,9 @@ final class BuildKitSession {
     }
     let transfer = FolderTransfer()
     let before = receivedBytes
-    let call = startTransferCall("/moby.filesync.v1.FileSync/DiffCopy", metadata, for: name) { resume(transfer.archive) }
+    let call = startTransferCall("/moby.filesync.v1.FileSync/DiffCopy", metadata, for: name) {
+      resume(transfer.archive)
+    }
     call.onMessage(PBPacket.self) { [self] packet in
       for answer in transfer.receivePacket(packet) { call.send(answer) }
       receivedBytes = before + transfer.contentBytes
@@ -86,13 +88,19 @@ final class BuildKitSession {
     call.finish(with: PBSecretRequest.with { $0.id = id })
   }
 
-  private func startTransferCall(_ method: String, _ metadata: [HTTPHeader], for name: String, then resume: @escaping () -> Void)
+  private func startTransferCall(
+    _ method: String, _ metadata: [HTTPHeader], for name: String, then resume: @escaping () -> Void
+  )
     -> GRPCCall
   {
     let call = link.startCall(method, metadata)
     self.call = call
     call.ended = { [self] fault in
-      if let fault { fail(BuildKitError("failed to read \(name): error from sender: \(fault.message)")) } else { resume() }
+      if let fault {
+        fail(BuildKitError("failed to read \(name): error from sender: \(fault.message)"))
+      } else {
+        resume()
+      }
     }
     return call
   }

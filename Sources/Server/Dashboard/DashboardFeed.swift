@@ -33,7 +33,8 @@ final class DashboardFeed {
     head.headers.append(HTTPHeader("X-Accel-Buffering", "no"))  // nginx would hold events back.
     viewer.beginStreaming(head)
     viewer.send(
-      Array("retry: 1000\n\n".utf8) + encodeServerSentEvent("lab", lab) + encodeServerSentEvent("scene", server.world.fullTimelineFrame().json)
+      Array("retry: 1000\n\n".utf8) + encodeServerSentEvent("lab", lab)
+        + encodeServerSentEvent("scene", server.world.fullTimelineFrame().json)
         + encodeServerSentEvent("clock", clock)
     )
     if timer == nil { sendAndReschedule() }
@@ -42,7 +43,8 @@ final class DashboardFeed {
   /// Sends all viewers a snapshot of the lab's current state, replacing the history that they have received.
   func resendSnapshot() {
     if viewers.isEmpty { return }
-    let news = encodeServerSentEvent("scene", server.world.fullTimelineFrame().json) + encodeServerSentEvent("clock", clock)
+    let news =
+      encodeServerSentEvent("scene", server.world.fullTimelineFrame().json) + encodeServerSentEvent("clock", clock)
     for viewer in viewers { viewer.send(news) }
   }
 
@@ -78,5 +80,7 @@ final class DashboardFeed {
     ["at": .of(server.world.now()), "speed": .double(server.speed), "paused": .bool(server.isPaused)]
   }
 
-  private func encodeServerSentEvent(_ name: String, _ data: JSON) -> [UInt8] { Array("event: \(name)\ndata: \(data.text)\n\n".utf8) }
+  private func encodeServerSentEvent(_ name: String, _ data: JSON) -> [UInt8] {
+    Array("event: \(name)\ndata: \(data.text)\n\n".utf8)
+  }
 }

@@ -65,7 +65,8 @@ package final class DashboardServer: HTTPService {
       return connection.answer(html: DashboardPage.dashboard)
     }
     guard let path = address.pathAfterKey(of: target) else {
-      return connection.sendErrorAndClose(403, "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
+      return connection.sendErrorAndClose(
+        403, "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
     }
     if !request.isFromOwnPage {
       return connection.sendErrorAndClose(
@@ -80,7 +81,8 @@ package final class DashboardServer: HTTPService {
       connection.answer(json: ["lessons": .array(lessons)])
     case ("POST", "/lesson") where canRenew: renewal.start(request, connection)
     case ("POST", "/lesson"):
-      connection.sendErrorAndClose(409, "this lab runs in the foreground: end it there, and start a new one with `up --lab`")
+      connection.sendErrorAndClose(
+        409, "this lab runs in the foreground: end it there, and start a new one with `up --lab`")
     default: routeRequest(request, path, connection)
     }
   }
@@ -158,5 +160,7 @@ extension HTTPConnection {
   }
 
   package func answer(html: [UInt8]) { sendResponse(.secureResponseHead("text/html; charset=utf-8"), html) }
-  package func answer(json: JSON) { sendResponse(.secureResponseHead("application/json"), Array((json.text + "\n").utf8)) }
+  package func answer(json: JSON) {
+    sendResponse(.secureResponseHead("application/json"), Array((json.text + "\n").utf8))
+  }
 }

@@ -44,7 +44,9 @@ final class HistoryEndpoint {
   private func startNextRequest() {
     while running == nil, !queue.isEmpty {
       let (asker, until) = queue.removeFirst()
-      do throws(LabError) { try startReportProcess(for: asker, until: until) } catch { asker.sendErrorAndClose(500, error.description) }
+      do throws(LabError) { try startReportProcess(for: asker, until: until) } catch {
+        asker.sendErrorAndClose(500, error.description)
+      }
     }
   }
 

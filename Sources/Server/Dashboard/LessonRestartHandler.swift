@@ -22,7 +22,10 @@ final class LessonRestartHandler {
   func start(_ request: EngineRequest, _ connection: HTTPConnection) {
     guard let body = try? JSON.parse(request.body), body.fields != nil,
       body["id"].isNull || BuiltInLabs.lessons.contains(body["id"].string ?? "")
-    else { return connection.sendErrorAndClose(400, "send {} to restart the lesson, or the `id` of one that `GET about` lists") }
+    else {
+      return connection.sendErrorAndClose(
+        400, "send {} to restart the lesson, or the `id` of one that `GET about` lists")
+    }
     if asker != nil { return connection.sendErrorAndClose(409, "the lab is being made anew already") }
     asker = connection
     let words = ["swarmlab", "renew"] + [body["id"].string].compactMap { $0 }

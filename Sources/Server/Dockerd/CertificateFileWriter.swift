@@ -25,10 +25,13 @@ struct CertificateFileWriter {
     let open = DockerCertificateAuthority.encodePrivateKey(key)
     try Files.makeFolder(folder)
     try write(credentials.trustRoot, as: "swarm-root-ca.crt")
-    try write(credentials.unlockKey.map { PrivateKeyEncryption.encryptPEM(open, password: $0) } ?? open, as: "swarm-node.key")
+    try write(
+      credentials.unlockKey.map { PrivateKeyEncryption.encryptPEM(open, password: $0) } ?? open, as: "swarm-node.key")
     guard let (authority, chain) = findIssuingCA(of: credentials.certificate, in: world) else { return }
     guard let signer = authority.signer else { return try Files.removeFile(folder + "/swarm-node.crt") }
-    try write(makeCertificateDraft(credentials.certificate, of: key, by: authority).signed(by: signer) + chain, as: "swarm-node.crt")
+    try write(
+      makeCertificateDraft(credentials.certificate, of: key, by: authority).signed(by: signer) + chain,
+      as: "swarm-node.crt")
   }
 
   private func write(_ text: String, as name: String) throws(LabError) {
@@ -44,7 +47,9 @@ struct CertificateFileWriter {
     return nil
   }
 
-  private func makeCertificateDraft(_ certificate: Certificate, of key: P256.PrivateKey, by authority: RootCA) -> CertificateDraft {
+  private func makeCertificateDraft(_ certificate: Certificate, of key: P256.PrivateKey, by authority: RootCA)
+    -> CertificateDraft
+  {
     let isManager = certificate.role == .manager
     let role = isManager ? "swarm-manager" : "swarm-worker"
     let node = certificate.node.description

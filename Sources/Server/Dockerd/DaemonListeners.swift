@@ -66,7 +66,8 @@ final class DaemonListeners: ChannelInboundHandler {
       String(decoding: try Files.read(settings[name] ?? ""), as: UTF8.self)
     }
     let credentials = try DockerCredentials(
-      authority: readSettingFile("tlscacert"), certificate: readSettingFile("tlscert"), privateKey: readSettingFile("tlskey"))
+      authority: readSettingFile("tlscacert"), certificate: readSettingFile("tlscert"),
+      privateKey: readSettingFile("tlskey"))
     do { _ = try TLSContext(.server, credentials) } catch {
       throw .refused("invalid TLS configuration: \(error.reason)")
     }
@@ -85,7 +86,8 @@ final class DaemonListeners: ChannelInboundHandler {
     switch address {
     case .unix(let path):
       doing = "can't create unix socket \(path)"
-      binding = listeners.makeServerBootstrap(endpoint).bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true)
+      binding = listeners.makeServerBootstrap(endpoint).bind(
+        unixDomainSocketPath: path, cleanupExistingSocketFile: true)
     case .tcp(let ip, let port):
       doing = "listen tcp \(ip):\(port): bind"
       let plain = listeners.makeServerBootstrap(policies.portPolicy(of: node))

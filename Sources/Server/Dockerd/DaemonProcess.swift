@@ -28,7 +28,8 @@ public enum DaemonProcess {
       } else {
         let folder = Files.absolutePath(".")
         try runDaemon { () throws(LabError) in
-          try given.resolvingDefaults(in: folder, isRoot: getuid() == 0, environment: LocalMachineInfo.environmentVariable)
+          try given.resolvingDefaults(
+            in: folder, isRoot: getuid() == 0, environment: LocalMachineInfo.environmentVariable)
         }
       }
       return 0

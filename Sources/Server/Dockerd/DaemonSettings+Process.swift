@@ -14,7 +14,9 @@ extension DaemonSettings {
 
   /// Returns the settings merged with the configuration file, the environment and the defaults, with paths resolved
   /// against `folder`. A non-root user gets the defaults of rootless Docker.
-  func resolvingDefaults(in folder: String, isRoot: Bool, environment: (String) -> String?) throws(LabError) -> DaemonSettings {
+  func resolvingDefaults(in folder: String, isRoot: Bool, environment: (String) -> String?) throws(LabError)
+    -> DaemonSettings
+  {
     func absolutePath(_ path: String) -> String { Files.absolutePath(path.hasPrefix("/") ? path : folder + "/" + path) }
     var all = self
     if let file = self["config-file"] {

@@ -22,13 +22,17 @@ struct DaemonSimulationClient {
 
   /// Changes the working directory to the shared folder, so that the socket's path is short however long `TMPDIR` is.
   init() throws(LabError) {
-    let name = "swarmlab-world-" + SHA256.hexDigest("\(getuid()) \(BuildInfo.identity) \(LocalMachineInfo.namespaces)").prefix(12)
+    let name =
+      "swarmlab-world-"
+      + SHA256.hexDigest("\(getuid()) \(BuildInfo.identity) \(LocalMachineInfo.namespaces)").prefix(12)
     folder = Files.absolutePath(LocalMachineInfo.environmentVariable("TMPDIR") ?? "/tmp") + "/" + name
     try Files.makeFolder(folder)
     guard Files.isOwnFolder(folder), chmod(folder, 0o700) == 0, chdir(folder) == 0 else {
       throw .refused("failed to start daemon: \(folder) is not a folder of yours. Set TMPDIR to another place.")
     }
-    do { client = try BlockingClient(host: "unix://" + DaemonSimulationServer.socket) } catch { throw .refused(error.reason) }
+    do { client = try BlockingClient(host: "unix://" + DaemonSimulationServer.socket) } catch {
+      throw .refused(error.reason)
+    }
   }
 
   /// The error to throw when the shared simulation process has exited unexpectedly.
@@ -61,7 +65,8 @@ struct DaemonSimulationClient {
     let log = open("log", O_WRONLY | O_CREAT | O_APPEND, 0o600)
     if log < 0 { throw .system(doing: "write", folder + "/log", errno) }
     defer { close(log) }
-    let world = try ChildProcess.start(CurrentProcess.executable, [DaemonSimulationServer.programName], files: [nil, log, log])
+    let world = try ChildProcess.start(
+      CurrentProcess.executable, [DaemonSimulationServer.programName], files: [nil, log, log])
     while !SocketProbe.isListening(DaemonSimulationServer.socket) {
       if waitpid(world, nil, WNOHANG) != 0 { throw worldExitedError }
       usleep(2_000)

@@ -94,7 +94,9 @@ public final class DaemonSimulationServer {
 
   private func pollNodes() {
     server.processPendingWork()
-    for (pid, signal) in standIns.takeSignals() { for node in nodes.values { node.forwardSignal(signal, process: pid) } }
+    for (pid, signal) in standIns.takeSignals() {
+      for node in nodes.values { node.forwardSignal(signal, process: pid) }
+    }
     for node in nodes.values {
       if node.isOver { removeNode(node) } else { node.syncWithHost() }
     }

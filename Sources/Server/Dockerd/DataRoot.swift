@@ -51,7 +51,9 @@ final class DataRoot {
     if isRemoved { return }
     let fresh = node.kept
     do {
-      for half in PersistedNode.Part.allCases where !fresh.isUnchanged(half, since: disk) { try writeStateFile(half, of: fresh) }
+      for half in PersistedNode.Part.allCases where !fresh.isUnchanged(half, since: disk) {
+        try writeStateFile(half, of: fresh)
+      }
     } catch {
       files = [:]
       throw error
@@ -94,7 +96,8 @@ final class DataRoot {
       guard case .damaged = error else { throw error }
       content = nil
     }
-    guard let content, content.damage == nil, content.lost.isEmpty, disk.restoreFromChanges(content.changes, as: half) else {
+    guard let content, content.damage == nil, content.lost.isEmpty, disk.restoreFromChanges(content.changes, as: half)
+    else {
       throw .refused(
         "failed to start daemon: \(file) is damaged. Put \(folder(of: half)) back from a copy, or remove it to start without "
           + "what it holds.")

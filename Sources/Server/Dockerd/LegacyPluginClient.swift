@@ -58,7 +58,8 @@ final class LegacyPluginClient {
     activatePlugin(driver) { [self] hasVolumes in
       let claim = PluginVolumeUse(driver: driver, volume: body["Name"].string ?? "")
       guard isVolume, hasVolumes, !claim.volume.isEmpty, !claims.contains(claim) else { return resume(nil) }
-      callPlugin(driver, "VolumeDriver.Create", ["Name": body["Name"], "Opts": body["DriverOpts"]]) { [self] _, refusal in
+      callPlugin(driver, "VolumeDriver.Create", ["Name": body["Name"], "Opts": body["DriverOpts"]]) {
+        [self] _, refusal in
         if refusal == nil { claims.insert(claim) }
         resume(refusal.map { "create \(claim.volume): \($0)" })
       }

@@ -74,7 +74,9 @@ struct AES256 {
     for round in 1...14 {
       // Row r moves r columns to the left.
       state = (0..<16).map { (index: Int) in AES256.box[Int(state[index * 5 % 16])] }
-      if round < 14 { state = stride(from: 0, to: 16, by: 4).flatMap { AES256.mixColumn(Array(state[$0...].prefix(4))) } }
+      if round < 14 {
+        state = stride(from: 0, to: 16, by: 4).flatMap { AES256.mixColumn(Array(state[$0...].prefix(4))) }
+      }
       state = zip(state, roundKeys[(16 * round)...]).map(^)
     }
     return state

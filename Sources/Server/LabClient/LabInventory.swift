@@ -48,7 +48,9 @@ package struct LabInventory {
         + Self.summaryFields(["role", "status", "availability", "labels"], of: member)
     }
     let tasks = sortedRows("tasks")
-    let running = Dictionary(grouping: tasks.filter { $0.row["state"].string == "running" && Self.isDesiredRunning($0.row) }) {
+    let running = Dictionary(
+      grouping: tasks.filter { $0.row["state"].string == "running" && Self.isDesiredRunning($0.row) }
+    ) {
       $0.row["service"].string ?? ""
     }
     for (id, row) in sortedRows("services") {
@@ -59,7 +61,8 @@ package struct LabInventory {
           ("ports", ports.isEmpty ? nil : ports.joined(separator: ", ")), ("id", String(id.prefix(12))),
         ]
     }
-    for (id, row) in tasks.filter({ !Self.isDesiredRunning($0.row) }) + tasks.filter({ Self.isDesiredRunning($0.row) }) {
+    for (id, row) in tasks.filter({ !Self.isDesiredRunning($0.row) }) + tasks.filter({ Self.isDesiredRunning($0.row) })
+    {
       summaries["task", default: [:]][row["name"].string ?? id] =
         Self.summaryFields(["state", "node", "image", "error"], of: row) + [("id", String(id.prefix(12)))]
     }

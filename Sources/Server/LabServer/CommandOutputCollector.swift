@@ -60,7 +60,8 @@ extension LabServer {
       connection.beginStreaming(
         EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/x-ndjson")]))
       run.onOutput = { [self] bytes, isError in
-        connection.send(encodeJSONObject { $0.field(isError ? "errors" : "output", String(decoding: bytes, as: UTF8.self)) })
+        connection.send(
+          encodeJSONObject { $0.field(isError ? "errors" : "output", String(decoding: bytes, as: UTF8.self)) })
       }
       run.save = { [self] path, bytes in
         connection.send(

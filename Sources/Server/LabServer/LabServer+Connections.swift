@@ -26,7 +26,9 @@ extension LabServer: HTTPService {
       guard connection.isWaiting else { return }  // The client has disconnected meanwhile.
       // A rewind may have taken the machine away under an open connection.
       if node >= machines.count { return connection.closeImmediately() }
-      if let failure { return connection.sendErrorAndClose(500, "nothing was changed, for it could not be kept: \(failure)") }
+      if let failure {
+        return connection.sendErrorAndClose(500, "nothing was changed, for it could not be kept: \(failure)")
+      }
       let change = rewinder?.record(request)
       if connection.endpoint.pages == nil, !plan.isConfined { syncLaptopFiles(before: request, on: node) }
       var request = RequestDateRewriter.rewrite(request, with: epoch)
@@ -85,7 +87,9 @@ extension LabServer: HTTPService {
     submitInput(.hangUp(id))
   }
 
-  package func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) { slowReaderCount += isBehind ? 1 : -1 }
+  package func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) {
+    slowReaderCount += isBehind ? 1 : -1
+  }
 }
 
 extension EngineResponsePart {

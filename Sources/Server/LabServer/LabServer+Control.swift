@@ -38,7 +38,8 @@ extension LabServer: DashboardHost {
     let path = request.target.split(separator: "?").first.map(String.init) ?? "/"
     switch (request.method, path) {
     case ("GET", "/status"): sendJSONResponse(connection, statusJSON)
-    case ("GET", "/unmodelled"): sendJSONResponse(connection, encodeJSONObject { $0.field("notModelled", world.unmodelledSettings()) })
+    case ("GET", "/unmodelled"):
+      sendJSONResponse(connection, encodeJSONObject { $0.field("notModelled", world.unmodelledSettings()) })
     case ("GET", "/clock"): sendJSONResponse(connection, clockAndWaitsJSON)
     case ("GET", "/ports"): sendJSONResponse(connection, portsJSON)
     case ("GET", "/links"): sendJSONResponse(connection, linksJSON)
@@ -198,7 +199,9 @@ extension LabServer: DashboardHost {
     guard let node = machineIndex(named: name), let endpoints, !machines[node].isLaptop else {
       return sendErrorResponse(connection, 404, "the lab has no node \(name)")
     }
-    let answer = { [self] in self.sendJSONResponse(connection, encodeJSONObject { $0.field("tls", endpoints.nodeEndpoints[node].tls) }) }
+    let answer = { [self] in
+      self.sendJSONResponse(connection, encodeJSONObject { $0.field("tls", endpoints.nodeEndpoints[node].tls) })
+    }
     guard let binding = endpoints.openTLSPort(node, machines[node], plan) else { return afterListenersOpen(answer) }
     binding.assumeIsolated().whenComplete { _ in answer() }
   }
@@ -207,7 +210,9 @@ extension LabServer: DashboardHost {
 
   /// Persists the lab, then responds with the clock's state, so that the response survives a crash.
   func persistAndAnswer(_ connection: HTTPConnection) {
-    if let failure = persistState(synced: true) { return sendErrorResponse(connection, 500, "the clock is set, but \(failure)") }
+    if let failure = persistState(synced: true) {
+      return sendErrorResponse(connection, 500, "the clock is set, but \(failure)")
+    }
     ports?.refresh()
     sendJSONResponse(connection, clockJSON)
   }
@@ -249,7 +254,9 @@ extension LabServer: DashboardHost {
   }
 
   private func stepClock(_ events: Int64, _ connection: HTTPConnection) {
-    guard ClockLimits.steps.contains(events) else { return sendErrorResponse(connection, 400, "a step takes 1 to 1000000 events") }
+    guard ClockLimits.steps.contains(events) else {
+      return sendErrorResponse(connection, 400, "a step takes 1 to 1000000 events")
+    }
     if refuseIfContainersAreReal("go event by event", connection) { return }
     if !pace.isPaused { pace.pause(at: world.now(), clock) }
     for _ in 0..<events {

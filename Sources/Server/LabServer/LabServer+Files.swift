@@ -30,7 +30,9 @@ extension LabServer {
     }
     rewinder?.record(change: "a change of files on \(machines[node].name)")
     applyInputImmediately(.files(node: node, changes))
-    if let error = persistState(synced: true) { return sendErrorResponse(connection, 500, "the files are changed, but \(error)") }
+    if let error = persistState(synced: true) {
+      return sendErrorResponse(connection, 500, "the files are changed, but \(error)")
+    }
     sendJSONResponse(connection, encodeJSONObject { _ in })
   }
 }

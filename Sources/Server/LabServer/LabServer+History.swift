@@ -74,7 +74,8 @@ extension LabServer {
 
   func handleSpecsRequest(_ connection: HTTPConnection) {
     let world = world.simulation.world
-    sendJSONResponse(connection, Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjects)).text.utf8))
+    sendJSONResponse(
+      connection, Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjects)).text.utf8))
   }
 
   func handleExplainRequest(_ name: String, _ connection: HTTPConnection) {

@@ -13,8 +13,9 @@ extension LabServer {
   package func startRealRuntime(_ engine: RealEngineClient) {
     let server = NIOLoopBound(self, eventLoop: loop)
     let labSockets = (try? LabFolders.current())?.socketFolders ?? []
-    real = RealContainerRuntime(engine, build: BuildInfo.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) })
-    {
+    real = RealContainerRuntime(
+      engine, build: BuildInfo.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) }
+    ) {
       [loop] node, report in
       loop.execute { server.value.enqueueInput(.real(node: node, report)) }
     }
@@ -48,7 +49,8 @@ extension LabServer {
   }
 
   private func applyRequestRouting(
-    _ verdict: RealEngineRequest.RequestRouting, by real: RealContainerRuntime, for connection: HTTPConnection, on node: Int,
+    _ verdict: RealEngineRequest.RequestRouting, by real: RealContainerRuntime, for connection: HTTPConnection,
+    on node: Int,
     or resume: @escaping () -> Void
   ) {
     guard connection.isWaiting else { return }
@@ -62,7 +64,9 @@ extension LabServer {
       let (input, passage) = AsyncStream<[UInt8]>.makeStream()
       connection.receiver = ({ passage.yield($0) }, { passage.finish() })
       let connection = NIOLoopBound(connection, eventLoop: loop)
-      real.forward(passed, of: node, input: input) { [loop] piece in loop.submit { connection.value.relayResponsePart(piece) } }
+      real.forward(passed, of: node, input: input) { [loop] piece in
+        loop.submit { connection.value.relayResponsePart(piece) }
+      }
     }
   }
 

@@ -338,7 +338,8 @@ package final class LabServer {
     case .closed(let id):
       unregisterRequest(id)
       reply.dropConnection()
-    case .wrote(_, let stream, let bytes): reply.deliverCommandOutput(bytes, isError: LabServer.fileDescriptor(of: stream) == 2)
+    case .wrote(_, let stream, let bytes):
+      reply.deliverCommandOutput(bytes, isError: LabServer.fileDescriptor(of: stream) == 2)
     case .saved(_, let path, let bytes): reply.deliverSavedFile(path, bytes)
     case .exited(let id, let code):
       unregisterRequest(id)

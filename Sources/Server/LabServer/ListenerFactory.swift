@@ -185,7 +185,8 @@ package final class NodeListeners {
     endpoint.isOwnerOnly = hasGuessableKeys && !policies.allowsOtherUsers
     return tlsListeners[node].map {
       bind(
-        $0.bootstrap(listeners.makeServerBootstrap(endpoint), endpoint: endpoint, service: listeners.server), at: \.tls, of: node)
+        $0.bootstrap(listeners.makeServerBootstrap(endpoint), endpoint: endpoint, service: listeners.server), at: \.tls,
+        of: node)
     }
   }
 
@@ -219,7 +220,8 @@ package final class NodeListeners {
     let socket = listeners.makeServerBootstrap(policies.socketPolicy(of: node))
       .bind(unixDomainSocketPath: nodeEndpoints[node].socket, cleanupExistingSocketFile: true)
     let port =
-      nodeEndpoints[node].tcp.isEmpty ? nil : bind(listeners.makeServerBootstrap(policies.portPolicy(of: node)), at: \.tcp, of: node)
+      nodeEndpoints[node].tcp.isEmpty
+      ? nil : bind(listeners.makeServerBootstrap(policies.portPolicy(of: node)), at: \.tcp, of: node)
     return [trackChannel(socket, of: node), port, bindTLS(node)].compactMap { $0 }
   }
 }

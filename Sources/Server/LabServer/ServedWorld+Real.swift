@@ -32,7 +32,8 @@ extension ServedSimulation {
     let isPlanned = node < world.plan.nodes.count
     if isPlanned, !world[HostID(node)].isUp { return nil }
     // Logins are checked on the laptop too: its containers are simulated, but its client uses the same config.json.
-    if let login = RealEngineRequest.decideRouting(onLogin: request, machines: { self.world.machineNamesAndAddresses }) {
+    if let login = RealEngineRequest.decideRouting(onLogin: request, machines: { self.world.machineNamesAndAddresses })
+    {
       return login
     }
     if !isPlanned { return nil }

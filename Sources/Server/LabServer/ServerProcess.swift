@@ -85,7 +85,9 @@ public struct ServerProcess: Sendable {
 
   /// Binds all sockets. If the lab's loopback addresses are in use, it moves to a free block, which does not affect the
   /// history.
-  private func bindAllSockets(_ listeners: ListenerFactory, _ plan: LabPlan) throws(LabError) -> ListenerFactory.BoundSockets {
+  private func bindAllSockets(_ listeners: ListenerFactory, _ plan: LabPlan) throws(LabError)
+    -> ListenerFactory.BoundSockets
+  {
     var plan = plan
     var taken: Set<Int> = []
     while true {

@@ -35,7 +35,8 @@ final class PortConnection: ChannelInboundHandler, PortClient {
   private var isBehind = false
   private var isListening = true
 
-  private init(_ channel: any Channel, _ lab: any PortForwardingHost, folder: String, to destination: (() -> LabPort?)?) {
+  private init(_ channel: any Channel, _ lab: any PortForwardingHost, folder: String, to destination: (() -> LabPort?)?)
+  {
     (self.channel, self.lab, self.destination) = (channel, lab, destination)
     output = OutputQueue(channel, folder: folder, limit: lab.unreadLimit)
   }

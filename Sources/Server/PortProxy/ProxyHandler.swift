@@ -27,7 +27,9 @@ final class ProxyHandler: ChannelInboundHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     guard case .head(let head) = unwrapInboundIn(data) else { return }
     gate.bypass = { [self] in self.context?.fireChannelRead(wrapInboundOut($0)) }
-    do { try forwardRequest(ProxyRequest(head), context) } catch { connection.respondAndClose(ProxyHandler.errorResponse(error)) }
+    do { try forwardRequest(ProxyRequest(head), context) } catch {
+      connection.respondAndClose(ProxyHandler.errorResponse(error))
+    }
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -41,7 +43,9 @@ final class ProxyHandler: ChannelInboundHandler {
     connection.respondAndClose(ProxyHandler.errorResponse(ProxyRequest.RefusalError(status: status, words: words)))
   }
 
-  private func forwardRequest(_ request: ProxyRequest, _ context: ChannelHandlerContext) throws(ProxyRequest.RefusalError) {
+  private func forwardRequest(_ request: ProxyRequest, _ context: ChannelHandlerContext) throws(ProxyRequest
+    .RefusalError)
+  {
     guard let node = nodeIndex(at: request.host) else {
       throw ProxyRequest.RefusalError(
         status: 403,

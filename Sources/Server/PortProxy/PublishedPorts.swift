@@ -173,7 +173,9 @@ package final class PublishedPorts {
   }
 
   /// Binds the port's own number. If that is taken or privileged, tries the number plus 20000 and then any free port.
-  private func bindWithFallback(_ spot: ListenerKey, on address: String) throws(IOError) -> (ListeningSocket, failure: String?) {
+  private func bindWithFallback(_ spot: ListenerKey, on address: String) throws(IOError) -> (
+    ListeningSocket, failure: String?
+  ) {
     var numbers: [UInt16] = [spot.number, 0]
     if spot.number < 10_000 { numbers.insert(20_000 + spot.number, at: 1) }
     // On 127.0.0.1, the port's own number is reserved for the listener that all nodes share.

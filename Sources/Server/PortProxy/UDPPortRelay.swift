@@ -47,7 +47,9 @@ final class UDPPortRelay: ChannelInboundHandler {
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     let envelope = unwrapInboundIn(data)
-    guard let flow = findOrCreateFlow(of: envelope.remoteAddress, context), let connectionID = flow.connectionID else { return }
+    guard let flow = findOrCreateFlow(of: envelope.remoteAddress, context), let connectionID = flow.connectionID else {
+      return
+    }
     flow.lastActivity = .now()
     if flow.bytesInFlight >= sendWindow { return lab.waitForDelivery(flow, connectionID) }
     let bytes = Array(envelope.data.readableBytesView)

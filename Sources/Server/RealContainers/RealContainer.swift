@@ -118,7 +118,9 @@ import SimBase
     if let realID { return realID }
     if let objection = plan.refusalReason(runtime.binds, on: node) { throw RealEngineError(objection) }
     if plan.namespace == id {
-      plugID = try await findOrCreateContainer(name + "-plug") { plan.sidecarCreateBody(image: try await runtime.plugImage.findOrCreateImageID()) }
+      plugID = try await findOrCreateContainer(name + "-plug") {
+        plan.sidecarCreateBody(image: try await runtime.plugImage.findOrCreateImageID())
+      }
     }
     guard let network = runtime.containers[plan.namespace]?.plugID else {
       throw RealEngineError(
@@ -137,7 +139,9 @@ import SimBase
     return made
   }
 
-  private func findOrCreateContainer(_ name: String, _ request: @RealActor () async throws -> JSON) async throws -> String {
+  private func findOrCreateContainer(_ name: String, _ request: @RealActor () async throws -> JSON) async throws
+    -> String
+  {
     // If another owner's container has this name, the engine rejects the create request below.
     if let found = try await engine.requestIgnoringNotFound("GET", "/containers/\(name)/json"),
       let id = found["Id"].string,
@@ -150,7 +154,8 @@ import SimBase
       RealEngineClient.containerLabel: .string(id.description), "swarmlab.node": .string(node.name),
       "swarmlab.name": .string(plan.container.name),
     ])
-    let made = try await engine.requestJSON("POST", "/containers/create?name=" + name, request().adding(["Labels": labels]))
+    let made = try await engine.requestJSON(
+      "POST", "/containers/create?name=" + name, request().adding(["Labels": labels]))
     return made["Id"].string ?? name
   }
 }

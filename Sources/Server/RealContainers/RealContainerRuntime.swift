@@ -73,7 +73,9 @@ public struct RealNodeSnapshot: Sendable {
   public nonisolated func updateNodes(_ nodes: [RealNodeSnapshot]) { enqueueWork { self.reconcileContainers(nodes) } }
 
   /// Enqueues a node's action.
-  public nonisolated func submit(_ action: RealEngineAction, of node: Int) { enqueueWork { self.perform(action, of: node) } }
+  public nonisolated func submit(_ action: RealEngineAction, of node: Int) {
+    enqueueWork { self.perform(action, of: node) }
+  }
 
   /// Stops all containers gracefully, and blocks until they have stopped.
   public nonisolated func stopAllContainers() throws(RealEngineError) {

@@ -55,10 +55,13 @@ public struct RealEngineRequest: Sendable {
     let query = URLQuery(String(tail.dropFirst()))
     let key = parts.dropFirst().dropLast().joined(separator: "/")
     let verb = parts.last ?? ""
-    func forwardToRealEngine(_ subject: TargetResource, _ path: String, using names: [String] = [], making made: [String]? = nil) -> RequestRouting {
+    func forwardToRealEngine(
+      _ subject: TargetResource, _ path: String, using names: [String] = [], making made: [String]? = nil
+    ) -> RequestRouting {
       let passed = EngineRequest(
         request.method, "/" + path + tail, headers: request.headers.endToEnd, body: request.body)
-      var real = RealEngineRequest(subject: subject, request: passed, upgrade: request.header("Upgrade"), madeNames: made)
+      var real = RealEngineRequest(
+        subject: subject, request: passed, upgrade: request.header("Upgrade"), madeNames: made)
       for name in names { real.idsByName[name] = realImageID(name) }
       return .pass(real)
     }
@@ -89,12 +92,14 @@ public struct RealEngineRequest: Sendable {
     case ("POST", "commit", _) where realContainerID(query["container"]) != nil:
       return .refuse(
         "a lab makes no image of a real container: use `docker build`, or `docker export` and `docker import`")
-    case ("GET", "images", "history"): return realImageID(key).map { forwardToRealEngine(.engine, "images/\($0)/history") } ?? .simulate
+    case ("GET", "images", "history"):
+      return realImageID(key).map { forwardToRealEngine(.engine, "images/\($0)/history") } ?? .simulate
     case ("GET", "images", "get"):
       let asked = key.isEmpty ? query.allValues("names") : [key]
       let familiar = asked.compactMap { try? ImageReference($0).familiar }
       let names = allNames.filter { name in familiar.contains { name == $0 || name.hasPrefix($0 + ":") } }
-      return (asked + names).contains { realImageID($0) != nil } ? forwardToRealEngine(.engine, path, using: names) : .simulate
+      return (asked + names).contains { realImageID($0) != nil }
+        ? forwardToRealEngine(.engine, path, using: names) : .simulate
     case ("POST", "images", "tag"): return realImageID(key).map(RequestRouting.hold) ?? .simulate
     case ("POST", "images", "push"):
       return realImageID(query["tag"].isEmpty ? key : "\(key):\(query["tag"])").map(RequestRouting.hold) ?? .simulate
@@ -187,7 +192,9 @@ extension RealContainerRuntime {
     }
   }
 
-  private func relayRequest(_ passed: RealEngineRequest, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client)
+  private func relayRequest(
+    _ passed: RealEngineRequest, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client
+  )
     async throws
   {
     var request = passed.request

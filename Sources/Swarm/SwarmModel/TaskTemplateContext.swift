@@ -82,7 +82,8 @@ public struct TaskTemplateContext: Sendable {
     guard var options = mount.volumeOptions else { return }
     options.labels = try expandLabels(options.labels, of: "expanding mounts failed: expanding volume labels")
     if let driver = options.driver, let settings = driver.options {
-      options.driver?.options = try expandLabels(settings, of: "expanding mounts failed: expanding volume driver config")
+      options.driver?.options = try expandLabels(
+        settings, of: "expanding mounts failed: expanding volume driver config")
     }
     mount.volumeOptions = options
   }

@@ -232,7 +232,8 @@ extension InjectedFile {
     }
     self.init(
       target.name.hasPrefix("/") ? target.name : folder + target.name, bytes,
-      mode: UInt16(truncatingIfNeeded: look.mode & 0o7777), user: try parseOwnerID(look.uid), group: try parseOwnerID(look.gid))
+      mode: UInt16(truncatingIfNeeded: look.mode & 0o7777), user: try parseOwnerID(look.uid),
+      group: try parseOwnerID(look.gid))
   }
 }
 

@@ -191,7 +191,8 @@ public struct Agent: Sendable {
   }
 
   /// Runs the session's backoff, timeout or heartbeat if its deadline has passed.
-  public mutating func handleSessionDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>) {
+  public mutating func handleSessionDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>)
+  {
     if let due = session.nextDeadline, due <= now {
       withSession(into: &out) { $0.handleDeadline(at: now, rng: &rng, into: &$1) }
     }

@@ -185,7 +185,11 @@ public struct AgentSession: Sendable {
   public mutating func handleDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
     if let due = phaseDeadline, due <= now {
       phaseDeadline = nil
-      if phase == .waiting { connect(at: now, into: &out) } else { disconnectAndBackOff(at: now, rng: &rng, into: &out) }
+      if phase == .waiting {
+        connect(at: now, into: &out)
+      } else {
+        disconnectAndBackOff(at: now, rng: &rng, into: &out)
+      }
     }
     if let due = earliest(heartbeatTimeout, reportTimeout), due <= now {
       disconnectAndBackOff(at: now, rng: &rng, into: &out)

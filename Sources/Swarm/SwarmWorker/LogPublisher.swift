@@ -53,7 +53,8 @@ struct LogPublisher: Sendable {
       let fresh = engine.logLines(of: container, from: list[index].next)
       list[index].next = engine.logEnd(of: container)
       published.append(
-        (list[index].subscription, makeTaskLogLines(fresh, selector, runner, node, engine.logAttributes(of: container))))
+        (list[index].subscription, makeTaskLogLines(fresh, selector, runner, node, engine.logAttributes(of: container)))
+      )
     }
     followers[container] = list
     return published
@@ -70,7 +71,9 @@ struct LogPublisher: Sendable {
   }
 
   /// Ends all subscriptions when the session ends, because a new leader does not know them.
-  mutating func endAllSubscriptions(engine: inout Engine) { for id in subscriptions.keys { endSubscription(id, engine: &engine) } }
+  mutating func endAllSubscriptions(engine: inout Engine) {
+    for id in subscriptions.keys { endSubscription(id, engine: &engine) }
+  }
 
   private mutating func readTaskLog(
     _ id: UInt64, _ selector: LogSelector, _ runner: TaskRunner, node: NodeID, engine: inout Engine

@@ -62,7 +62,9 @@ struct LabObserver {
     let answer = try control.send(EngineRequest("GET", "/files", headers: [HTTPHeader("Swarmlab-Node", node)]))
     guard let files = FileTree(archived: answer.body) else { throw ReadError(description: "\(node) shows no files") }
     var facts = Facts()
-    for name in try files.listDirectory("/srv") { facts["file \(node):\(name)"] = files.readText("/srv/\(name)")?.trimmed() ?? "" }
+    for name in try files.listDirectory("/srv") {
+      facts["file \(node):\(name)"] = files.readText("/srv/\(name)")?.trimmed() ?? ""
+    }
     for name in try files.listDirectory("/var/lib/docker/volumes") {
       facts["volume \(node):\(name)"] = files.readText("/var/lib/docker/volumes/\(name)/_data/f")?.trimmed() ?? ""
     }

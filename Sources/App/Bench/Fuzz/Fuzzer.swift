@@ -53,7 +53,8 @@ struct Fuzzer {
     do {
       let words = input.split(separator: " ", maxSplits: 2).map(String.init)
       switch words.first {
-      case "GET", "POST": refusal = try sendAPIRequest(words[0], words.dropFirst().first ?? "", words.dropFirst(2).joined())
+      case "GET", "POST":
+        refusal = try sendAPIRequest(words[0], words.dropFirst().first ?? "", words.dropFirst(2).joined())
       case "image:": refusal = try runPersona(input)
       default: refusal = try runScript(input, on: cluster)
       }

@@ -46,7 +46,10 @@ extension ClassServerProcess {
         privateKey: try UserFile(path: $0.key).read().text)
     }
     self.init(
-      folder, lessons: try lessons.map { try ClassLesson($0, plan: LabUpCommand.makeLabPlan(for: $0, in: folder.server, block: 0)) },
+      folder,
+      lessons: try lessons.map {
+        try ClassLesson($0, plan: LabUpCommand.makeLabPlan(for: $0, in: folder.server, block: 0))
+      },
       credentials: credentials)
   }
 }

@@ -10,7 +10,10 @@ struct ClassroomCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "class", abstract: "Teach a class: each student gets a swarm in the browser, from one link.",
     discussion: "Example:\n  swarmlab class up --lab 101 --listen 0.0.0.0",
-    subcommands: [ClassUpCommand.self, ClassStatusCommand.self, ClassStopCommand.self, ClassDownCommand.self, ClassServeCommand.self])
+    subcommands: [
+      ClassUpCommand.self, ClassStatusCommand.self, ClassStopCommand.self, ClassDownCommand.self,
+      ClassServeCommand.self,
+    ])
 
   struct ClassStatusCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(

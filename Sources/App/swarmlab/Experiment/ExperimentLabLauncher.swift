@@ -62,7 +62,8 @@ struct ExperimentLabLauncher {
     let plan = LabPlan(
       name: folder.name, seed: seed,
       nodes: experiment.cluster.machines.map { .init(name: $0.name, address: $0.ip, daemon: $0.daemon) },
-      managers: experiment.cluster.managers, block: try folder.folders.findFreeLoopbackBlock(), catalog: experiment.images.catalog)
+      managers: experiment.cluster.managers, block: try folder.folders.findFreeLoopbackBlock(),
+      catalog: experiment.images.catalog)
     guard let hold = try folder.beginCopy(plan, under: lock) else {
       throw LabError.refused(
         "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.nameArgument)`."

@@ -71,13 +71,17 @@ struct RunExperimentCommand: ParsableCommand {
     }
   }
 
-  private func runPlans(_ plans: [ExperimentPlan], seeds: [UInt64], _ files: RecordedExperimentInput) throws -> [SeedResult] {
+  private func runPlans(_ plans: [ExperimentPlan], seeds: [UInt64], _ files: RecordedExperimentInput) throws
+    -> [SeedResult]
+  {
     let runsPerSeed = plans.flatMap(\.scenarios).count
     let bar = ProgressBar(total: seeds.count * runsPerSeed)
     defer { Terminal.showProgress("") }
     if let on {
       let order = ExperimentShardCommand.JobInput(words: command.options.arguments, files: files, seeds: seeds)
-      return try ExperimentShardCommand.runSeedsAsJobs(order, on: ExperimentShardJob(context: on), image: image, shards: command.jobs) {
+      return try ExperimentShardCommand.runSeedsAsJobs(
+        order, on: ExperimentShardJob(context: on), image: image, shards: command.jobs
+      ) {
         bar.advance(by: runsPerSeed)
       }
     }
@@ -89,7 +93,9 @@ struct RunExperimentCommand: ParsableCommand {
       var result = SeedResult()
       for plan in plans {
         let nodes = LabNodes.formed(managers: plan.design.managers, workers: plan.design.workers)
-        result.runs += try plan.runAllScenarios(seed: seed, prepare: { try real.prepareBackend(nodes, seed: seed) }) { bar.advance(by: 1) }
+        result.runs += try plan.runAllScenarios(seed: seed, prepare: { try real.prepareBackend(nodes, seed: seed) }) {
+          bar.advance(by: 1)
+        }
         try real.cleanUpLastRun()
       }
       return result

@@ -45,6 +45,8 @@ enum ComposeBuildCommand {
     try call.withProgress("Building") { (progress) throws(CLIError) in
       _ = try makeImageBuilder(call, project).build(names, progress)
     }
-    if call.flags.isOn("push") { try ComposePushCommand.pushServiceImages(try project.selectingServices(names, reaching: .none), call) }
+    if call.flags.isOn("push") {
+      try ComposePushCommand.pushServiceImages(try project.selectingServices(names, reaching: .none), call)
+    }
   }
 }

@@ -44,7 +44,8 @@ enum ComposeConfigCommand {
     options.checksConsistency = !flags.isOn("no-consistency")
     options.resolvesEnvironment = !flags.isOn("no-env-resolution") && !flags.isSet("hash")
     if !options.interpolates {
-      return try printDocument(try ProjectLoader(options, call.session, call.notices).loadMergedDocument().withSortedKeys, call)
+      return try printDocument(
+        try ProjectLoader(options, call.session, call.notices).loadMergedDocument().withSortedKeys, call)
     }
     let project = try call.loadProject(hasListingFlag(flags) ? [] : call.arguments, options: options)
     if let lines = try listingLines(of: project, call) {
@@ -52,7 +53,9 @@ enum ComposeConfigCommand {
       return
     }
     if options.checksConsistency { try project.checkContainerNames() }
-    try printDocument(try ProjectDocumentWriter(project: project, isJSON: flags.stringValue("format") == "json").makeComposeDocument(), call)
+    try printDocument(
+      try ProjectDocumentWriter(project: project, isJSON: flags.stringValue("format") == "json").makeComposeDocument(),
+      call)
   }
 
   private static func hasListingFlag(_ flags: ParsedFlags) -> Bool {
@@ -60,7 +63,8 @@ enum ComposeConfigCommand {
   }
 
   /// Returns the lines that a flag such as `--services` lists, or nil if the whole file is to be printed.
-  private static func listingLines(of project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) -> [String]? {
+  private static func listingLines(of project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) -> [String]?
+  {
     let flags = call.flags
     if flags.isOn("services") { return try project.serviceNames(from: []) }
     if flags.isOn("volumes") { return project.volumes.keys }

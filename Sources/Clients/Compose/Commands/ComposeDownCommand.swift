@@ -42,7 +42,8 @@ private struct ProjectTeardown {
 
   func run() throws(CLIError) {
     let removesOrphans = call.flags.isOn("remove-orphans") || call.isEnvironmentFlagSet("COMPOSE_REMOVE_ORPHANS")
-    let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: name, oneOffs: removesOrphans ? .with : .without))
+    let replicas = try engine.listComposeContainers(
+      ComposeContainerQuery(project: name, oneOffs: removesOrphans ? .with : .without))
     let project: ComposeProject
     if let file { project = file } else { project = try ComposeProject(name: name, from: replicas, with: engine) }
     let known = call.arguments.filter { project.services.contains($0) }
@@ -71,7 +72,8 @@ private struct ProjectTeardown {
   }
 
   private func remove(network key: String, named full: String) throws(CLIError) {
-    let filters = APIListFilters(("label", "\(ComposeLabel.project)=\(name)"), ("label", "\(ComposeLabel.network)=\(key)"))
+    let filters = APIListFilters(
+      ("label", "\(ComposeLabel.project)=\(name)"), ("label", "\(ComposeLabel.network)=\(key)"))
     let found = try engine.get("/networks", filters.query).array ?? []
     let title = "Network \(full)"
     if found.isEmpty {

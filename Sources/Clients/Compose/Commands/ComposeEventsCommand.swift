@@ -18,7 +18,9 @@ enum ComposeEventsCommand {
     let project = try call.projectName().lowercased()
     var query = APIListFilters(("label", "\(ComposeLabel.project)=\(project)")).query
     for key in ["since", "until"] {
-      if let text = call.flags.valueIfGiven(key) { query[key] = try parseTimeFlag(text, now: call.session.now, of: key) }
+      if let text = call.flags.valueIfGiven(key) {
+        query[key] = try parseTimeFlag(text, now: call.session.now, of: key)
+      }
     }
     let stream = try call.engine.open("GET", "/events", query)
     defer { stream.close() }

@@ -32,8 +32,8 @@ enum ComposeListCommand {
       var files: [String] = []
       for replica in replicas {
         states[replica.state, default: 0] += 1
-        for file in replica.labelValue(ComposeLabel.files).split(separator: ",").map(String.init) where !files.contains(file)
-        {
+        for file in replica.labelValue(ComposeLabel.files).split(separator: ",").map(String.init)
+        where !files.contains(file) {
           files.append(file)
         }
       }

@@ -68,7 +68,8 @@ enum ComposePsCommand {
     call.session.write(try listing.formatRows(rows, format: format, quiet: false))
   }
 
-  private static func makeTableRow(_ replica: ComposeContainer, _ call: ComposeInvocation) throws(CLIError) -> TableRow {
+  private static func makeTableRow(_ replica: ComposeContainer, _ call: ComposeInvocation) throws(CLIError) -> TableRow
+  {
     let isShort = !call.flags.isOn("no-trunc")
     let state = try call.engine.get("/containers/\(replica.id)/json")["State"]
     let hasEnded = ["exited", "dead"].contains(state["Status"].string)

@@ -39,9 +39,12 @@ enum ComposePushCommand {
     }
   }
 
-  private static func pushImage(_ image: String, _ call: ComposeInvocation, _ progress: ComposeProgressDisplay?) throws(CLIError) {
+  private static func pushImage(_ image: String, _ call: ComposeInvocation, _ progress: ComposeProgressDisplay?)
+    throws(CLIError)
+  {
     let reference = try ImageReference(argument: image).withDefaultTag
-    let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
+    let login = HTTPHeader(
+      "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
     var query = URLQueryParameters()
     if let tag = reference.tag { query["tag"] = tag }
     let stream = try call.engine.open(

@@ -22,7 +22,8 @@ enum ComposeRemoveCommand {
       }
     }
     var stopped: [ComposeContainer] = []
-    for replica in try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name, services: call.arguments))
+    for replica in try call.engine.listComposeContainers(
+      ComposeContainerQuery(project: project.name, services: call.arguments))
     where project.services.contains(replica.service) {
       // The container list may be stale, so each container is inspected.
       guard let state = try? call.engine.get("/containers/\(replica.id)/json")["State"] else { continue }

@@ -54,7 +54,8 @@ enum ComposeRunCommand {
       return call.session.print(id)
     }
     let attachment = ContainerAttachment(
-      id: id, hasInput: flags.isOn("interactive"), hasOutput: true, hasErrors: true, isTerminal: shouldAllocateTTY(call))
+      id: id, hasInput: flags.isOn("interactive"), hasOutput: true, hasErrors: true, isTerminal: shouldAllocateTTY(call)
+    )
     let condition = flags.isOn("rm") ? "removed" : "next-exit"
     let status = try attachment.attachStartAndWait(waitingFor: condition, in: call.session) { () throws(CLIError) in
       try engine.post("/containers/\(id)/start")
@@ -84,7 +85,9 @@ enum ComposeRunCommand {
   }
 
   /// Returns the service with the overrides from the `run` flags applied.
-  private static func applyingOverrides(_ original: ComposeProjectService, _ call: ComposeInvocation) throws(CLIError) -> ComposeProjectService {
+  private static func applyingOverrides(_ original: ComposeProjectService, _ call: ComposeInvocation) throws(CLIError)
+    -> ComposeProjectService
+  {
     let flags = call.flags
     var service = original
     func jsonArray(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
@@ -109,7 +112,8 @@ enum ComposeRunCommand {
     if !command.isEmpty { service.setField("command", jsonArray(command)) }
     if flags.isSet("entrypoint") {
       do throws(FlagError) {
-        service.setField("entrypoint", jsonArray(try splitShellWords(flags.stringValue("entrypoint"), hasComments: false)))
+        service.setField(
+          "entrypoint", jsonArray(try splitShellWords(flags.stringValue("entrypoint"), hasComments: false)))
       } catch {
         throw error.failure
       }
@@ -141,7 +145,9 @@ enum ComposeRunCommand {
   }
 
   /// Creates the one-off container and returns its ID.
-  private static func createContainer(_ service: ComposeProjectService, in project: ComposeProject, _ call: ComposeInvocation)
+  private static func createContainer(
+    _ service: ComposeProjectService, in project: ComposeProject, _ call: ComposeInvocation
+  )
     throws(CLIError) -> String
   {
     let flags = call.flags

@@ -26,7 +26,8 @@ enum ComposeScaleCommand {
         project.services[name]?.scale = count
       }
       try call.withProgress { (progress) throws(CLIError) in
-        try ProjectReconciler(call, project, ComposeCreateOptions(services: counts.keys), progress).createMissingResources()
+        try ProjectReconciler(call, project, ComposeCreateOptions(services: counts.keys), progress)
+          .createMissingResources()
         try ServiceStarter(call: call, project: project, progress: progress).start()
       }
     })

@@ -78,7 +78,8 @@ enum ComposeRestartCommand {
         let own = replicas.filter { wave.contains($0.service) }
         progress.begin(own.map(\.name), "Restarting")
         let query: URLQueryParameters = call.timeout.map { ["t": $0] } ?? [:]
-        try containers.sendRequestToEach(own, "POST", "/restart", query, done: "Started", failed: "Error while Restarting")
+        try containers.sendRequestToEach(
+          own, "POST", "/restart", query, done: "Started", failed: "Error while Restarting")
       }
     }
   }

@@ -69,7 +69,8 @@ enum ComposeUpCommand {
     if flags.isOn("abort-on-container-exit"), abortsOnFailure {
       throw CLIError("--abort-on-container-failure cannot be combined with --abort-on-container-exit")
     }
-    let isBound = flags.isOn("attach-dependencies") || abortsOnExit || abortsOnFailure || !flags.allValues("attach").isEmpty
+    let isBound =
+      flags.isOn("attach-dependencies") || abortsOnExit || abortsOnFailure || !flags.allValues("attach").isEmpty
     if flags.isOn("wait"), isBound {
       throw CLIError("--wait cannot be combined with --abort-on-container-exit, --attach or --attach-dependencies")
     }
@@ -142,7 +143,9 @@ enum ComposeUpCommand {
   }
 
   /// Returns the services whose output is shown. By default, those started only as dependencies are left out.
-  private static func followedServices(_ project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) -> [String] {
+  private static func followedServices(_ project: ComposeProject, _ call: ComposeInvocation) throws(CLIError)
+    -> [String]
+  {
     let flags = call.flags
     var names = flags.allValues("attach")
     if let unknown = names.first(where: { !project.services.contains($0) }) {

@@ -18,7 +18,8 @@ enum DelegatedCommands {
     "Create a new image from a service container's changes")
 
   static let export = makeServiceCommand(
-    ContainerExportCommand.command, "export [OPTIONS] SERVICE", "Export a service container's filesystem as a tar archive")
+    ContainerExportCommand.command, "export [OPTIONS] SERVICE",
+    "Export a service container's filesystem as a tar archive")
 
   private static func makeServiceCommand(_ command: CLICommand, _ use: String, _ short: String) -> ComposeCommand {
     ComposeCommand(use: use, short: short, minimum: 1, options: command.options + [indexOption]) {
@@ -64,7 +65,8 @@ extension ComposeInvocation {
   fileprivate func forwardedFlags(for command: CLICommand) -> [String] {
     command.options.filter { flags.isSet($0.name) }.flatMap { option in
       option.isRepeatable
-        ? flags.allValues(option.name).map { "--\(option.name)=\($0)" } : ["--\(option.name)=\(flags.stringValue(option.name))"]
+        ? flags.allValues(option.name).map { "--\(option.name)=\($0)" }
+        : ["--\(option.name)=\(flags.stringValue(option.name))"]
     }
   }
 }

@@ -72,11 +72,14 @@ extension DaemonClient {
 
   /// Returns a service's running container with the lowest number, preferring regular containers to one-off ones.
   func findRunningContainer(
-    of service: String, in project: String, number: Int = 0, oneOffs: ComposeContainerQuery.OneOffContainerFilter = .with
+    of service: String, in project: String, number: Int = 0,
+    oneOffs: ComposeContainerQuery.OneOffContainerFilter = .with
   ) throws(CLIError) -> ComposeContainer {
     let query = ComposeContainerQuery(
       project: project, oneOffs: oneOffs, hasStopped: false, services: [service], number: number)
-    let found = try listComposeContainers(query).min { ($0.isOneOff ? 1 : 0, $0.number) < ($1.isOneOff ? 1 : 0, $1.number) }
+    let found = try listComposeContainers(query).min {
+      ($0.isOneOff ? 1 : 0, $0.number) < ($1.isOneOff ? 1 : 0, $1.number)
+    }
     if let found { return found }
     throw CLIError("service \(service.goQuoted) is not running\(number > 0 ? " container #\(number)" : "")")
   }

@@ -114,7 +114,8 @@ struct ComposeContainerCreateRequest {
 
   private func makeHostConfig() throws(CLIError) -> JSON {
     var host = HostConfigResourceEncoder(service: service).json
-    let (binds, mounts) = try ServiceMountConverter(project: project, service: service, inherited: inherited).bindsAndMounts()
+    let (binds, mounts) = try ServiceMountConverter(project: project, service: service, inherited: inherited)
+      .bindsAndMounts()
     if !binds.isEmpty { host[field: "Binds"] = .array(binds.map { .string($0) }) }
     if !mounts.isEmpty { host[field: "Mounts"] = .array(mounts) }
     host[field: "NetworkMode"] = .string(networkMode)
@@ -153,7 +154,10 @@ struct ComposeContainerCreateRequest {
     if service["network_mode"].string != nil { return [] }
     return service.networks.compactMap { key in
       guard let network = project.networks[key] else { return nil }
-      return (network["name"].string ?? key, makeEndpointSettings(service["networks"][key], isFirst: key == service.networks.first))
+      return (
+        network["name"].string ?? key,
+        makeEndpointSettings(service["networks"][key], isFirst: key == service.networks.first)
+      )
     }
   }
 

@@ -27,7 +27,8 @@ struct ContainerStopper {
 
   /// Sends the same request for each container and shows the result. A missing container is not an error.
   func sendRequestToEach(
-    _ replicas: [ComposeContainer], _ method: String, _ action: String, _ query: URLQueryParameters, done: String, failed: String
+    _ replicas: [ComposeContainer], _ method: String, _ action: String, _ query: URLQueryParameters, done: String,
+    failed: String
   ) throws(CLIError) {
     let answers = engine.send(together: replicas.map { (method, "/containers/\($0.id)\(action)", query) })
     var failure: CLIError?

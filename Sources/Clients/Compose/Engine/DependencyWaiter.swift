@@ -23,7 +23,8 @@ struct DependencyWaiter {
   private enum ConditionStatus { case waiting, done(String), failed(String, skips: String) }
 
   init(
-    call: ComposeInvocation, project: ComposeProject, progress: ComposeProgressDisplay, meanwhile: @escaping () throws(CLIError) -> Void = {}
+    call: ComposeInvocation, project: ComposeProject, progress: ComposeProgressDisplay,
+    meanwhile: @escaping () throws(CLIError) -> Void = {}
   ) {
     self.call = call
     self.project = project

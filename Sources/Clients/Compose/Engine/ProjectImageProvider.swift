@@ -88,7 +88,8 @@ struct ProjectImageProvider {
       var query: URLQueryParameters = ["fromImage": reference.name]
       if let tag = reference.digest ?? reference.tag { query["tag"] = tag }
       if let platform = service["platform"].string { query["platform"] = platform }
-      let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
+      let login = HTTPHeader(
+        "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
       let stream = try call.engine.open("POST", "/images/create", query, headers: [login])
       try JSONMessageStream(stream).forEach { message throws(CLIError) in
         if !isQuiet { progress.showLayerProgress(message, of: service.name, call.session) }

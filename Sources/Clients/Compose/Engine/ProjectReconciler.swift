@@ -37,7 +37,10 @@ final class ProjectReconciler {
   private var networks = SortedMap<String, String>()
   private var volumes = SortedMap<String, String>()
 
-  init(_ call: ComposeInvocation, _ project: ComposeProject, _ options: ComposeCreateOptions, _ progress: ComposeProgressDisplay) {
+  init(
+    _ call: ComposeInvocation, _ project: ComposeProject, _ options: ComposeCreateOptions,
+    _ progress: ComposeProgressDisplay
+  ) {
     self.call = call
     self.project = project
     self.options = options
@@ -119,7 +122,8 @@ final class ProjectReconciler {
     replicas[name] = kept
   }
 
-  private func createContainers(_ service: ComposeProjectService, numbers: [Int]) throws(CLIError) -> [ComposeContainer] {
+  private func createContainers(_ service: ComposeProjectService, numbers: [Int]) throws(CLIError) -> [ComposeContainer]
+  {
     let names = numbers.map { project.containerName(of: service, $0) }
     progress.begin(names, "Creating")
     var result: [ComposeContainer] = []
@@ -144,12 +148,18 @@ final class ProjectReconciler {
     return request
   }
 
-  private func createContainer(_ request: ComposeContainerCreateRequest, named name: String) throws(CLIError) -> ComposeContainer {
-    try engine.createComposeContainer(request, named: name) { progress.report(request.service.name, "", .warning, text: $0) }
+  private func createContainer(_ request: ComposeContainerCreateRequest, named name: String) throws(CLIError)
+    -> ComposeContainer
+  {
+    try engine.createComposeContainer(request, named: name) {
+      progress.report(request.service.name, "", .warning, text: $0)
+    }
   }
 
   /// Creates a replacement under a temporary name, removes the old container, and renames the replacement.
-  private func recreateContainer(_ old: ComposeContainer, _ service: ComposeProjectService) throws(CLIError) -> ComposeContainer {
+  private func recreateContainer(_ old: ComposeContainer, _ service: ComposeProjectService) throws(CLIError)
+    -> ComposeContainer
+  {
     progress.reportContainer(old.name, "Recreate")
     do throws(CLIError) {
       let name = project.containerName(of: service, old.number)
@@ -205,7 +215,9 @@ final class ProjectReconciler {
 
   // MARK: Comparing
 
-  private func isOutdated(_ replica: ComposeContainer, _ service: ComposeProjectService, _ policy: ComposeCreateOptions.RecreatePolicy) -> Bool {
+  private func isOutdated(
+    _ replica: ComposeContainer, _ service: ComposeProjectService, _ policy: ComposeCreateOptions.RecreatePolicy
+  ) -> Bool {
     switch policy {
     case .always: return true
     case .never: return false
@@ -241,7 +253,8 @@ final class ProjectReconciler {
         "volumes_from",
         try service["volumes_from"].mapElements { (entry) throws(CLIError) in
           let parts = (entry.string ?? "").splitKeepingEmpty(separatedBy: ":")
-          return .string(parts[0] == "container" && parts.count > 1 ? parts[1] : try firstContainerID(parts[0], "volume"))
+          return .string(
+            parts[0] == "container" && parts.count > 1 ? parts[1] : try firstContainerID(parts[0], "volume"))
         })
     }
   }

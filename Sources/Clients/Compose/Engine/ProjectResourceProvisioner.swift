@@ -77,7 +77,8 @@ struct ProjectResourceProvisioner {
     let answer: JSON
     do throws(CLIError) {
       answer = try engine.post(
-        "/networks/create", body: makeNetworkCreateBody(name, network, makeResourceLabels(network, ComposeLabel.network, key, hash)))
+        "/networks/create",
+        body: makeNetworkCreateBody(name, network, makeResourceLabels(network, ComposeLabel.network, key, hash)))
     } catch {
       progress.report("Network \(name)", "Error", .failed)
       throw CLIError("failed to create network \(name): \(error.message)")

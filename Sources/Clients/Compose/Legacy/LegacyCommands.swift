@@ -29,7 +29,8 @@ enum LegacyComposePushCommand {
       guard let image = service.image else { continue }
       let reference = try ImageReference(argument: image).withDefaultTag
       call.session.warn("Pushing \(name) (\(reference.familiarName):\(reference.tag ?? "latest"))...")
-      let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
+      let login = HTTPHeader(
+        "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
       let answer = try call.engine.open(
         "POST", "/images/\(pathEscaped(reference.familiarName))/push", ["tag": reference.tag ?? "latest"],
         headers: [login])
@@ -69,8 +70,10 @@ extension ProjectImageProvider {
 enum LegacyComposePsCommand {
   static func run(_ call: ComposeInvocation) throws(CLIError) {
     let project = try call.loadProject(call.arguments)
-    let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name, services: call.arguments))
-      .sorted { $0.name < $1.name }
+    let replicas = try call.engine.listComposeContainers(
+      ComposeContainerQuery(project: project.name, services: call.arguments)
+    )
+    .sorted { $0.name < $1.name }
     if call.flags.isOn("quiet") {
       for replica in replicas { call.session.print(replica.id) }
       return
@@ -82,7 +85,10 @@ enum LegacyComposePsCommand {
     var rows: [[String]] = []
     for replica in replicas {
       let container = try call.engine.get("/containers/\(replica.id)/json")
-      rows.append([replica.name, formatCommand(container["Config"]), formatState(container["State"]), formatPorts(replica.json["Ports"])])
+      rows.append([
+        replica.name, formatCommand(container["Config"]), formatState(container["State"]),
+        formatPorts(replica.json["Ports"]),
+      ])
     }
     call.session.write(formatTable(["Name", "Command", "State", "Ports"], rows))
   }

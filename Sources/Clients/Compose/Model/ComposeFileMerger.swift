@@ -41,7 +41,9 @@ struct ComposeFileMerger {
     for (raw, resets) in try parseYAMLDocuments(bytes, path) { try mergeDocument(raw, resets, from: path) }
   }
 
-  private func parseYAMLDocuments(_ bytes: [UInt8], _ path: String) throws(CLIError) -> [(JSON, ComposeResetTagCollector)] {
+  private func parseYAMLDocuments(_ bytes: [UInt8], _ path: String) throws(CLIError) -> [(
+    JSON, ComposeResetTagCollector
+  )] {
     do throws(YAMLError) {
       var stream = try YAMLStream(bytes)
       var result: [(JSON, ComposeResetTagCollector)] = []
@@ -90,10 +92,13 @@ struct ComposeFileMerger {
     return "failed to parse \(path): \((lines.first.map(String.init) ?? failure.message).trimmed())"
   }
 
-  private mutating func mergeDocument(_ raw: JSON, _ resets: ComposeResetTagCollector, from path: String) throws(CLIError) {
+  private mutating func mergeDocument(_ raw: JSON, _ resets: ComposeResetTagCollector, from path: String)
+    throws(CLIError)
+  {
     guard raw.fields != nil else { throw CLIError("top-level object must be a mapping") }
     self.resets = resets.paths
-    var file = interpolates ? try ComposeVariableInterpolator(environment: environment, notices: notices).apply(to: raw) : raw
+    var file =
+      interpolates ? try ComposeVariableInterpolator(environment: environment, notices: notices).apply(to: raw) : raw
     if !isPart || file["services"].fields != nil {
       file = try resolvingExtends(file, path)
       if !isPart { file = try resolvingIncludes(file, path) }
@@ -167,8 +172,9 @@ struct ComposeFileMerger {
     file.interpolates = interpolates
     file.including = including + [path]
     try file.mergeFile(try ProjectLoader.readComposeFile(path, session), from: path)
-    return try ComposePathResolver(folder: file.folder, home: session.host.environmentVariable("HOME") ?? "").resolvingPaths(
-      file.document)
+    return try ComposePathResolver(folder: file.folder, home: session.host.environmentVariable("HOME") ?? "")
+      .resolvingPaths(
+        file.document)
   }
 
   // MARK: Include
@@ -179,7 +185,9 @@ struct ComposeFileMerger {
     var file = file
     file[field: "include"] = nil
     for entry in list {
-      let paths = (entry.string.map { [$0] } ?? ComposeValueNormalizer.toStringList(entry["path"])).map { absolutePath($0, folder) }
+      let paths = (entry.string.map { [$0] } ?? ComposeValueNormalizer.toStringList(entry["path"])).map {
+        absolutePath($0, folder)
+      }
       guard let main = paths.first else { continue }
       let chain = including + [path]
       if chain.contains(main) {

@@ -48,7 +48,9 @@ struct ComposeNormalizer {
       if build[field: "dockerfile"] == nil, build[field: "dockerfile_inline"] == nil {
         build[field: "dockerfile"] = "Dockerfile"
       }
-      if let arguments = build[field: "args"] { build[field: "args"] = resolvingUnsetVariables(arguments, keepsEmpty: false) }
+      if let arguments = build[field: "args"] {
+        build[field: "args"] = resolvingUnsetVariables(arguments, keepsEmpty: false)
+      }
       service[field: "build"] = build
     }
     if let variables = service[field: "environment"] {

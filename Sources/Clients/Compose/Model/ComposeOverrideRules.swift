@@ -42,7 +42,9 @@ enum ComposeOverrideRules {
       return .array(known + keyValueList(new).filter { !known.contains($0) })
     }
     if path.matches("networks.*.ipam.config") { return mergeAddressPools(old, new) }
-    if path.matches("services.*.build") { return try mergedMappings(expandBuildShorthand(old), expandBuildShorthand(new), path) }
+    if path.matches("services.*.build") {
+      return try mergedMappings(expandBuildShorthand(old), expandBuildShorthand(new), path)
+    }
     if path.matches("services.*.depends_on") || path.matches("services.*.networks") {
       return try mergedMappings(expandNameList(old, path), expandNameList(new, path), path)
     }
@@ -66,7 +68,9 @@ enum ComposeOverrideRules {
     return result
   }
 
-  private static func expandBuildShorthand(_ json: JSON) -> JSON { json.string.map { ["context": .string($0)] } ?? json }
+  private static func expandBuildShorthand(_ json: JSON) -> JSON {
+    json.string.map { ["context": .string($0)] } ?? json
+  }
 
   /// Expands a list of names in `depends_on` or `networks` into the equivalent mapping.
   private static func expandNameList(_ json: JSON, _ path: ComposeKeyPath) -> JSON {

@@ -91,7 +91,9 @@ struct ComposeProject: Sendable {
   }
 
   /// Returns the project with only `roots` and their related services enabled.
-  func selectingServices(_ roots: [String], reaching reach: SelectionScope = .dependencies) throws(CLIError) -> ComposeProject {
+  func selectingServices(_ roots: [String], reaching reach: SelectionScope = .dependencies) throws(CLIError)
+    -> ComposeProject
+  {
     if roots.isEmpty { return self }
     let kept = Set(try serviceNames(from: roots, reaching: reach))
     return disablingServices(services.keys.filter { !kept.contains($0) })
@@ -118,7 +120,9 @@ struct ComposeProject: Sendable {
   /// The project without the networks, volumes, secrets and configs that no service uses.
   var withoutUnused: ComposeProject {
     var result = self
-    func filterUsed(_ table: SortedMap<String, JSON>, _ used: (ComposeProjectService) -> [String]) -> SortedMap<String, JSON> {
+    func filterUsed(_ table: SortedMap<String, JSON>, _ used: (ComposeProjectService) -> [String]) -> SortedMap<
+      String, JSON
+    > {
       let names = Set(services.flatMap { used($0.value) })
       return SortedMap(table.filter { names.contains($0.key) }.map { ($0.key, $0.value) })
     }

@@ -15,7 +15,8 @@ struct ComposeVariableInterpolator {
     case .string(let text): return try castToFieldType(try substituteVariables(text, path), path)
     case .array:
       return try value.mapElements { (element) throws(CLIError) in try apply(to: element, at: path.appending("[]")) }
-    case .object: return try value.mapValues { (key, held) throws(CLIError) in try apply(to: held, at: path.appending(key)) }
+    case .object:
+      return try value.mapValues { (key, held) throws(CLIError) in try apply(to: held, at: path.appending(key)) }
     default: return value
     }
   }
@@ -58,7 +59,9 @@ struct ComposeVariableInterpolator {
     }
     if path.parts.count < 3 { return .string(text) }
     if Self.integerPaths.contains(where: path.matches) {
-      guard let number = Int64(text) else { throw makeCastError("strconv.Atoi: parsing \(text.goQuoted): invalid syntax") }
+      guard let number = Int64(text) else {
+        throw makeCastError("strconv.Atoi: parsing \(text.goQuoted): invalid syntax")
+      }
       return .int(number)
     }
     if Self.floatPaths.contains(where: path.matches) {
@@ -69,7 +72,9 @@ struct ComposeVariableInterpolator {
     }
     guard Self.booleanPaths.contains(where: path.matches) else { return .string(text) }
     let isTrue = ["true", "y", "yes", "on"].contains(text.lowercased())
-    if !isTrue, !["false", "n", "no", "off"].contains(text.lowercased()) { throw makeCastError("invalid boolean: \(text)") }
+    if !isTrue, !["false", "n", "no", "off"].contains(text.lowercased()) {
+      throw makeCastError("invalid boolean: \(text)")
+    }
     if !["true", "false"].contains(text.lowercased()) {
       notices.warn("\(text.goQuoted) for boolean is not supported by YAML 1.2, please use `\(isTrue)`")
     }

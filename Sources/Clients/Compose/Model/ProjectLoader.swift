@@ -98,8 +98,9 @@ struct ProjectLoader {
     var document = ComposeFileDefaults.applyingDefaults(file.document)
     try ComposeFileDefaults.validateAttributes(document)
     if options.resolvesPaths {
-      document = try ComposePathResolver(folder: place.folder, home: session.host.environmentVariable("HOME") ?? "").resolvingPaths(
-        document)
+      document = try ComposePathResolver(folder: place.folder, home: session.host.environmentVariable("HOME") ?? "")
+        .resolvingPaths(
+          document)
     }
     return document
   }
@@ -170,7 +171,9 @@ struct ProjectLoader {
         let known = environment
         do throws(CLIError) {
           if file["format"].string == "raw" {
-            for (name, value) in parseKeyValuePairs(try EnvVariableReader.readEnvFile(path, in: session.host)) { variables[name] = value }
+            for (name, value) in parseKeyValuePairs(try EnvVariableReader.readEnvFile(path, in: session.host)) {
+              variables[name] = value
+            }
           } else {
             try DotEnvParser.read(path, into: &variables, session.host) { known[$0] ?? own[$0].string }
           }

@@ -98,7 +98,11 @@ enum ShortSyntaxExpander {
   private static func expandPorts(_ json: JSON) throws(CLIError) -> [JSON] {
     var result: [JSON] = []
     for entry in json.array ?? [] {
-      if entry.fields != nil { result.append(entry) } else { result += try parsePorts(ComposeValueNormalizer.scalarToString(entry)) }
+      if entry.fields != nil {
+        result.append(entry)
+      } else {
+        result += try parsePorts(ComposeValueNormalizer.scalarToString(entry))
+      }
     }
     return result
   }

@@ -109,7 +109,8 @@ class ComposeProgressDisplay {
     for entry in entries where entry.parent == nil {
       let parts = entries.count > room ? [] : entries.filter { $0.parent == entry.id }
       for (place, shown) in ([entry] + parts).enumerated() {
-        text += (place == 0 ? "" : "  ") + formatEntryLine(shown, column: column, width: width - (place == 0 ? 0 : 2)) + "\n"
+        text +=
+          (place == 0 ? "" : "  ") + formatEntryLine(shown, column: column, width: width - (place == 0 ? 0 : 2)) + "\n"
         count += 1
       }
     }

@@ -56,7 +56,9 @@ struct BuildContextArchive {
     bytes = archive.bytes
   }
 
-  private static func resolvePath(ofDockerfile named: String, _ root: String, _ host: any CLIHost) throws(CLIError) -> String {
+  private static func resolvePath(ofDockerfile named: String, _ root: String, _ host: any CLIHost) throws(CLIError)
+    -> String
+  {
     if named == "-" { return named }
     let paths = named.isEmpty ? [root + "/Dockerfile", root + "/dockerfile"] : [cleanPath(host.absolute(named))]
     if let path = paths.first(where: host.fileExists) { return path }
@@ -69,7 +71,8 @@ struct BuildContextArchive {
 extension TarArchive {
   /// Adds a path of the build context recursively, skipping what `.dockerignore` excludes.
   fileprivate mutating func addContextPath(
-    _ path: String, under root: String, without ignored: DockerIgnoreFile?, keeping kept: [String], from host: any CLIHost
+    _ path: String, under root: String, without ignored: DockerIgnoreFile?, keeping kept: [String],
+    from host: any CLIHost
   ) throws(CLIError) {
     let full = root + "/" + path
     let isOut = (ignored?.excludes(path) ?? false) && !kept.contains(path)

@@ -2,7 +2,8 @@ import EngineTypes
 import SimBase
 
 extension DockerCommandTree {
-  static let builder = CLICommand.group("builder", "Manage builds", [ImageBuildCommand.command, BuilderPruneCommand.command])
+  static let builder = CLICommand.group(
+    "builder", "Manage builds", [ImageBuildCommand.command, BuilderPruneCommand.command])
 
   /// Returns the legacy-builder deprecation warning that `build` and `builder` print when the buildx plugin is missing,
   /// or nil for other commands.

@@ -30,7 +30,9 @@ enum ConfigCreateCommand {
     } catch {
       throw CLIError("Error reading content from \(path.goQuoted): \(error.message)")
     }
-    if call.flags.isSet("template-driver") { spec["Templating"]["Name"] = .string(call.flags.stringValue("template-driver")) }
+    if call.flags.isSet("template-driver") {
+      spec["Templating"]["Name"] = .string(call.flags.stringValue("template-driver"))
+    }
     call.session.print(try call.session.engine().post("/configs/create", body: spec.json)["ID"].string ?? "")
   }
 }

@@ -51,7 +51,8 @@ package struct ContainerAttachment {
       return 130
     }
     // Ctrl+C has ended the first attachment. A second one shows what the container prints as it stops.
-    let rest = try? ContainerAttachment(id: id, hasOutput: hasOutput, hasErrors: hasErrors).openAttachStream(in: session)
+    let rest = try? ContainerAttachment(id: id, hasOutput: hasOutput, hasErrors: hasErrors).openAttachStream(
+      in: session)
     defer { rest?.close() }
     if (try? session.engine().post("/containers/\(id)/kill", ["signal": "INT"])) != nil, let rest {
       try ContainerOutputReader(stream: rest, isFramed: !isTerminal).forEach { bytes, target in

@@ -16,7 +16,8 @@ package enum ContainerCommitCommand {
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     var query: URLQueryParameters = [
-      "author": call.flags.stringValue("author"), "comment": call.flags.stringValue("message"), "container": call.arguments[0],
+      "author": call.flags.stringValue("author"), "comment": call.flags.stringValue("message"),
+      "container": call.arguments[0],
       "repo": "", "tag": "",
     ]
     if call.arguments.count > 1, !call.arguments[1].isEmpty {

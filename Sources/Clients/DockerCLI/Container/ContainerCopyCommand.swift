@@ -102,7 +102,9 @@ package enum ContainerCopyCommand {
   }
 
   /// Returns the path that the source file or directory will have after the copy.
-  private static func destinationPath(of path: String, isFolder: Bool, at target: CopyDestination) throws(CLIError) -> String {
+  private static func destinationPath(of path: String, isFolder: Bool, at target: CopyDestination) throws(CLIError)
+    -> String
+  {
     let name = cleanPath("/" + path).split(separator: "/").last.map(String.init) ?? ""
     let bare = cleanPath(target.path)
     if target.isThere, target.isFolder {
@@ -114,7 +116,8 @@ package enum ContainerCopyCommand {
   }
 
   /// Extracts one archive item to the local file system.
-  package static func extractArchiveItem(_ item: TarArchive.Item, at path: String, _ host: any CLIHost) throws(CLIError) {
+  package static func extractArchiveItem(_ item: TarArchive.Item, at path: String, _ host: any CLIHost) throws(CLIError)
+  {
     do throws(HostFileError) {
       switch item.kind {
       case .directory:

@@ -28,7 +28,8 @@ struct ContainerCreateRequestBuilder {
     config["Tty"] = .bool(flags.isOn("tty"))
     config["OpenStdin"] = .bool(hasInput)
     config["StdinOnce"] = .bool(hasInput && config["AttachStdin"].isTrue)
-    let environment = try EnvVariableReader.collectVariables(files: flags.allValues("env-file"), flags: flags.allValues("env"), in: host)
+    let environment = try EnvVariableReader.collectVariables(
+      files: flags.allValues("env-file"), flags: flags.allValues("env"), in: host)
     config["Env"] = stringsOrNil(environment)
     config["Cmd"] = stringsOrNil(command)
     if let health = try ServiceSpecFieldBuilder.makeHealthcheck(flags) { config["Healthcheck"] = health }
@@ -215,7 +216,9 @@ struct ContainerCreateRequestBuilder {
   /// Returns the lines of the `--label-file` files.
   private func readLabelFiles() throws(CLIError) -> [String] {
     var lines: [String] = []
-    for path in flags.allValues("label-file") { lines += try EnvVariableReader.readEnvFile(path, in: host, inherits: false) }
+    for path in flags.allValues("label-file") {
+      lines += try EnvVariableReader.readEnvFile(path, in: host, inherits: false)
+    }
     return lines
   }
 

@@ -3,12 +3,17 @@ extension DockerCommandTree {
 
   /// The subcommands of `docker container`. Most are also top-level commands, some under another name.
   private static let containerCommands: [CLICommand] = [
-    ContainerAttachCommand.command, ContainerCommitCommand.command, ContainerCopyCommand.command, ContainerRunCommand.create,
-    ContainerDiffCommand.command, ContainerExecCommand.command, ContainerExportCommand.command, ContainerInspectCommand.command,
+    ContainerAttachCommand.command, ContainerCommitCommand.command, ContainerCopyCommand.command,
+    ContainerRunCommand.create,
+    ContainerDiffCommand.command, ContainerExecCommand.command, ContainerExportCommand.command,
+    ContainerInspectCommand.command,
     ContainerLifecycleCommands.kill, ContainerLogsCommand.command, ContainerListCommand.command,
-    ContainerLifecycleCommands.pause, ContainerPortCommand.command, ContainerPruneCommand.command, ContainerLifecycleCommands.rename,
-    ContainerLifecycleCommands.restart, ContainerRemoveCommand.command, ContainerRunCommand.run, ContainerStartCommand.command,
-    ContainerStatsCommand.command, ContainerLifecycleCommands.stop, ContainerTopCommand.command, ContainerLifecycleCommands.unpause,
+    ContainerLifecycleCommands.pause, ContainerPortCommand.command, ContainerPruneCommand.command,
+    ContainerLifecycleCommands.rename,
+    ContainerLifecycleCommands.restart, ContainerRemoveCommand.command, ContainerRunCommand.run,
+    ContainerStartCommand.command,
+    ContainerStatsCommand.command, ContainerLifecycleCommands.stop, ContainerTopCommand.command,
+    ContainerLifecycleCommands.unpause,
     ContainerUpdateCommand.command,
     ContainerLifecycleCommands.wait,
   ]

@@ -21,6 +21,7 @@ enum ContainerInspectCommand {
 extension InspectOutputPrinter.InspectedObject {
   /// Wraps an engine response. Templates run first against its typed form, which keeps the field order.
   init(ordered document: [UInt8], named name: String) {
-    self.init(typed: (try? JSON.parse(document)).map { InspectResponseConverter.makeGoValue($0, named: name) }, raw: document)
+    self.init(
+      typed: (try? JSON.parse(document)).map { InspectResponseConverter.makeGoValue($0, named: name) }, raw: document)
   }
 }

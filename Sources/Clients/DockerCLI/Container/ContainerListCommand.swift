@@ -70,7 +70,8 @@ package enum ContainerListCommand {
       throw CLIError("failed to parse template: \(error.message)")
     }
     do throws(TemplateError) {
-      _ = try template.run(on: .object(makeTableRow(.object([]), isTruncated: true, now: Timestamp(unixNanoseconds: 0))))
+      _ = try template.run(
+        on: .object(makeTableRow(.object([]), isTruncated: true, now: Timestamp(unixNanoseconds: 0))))
     } catch {
       throw CLIError("failed to execute template: \(error.message)")
     }
@@ -102,7 +103,8 @@ package enum ContainerListCommand {
         ("ID", .string(isTruncated ? truncatedID(id) : id)), ("Names", .string(names.joined(separator: ","))),
         ("Image", .string(formatImageName(container, isTruncated))),
         ("Command", .string((isTruncated ? truncateWithEllipsis(command, 20) : command).goQuoted)),
-        ("CreatedAt", .string(formatGoTime(created))), ("RunningFor", .string(formatAgeSince(created, now: now) + " ago")),
+        ("CreatedAt", .string(formatGoTime(created))),
+        ("RunningFor", .string(formatAgeSince(created, now: now) + " ago")),
         ("Ports", .string(ContainerPortFormatter.formatPorts(container["Ports"].array ?? []))),
         ("State", .string(container["State"].string ?? "")), ("Status", .string(container["Status"].string ?? "")),
         ("Size", .string(whole > 0 ? "\(size) (virtual \(formatDecimalSize(Double(whole), digits: 3)))" : size)),
@@ -170,7 +172,8 @@ package enum ContainerPortFormatter {
     let merged = runs.map { run in
       let duration =
         run.ports.count == 1 ? String(run.ports.lowerBound) : "\(run.ports.lowerBound)-\(run.ports.upperBound)"
-      return (run.address.isEmpty ? "" : "\(bracketingIPv6(run.address)):\(duration)->") + "\(duration)/\(run.transport)"
+      return (run.address.isEmpty ? "" : "\(bracketingIPv6(run.address)):\(duration)->")
+        + "\(duration)/\(run.transport)"
     }
     return (merged + singles).joined(separator: ", ")
   }

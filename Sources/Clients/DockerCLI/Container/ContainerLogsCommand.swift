@@ -19,6 +19,7 @@ enum ContainerLogsCommand {
       }
       let stream = try engine.open("GET", "/containers/\(container["Id"].string ?? "")/logs", query)
       defer { stream.close() }
-      try ContainerOutputReader(stream: stream, isFramed: container["Config"]["Tty"].bool != true).copy(to: call.session)
+      try ContainerOutputReader(stream: stream, isFramed: container["Config"]["Tty"].bool != true).copy(
+        to: call.session)
     })
 }

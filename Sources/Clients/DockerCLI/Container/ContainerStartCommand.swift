@@ -43,7 +43,9 @@ enum ContainerStartCommand {
       id: container["Id"].string ?? "", hasInput: call.flags.isOn("interactive") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
     let removesItself = container["HostConfig"]["AutoRemove"].bool == true
-    let status = try attachment.attachStartAndWait(waitingFor: removesItself ? "removed" : "next-exit", in: call.session) {
+    let status = try attachment.attachStartAndWait(
+      waitingFor: removesItself ? "removed" : "next-exit", in: call.session
+    ) {
       () throws(CLIError) in try engine.post("/containers/\(attachment.id)/start")
     }
     if status != 0 { throw CLIError("", status: status) }

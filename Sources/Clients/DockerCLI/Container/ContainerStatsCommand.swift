@@ -69,7 +69,8 @@ package enum ContainerStatsCommand {
         ("Container", .string(container)), ("Name", .string(name.isEmpty ? "--" : name)),
         ("ID", .string(isTruncated ? truncatedID(id) : id)), ("CPUPerc", formatPercent(cpuPercent(stats))),
         ("MemUsage", .string("\(formatBinarySize(used)) / \(formatBinarySize(limit))")),
-        ("MemPerc", formatPercent(limit > 0 ? used / limit * 100 : 0)), ("NetIO", formatSizePair(network.received, network.sent)),
+        ("MemPerc", formatPercent(limit > 0 ? used / limit * 100 : 0)),
+        ("NetIO", formatSizePair(network.received, network.sent)),
         ("BlockIO", formatSizePair(disk.read, disk.written)),
         ("PIDs", .string(String(stats["pids_stats"]["current"].int ?? 0))),
       ])

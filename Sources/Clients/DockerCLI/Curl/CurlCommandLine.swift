@@ -112,7 +112,8 @@ public enum CurlCommandLine {
       status: 7, text: "Failed to connect to \(name) port \(port) after 0 ms: Couldn't connect to server")
     if socket.isEmpty, port != "2375" { throw refused }
     do throws(EngineUnreachableError) {
-      let client = try host.makeEngineClient(for: socket.isEmpty ? "tcp://\(authority)" : "unix://\(host.absolute(socket))")
+      let client = try host.makeEngineClient(
+        for: socket.isEmpty ? "tcp://\(authority)" : "unix://\(host.absolute(socket))")
       return try client.send(request)
     } catch {
       throw refused

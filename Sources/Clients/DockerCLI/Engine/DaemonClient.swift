@@ -76,7 +76,8 @@ package final class DaemonClient {
   /// Sends a request and reads the whole response. Throws for an HTTP error status.
   @discardableResult
   package func send(
-    _ method: String, _ path: String, _ query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil, bytes: [UInt8]? = nil,
+    _ method: String, _ path: String, _ query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil,
+    bytes: [UInt8]? = nil,
     headers: [HTTPHeader] = []
   ) throws(CLIError) -> EngineResponse {
     let request = makeRequest(method, path, query, body: body, bytes: bytes, headers: headers)
@@ -90,7 +91,9 @@ package final class DaemonClient {
   }
 
   /// Sends requests without bodies concurrently and returns their results in the same order.
-  package func send(together requests: [(method: String, path: String, query: URLQueryParameters)]) -> [Result<JSON, CLIError>] {
+  package func send(together requests: [(method: String, path: String, query: URLQueryParameters)]) -> [Result<
+    JSON, CLIError
+  >] {
     let all = requests.map { makeRequest($0.method, $0.path, $0.query, body: nil, bytes: nil, headers: []) }
     guard let client, unreachable == nil else {
       return all.map { .failure(connectionError(unreachable ?? EngineUnreachableError(reason: "EOF"), $0)) }
@@ -106,7 +109,8 @@ package final class DaemonClient {
 
   /// Sends a request and returns its response as a stream. Throws for an HTTP error status.
   package func open(
-    _ method: String, _ path: String, _ query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil, bytes: [UInt8]? = nil,
+    _ method: String, _ path: String, _ query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil,
+    bytes: [UInt8]? = nil,
     headers: [HTTPHeader] = []
   ) throws(CLIError) -> any EngineStream {
     let request = makeRequest(method, path, query, body: body, bytes: bytes, headers: headers)

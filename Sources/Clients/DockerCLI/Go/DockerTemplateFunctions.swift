@@ -31,7 +31,9 @@ struct DockerTemplateFunctions: TemplateFunctions {
       return .strings(separator.isEmpty ? text.map { String($0) } : text.splitKeepingEmpty(separatedBy: separator))
     case "join":
       if isForHeaders { return call.arguments.first ?? .none }
-      guard case .slice(.string, let list) = try call.requireArguments(2)[0] else { throw call.wrongTypeError("[]string", at: 0) }
+      guard case .slice(.string, let list) = try call.requireArguments(2)[0] else {
+        throw call.wrongTypeError("[]string", at: 0)
+      }
       return .string((list ?? []).compactMap(\.string).joined(separator: try call.stringArgument(1)))
     case "pad":
       _ = try call.requireArguments(3)
@@ -67,7 +69,9 @@ extension Template {
   /// Renders the template as a table header, for which string functions leave their argument unchanged.
   ///
   /// An error truncates the line at that point, because the real CLI ignores it.
-  func renderHeader(on value: GoValue) -> String { partialOutput(on: value, functions: DockerTemplateFunctions.headers) }
+  func renderHeader(on value: GoValue) -> String {
+    partialOutput(on: value, functions: DockerTemplateFunctions.headers)
+  }
 }
 
 /// Returns `text` with the first letter of each word in upper case.

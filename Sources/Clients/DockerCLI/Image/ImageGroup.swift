@@ -2,7 +2,8 @@ extension DockerCommandTree {
   static let image = CLICommand.group(
     "image", "Manage images",
     [
-      ImageBuildCommand.command, ImageArchiveCommands.import, ImageArchiveCommands.load, ImageArchiveCommands.save, ImageHistoryCommand.command,
+      ImageBuildCommand.command, ImageArchiveCommands.import, ImageArchiveCommands.load, ImageArchiveCommands.save,
+      ImageHistoryCommand.command,
       ImageInspectCommand.command, ImageListCommand.command, ImagePruneCommand.command, ImagePullCommand.command,
       ImagePushCommand.command, ImageRemoveCommand.command, ImageTagCommand.command,
     ])

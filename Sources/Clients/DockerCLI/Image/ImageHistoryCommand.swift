@@ -40,7 +40,8 @@ enum ImageHistoryCommand {
         "image.historyContext",
         [
           ("ID", .string(isTruncated ? truncatedID(id) : id)), ("CreatedAt", .string(stamp)),
-          ("CreatedSince", .string(isHuman ? age : stamp)), ("CreatedBy", .string(isTruncated ? truncateWithEllipsis(by, 45) : by)),
+          ("CreatedSince", .string(isHuman ? age : stamp)),
+          ("CreatedBy", .string(isTruncated ? truncateWithEllipsis(by, 45) : by)),
           ("Size", .string(isHuman ? formatDecimalSize(Double(size), digits: 3) : String(size))),
           ("Comment", .string(layer["Comment"].string ?? "")),
         ])

@@ -91,7 +91,8 @@ enum ImageListCommand {
           .string(created.unixNanoseconds <= 0 ? "N/A" : formatAgeSince(created, now: now) + " ago")
         ),
         ("CreatedAt", .string(formatGoTime(created))), ("Size", .string(formatDecimalSize(Double(size), digits: 3))),
-        ("Containers", textOrNotAvailable(containers, String(containers))), ("VirtualSize", .string(formatDecimalSize(Double(size)))),
+        ("Containers", textOrNotAvailable(containers, String(containers))),
+        ("VirtualSize", .string(formatDecimalSize(Double(size)))),
         ("SharedSize", textOrNotAvailable(shared, formatDecimalSize(Double(shared)))),
         (
           "UniqueSize",

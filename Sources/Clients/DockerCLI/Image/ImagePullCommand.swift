@@ -26,7 +26,8 @@ package enum ImagePullCommand {
       reference = reference.withDefaultTag
       if !isQuiet { call.session.print("Using default tag: latest") }
     }
-    try pullImage(reference, platform: call.flags.stringValue("platform"), in: call.session, to: .output, isQuiet: isQuiet)
+    try pullImage(
+      reference, platform: call.flags.stringValue("platform"), in: call.session, to: .output, isQuiet: isQuiet)
     call.session.print(reference.canonical)
   }
 
@@ -37,7 +38,8 @@ package enum ImagePullCommand {
     var query: URLQueryParameters = ["fromImage": reference.name]
     if let tag = reference.digest ?? reference.tag { query["tag"] = tag }
     if !platform.isEmpty { query["platform"] = platform }
-    let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: session).authHeader(for: reference.name))
+    let login = HTTPHeader(
+      "X-Registry-Auth", RegistryCredentialLookup(session: session).authHeader(for: reference.name))
     let answer = try session.engine().open("POST", "/images/create", query, headers: [login])
     var printer = ProgressPrinter(session: session, isQuiet: isQuiet, stream: stream)
     try printer.printMessageStream(answer)

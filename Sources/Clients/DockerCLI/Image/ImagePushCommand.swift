@@ -34,7 +34,8 @@ enum ImagePushCommand {
     }
     var query = URLQueryParameters()
     if let tag = reference.tag { query["tag"] = tag }
-    let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
+    let login = HTTPHeader(
+      "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
     let answer = try call.session.engine().open(
       "POST", "/images/\(pathEscaped(reference.familiarName))/push", query, headers: [login])
     var printer = ProgressPrinter(session: call.session, isQuiet: isQuiet)

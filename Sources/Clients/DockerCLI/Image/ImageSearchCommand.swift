@@ -24,7 +24,8 @@ enum ImageSearchCommand {
     var query = call.flags.filters().query
     query["term"] = call.arguments[0]
     if call.flags.intValue("limit") > 0 { query["limit"] = String(call.flags.intValue("limit")) }
-    let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: "docker.io"))
+    let login = HTTPHeader(
+      "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: "docker.io"))
     let answer = try call.session.engine().send("GET", "/images/search", query, headers: [login])
     let found = (try? JSON.parse(answer.body))?.array ?? []
     let rows = found.map { image in

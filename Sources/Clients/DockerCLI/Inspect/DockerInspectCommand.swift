@@ -49,7 +49,9 @@ enum DockerInspectCommand {
     }
   }
 
-  private static func findObject(_ name: String, _ wanted: String, _ call: CommandInvocation) throws(CLIError) -> InspectOutputPrinter.InspectedObject {
+  private static func findObject(_ name: String, _ wanted: String, _ call: CommandInvocation) throws(CLIError)
+    -> InspectOutputPrinter.InspectedObject
+  {
     let engine = call.session.engine()
     var isManager: Bool?
     for kind in kinds where wanted.isEmpty || kind.name == wanted {
@@ -65,7 +67,9 @@ enum DockerInspectCommand {
         if call.flags.isOn("size"), kind.name != "container" {
           call.session.warn("WARNING: --size ignored for \(kind.name)")
         }
-        guard let type = kind.type else { return InspectOutputPrinter.InspectedObject(ordered: document, named: kind.name) }
+        guard let type = kind.type else {
+          return InspectOutputPrinter.InspectedObject(ordered: document, named: kind.name)
+        }
         return InspectOutputPrinter.InspectedObject(document: document, as: type)
       } catch {
         let isSkippable =

@@ -2,7 +2,8 @@ extension DockerCommandTree {
   static let network = CLICommand.group(
     "network", "Manage networks",
     [
-      NetworkConnectCommands.connect, NetworkCreateCommand.command, NetworkConnectCommands.disconnect, NetworkInspectCommand.command,
+      NetworkConnectCommands.connect, NetworkCreateCommand.command, NetworkConnectCommands.disconnect,
+      NetworkInspectCommand.command,
       NetworkListCommand.command, NetworkPruneCommand.command, NetworkRemoveCommand.command,
     ])
 }

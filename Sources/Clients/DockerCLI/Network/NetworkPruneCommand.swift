@@ -25,5 +25,7 @@ enum PruneReportFormatter {
     return names.isEmpty ? "" : title + "\n" + names.map { $0 + "\n" }.joined() + "\n"
   }
 
-  static func formatReclaimedSpace(_ bytes: Int64) -> String { "Total reclaimed space: \(formatDecimalSize(Double(bytes)))" }
+  static func formatReclaimedSpace(_ bytes: Int64) -> String {
+    "Total reclaimed space: \(formatDecimalSize(Double(bytes)))"
+  }
 }

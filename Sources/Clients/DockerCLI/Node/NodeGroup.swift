@@ -4,7 +4,8 @@ extension DockerCommandTree {
   static let node = CLICommand.group(
     "node", "Manage Swarm nodes", needs: .manager,
     [
-      NodeRoleCommands.demote, NodeInspectCommand.command, NodeListCommand.command, NodeRoleCommands.promote, NodePsCommand.command, NodeRemoveCommand.command,
+      NodeRoleCommands.demote, NodeInspectCommand.command, NodeListCommand.command, NodeRoleCommands.promote,
+      NodePsCommand.command, NodeRemoveCommand.command,
       NodeUpdateCommand.command,
     ])
 }

@@ -26,7 +26,8 @@ enum NodeListCommand {
     let isQuiet = call.flags.isOn("quiet")
     let swarm = nodes.isEmpty || isQuiet ? JSON.null : try engine.get("/info")["Swarm"]
     let rows = nodes.sorted(naturallyBy: { $0["Description"]["Hostname"].string ?? "" }).map { makeTableRow($0, swarm) }
-    call.session.write(try listing.formatRows(rows, format: call.listOutputFormat(setting: "nodesFormat"), quiet: isQuiet))
+    call.session.write(
+      try listing.formatRows(rows, format: call.listOutputFormat(setting: "nodesFormat"), quiet: isQuiet))
   }
 
   private static func makeTableRow(_ node: JSON, _ swarm: JSON) -> TableRow {

@@ -16,7 +16,8 @@ enum NodeRoleCommands {
       try setRole("worker", call) { "Manager \($0) demoted in the swarm." }
     })
 
-  private static func setRole(_ role: String, _ call: CommandInvocation, _ successMessage: (String) -> String) throws(CLIError)
+  private static func setRole(_ role: String, _ call: CommandInvocation, _ successMessage: (String) -> String)
+    throws(CLIError)
   {
     let engine = call.session.engine()
     for name in call.arguments {

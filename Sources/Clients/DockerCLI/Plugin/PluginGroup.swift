@@ -35,7 +35,8 @@ enum PluginCommands {
     use: "inspect [OPTIONS] PLUGIN [PLUGIN...]", short: "Display detailed information on one or more plugins",
     arity: .atLeast(1), options: [InspectOutputPrinter.formatOption],
     run: { (call: CommandInvocation) throws(CLIError) in
-      try InspectOutputPrinter.printObjects(call.arguments, format: call.flags.stringValue("format"), in: call.session) {
+      try InspectOutputPrinter.printObjects(call.arguments, format: call.flags.stringValue("format"), in: call.session)
+      {
         (name: String) throws(CLIError) in
         try InspectOutputPrinter.InspectedObject(
           ordered: call.session.engine().getRaw("/plugins/\(pathEscaped(name))/json"), named: "types.Plugin")
@@ -116,7 +117,8 @@ enum PluginCommands {
       let name = call.arguments[0]
       let plugin = try call.session.engine().get("/plugins/\(pathEscaped(name))/json")
       if plugin["Enabled"].bool == true { throw CLIError("the plugin must be disabled before upgrading") }
-      let remote = try parsePluginReference(call.arguments.count > 1 ? call.arguments[1] : plugin["PluginReference"].string ?? "")
+      let remote = try parsePluginReference(
+        call.arguments.count > 1 ? call.arguments[1] : plugin["PluginReference"].string ?? "")
       try postWithProgress("/plugins/\(pathEscaped(name))/upgrade", ["remote": remote.familiar], of: remote, call)
     })
 
@@ -163,7 +165,9 @@ enum PluginCommands {
     call.session.print(call.arguments[0])
   }
 
-  private static func postAction(_ call: CommandInvocation, _ verb: String, _ query: URLQueryParameters) throws(CLIError) {
+  private static func postAction(_ call: CommandInvocation, _ verb: String, _ query: URLQueryParameters)
+    throws(CLIError)
+  {
     try call.session.engine().post("/plugins/\(pathEscaped(call.arguments[0]))/\(verb)", query)
     call.session.print(call.arguments[0])
   }
@@ -175,7 +179,8 @@ enum PluginCommands {
   private static func postWithProgress(
     _ path: String, _ query: URLQueryParameters, of reference: ImageReference, _ call: CommandInvocation
   ) throws(CLIError) {
-    let login = HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
+    let login = HTTPHeader(
+      "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
     let answer = try call.session.engine().open("POST", path, query, headers: [login])
     var printer = ProgressPrinter(session: call.session)
     try printer.printMessageStream(answer)

@@ -101,7 +101,9 @@ package struct ProgressPrinter {
       detail.units.isEmpty ? formatDecimalSize(Double(value)) : String(value)
     }
     func rightAligned(_ text: String) -> String { String(repeating: " ", count: max(0, 8 - text.count)) + text }
-    if detail.total <= 0 { return rightAligned(formatAmount(detail.current)) + (detail.units.isEmpty ? "" : " " + detail.units) }
+    if detail.total <= 0 {
+      return rightAligned(formatAmount(detail.current)) + (detail.units.isEmpty ? "" : " " + detail.units)
+    }
     var text = ""
     if width > 110 {
       let half = min(50, Int(Double(detail.current) / Double(detail.total) * 100) / 2)

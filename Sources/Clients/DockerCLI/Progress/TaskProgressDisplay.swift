@@ -84,7 +84,8 @@ struct TaskProgressSnapshot {
 /// The maximum number of tasks for which individual progress bars are shown.
 private let barLimit = 20
 
-private func showOverallProgress(_ running: Int, of total: Int, _ isRollingBack: Bool, _ printer: inout ProgressPrinter) {
+private func showOverallProgress(_ running: Int, of total: Int, _ isRollingBack: Bool, _ printer: inout ProgressPrinter)
+{
   let prefix = isRollingBack ? "rolling back update: " : ""
   printer.showStatus("overall progress", "\(prefix)\(running) out of \(total) tasks")
 }
@@ -198,7 +199,9 @@ private struct ReplicatedJobProgressDisplay: TaskProgressDisplay {
     }
     var bySlot: [Int64: TaskProgressSnapshot] = [:]
     for task in tasks where task.iteration == iteration && task.isKnown {
-      if let other = bySlot[task.slot], TaskProgressSnapshot.stateRank(other.state) <= TaskProgressSnapshot.stateRank(task.state) {
+      if let other = bySlot[task.slot],
+        TaskProgressSnapshot.stateRank(other.state) <= TaskProgressSnapshot.stateRank(task.state)
+      {
         continue
       }
       bySlot[task.slot] = task
@@ -250,7 +253,9 @@ private struct GlobalJobProgressDisplay: TaskProgressDisplay {
     }
     var byNode = SortedMap<String, TaskProgressSnapshot>()
     for task in tasks where task.iteration == iteration && task.isKnown && nodes.contains(task.node) {
-      if let other = byNode[task.node], TaskProgressSnapshot.stateRank(other.state) <= TaskProgressSnapshot.stateRank(task.state) {
+      if let other = byNode[task.node],
+        TaskProgressSnapshot.stateRank(other.state) <= TaskProgressSnapshot.stateRank(task.state)
+      {
         continue
       }
       byNode[task.node] = task

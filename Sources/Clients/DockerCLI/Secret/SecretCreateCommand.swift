@@ -25,7 +25,9 @@ enum SecretCreateCommand {
       guard call.arguments.count > 1 else { throw CLIError("secret file is required") }
       spec["Data"] = .bytes(try SecretOrConfigCommands.readData(of: call.arguments[1], in: call.session))
     }
-    if call.flags.isSet("template-driver") { spec["Templating"]["Name"] = .string(call.flags.stringValue("template-driver")) }
+    if call.flags.isSet("template-driver") {
+      spec["Templating"]["Name"] = .string(call.flags.stringValue("template-driver"))
+    }
     call.session.print(try call.session.engine().post("/secrets/create", body: spec.json)["ID"].string ?? "")
   }
 }

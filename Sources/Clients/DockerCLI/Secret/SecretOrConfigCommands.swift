@@ -69,7 +69,8 @@ struct SecretOrConfigCommands: Sendable {
       }
       var fields: [(String, GoValue)] = [
         ("ID", .string(object["ID"].string ?? "")), ("Name", .string(object["Spec"]["Name"].string ?? "")),
-        ("CreatedAt", formatAge("CreatedAt")), ("UpdatedAt", formatAge("UpdatedAt")), ("Labels", .string(joinedLabels(labels))),
+        ("CreatedAt", formatAge("CreatedAt")), ("UpdatedAt", formatAge("UpdatedAt")),
+        ("Labels", .string(joinedLabels(labels))),
       ]
       if isSecret { fields.append(("Driver", .string(object["Spec"]["Driver"]["Name"].string ?? ""))) }
       return TableRow("\(kind).\(kind)Context", fields, labels: labels)
@@ -87,7 +88,8 @@ struct SecretOrConfigCommands: Sendable {
   private func runInspect(_ call: CommandInvocation) throws(CLIError) {
     let format = try call.inspectFormat()
     func fetchObject(_ name: String) throws(CLIError) -> InspectOutputPrinter.InspectedObject {
-      try InspectOutputPrinter.InspectedObject(document: call.session.engine().getRaw("/\(kind)s/\(pathEscaped(name))"), as: type)
+      try InspectOutputPrinter.InspectedObject(
+        document: call.session.engine().getRaw("/\(kind)s/\(pathEscaped(name))"), as: type)
     }
     let pretty = { (object: GoValue) in isSecret ? formatPrettySecret(object) : formatPrettyConfig(object) }
     try PrettyInspectPrinter.printObjects(call, format: format, find: fetchObject, pretty: pretty)
@@ -115,7 +117,8 @@ struct SecretOrConfigCommands: Sendable {
     var data = ""
     if case .bytes(let bytes) = config["Spec"]["Data"] { data = String(decoding: bytes, as: UTF8.self) }
     return "ID:\t\t\t\(config["ID"].printed)\nName:\t\t\t\(config["Spec"]["Name"].printed)\n"
-      + (config["Spec"]["Labels"].isTrue ? "Labels:\n" + formatLabelLines(config) : "") + formatDates(config, "            \t")
+      + (config["Spec"]["Labels"].isTrue ? "Labels:\n" + formatLabelLines(config) : "")
+      + formatDates(config, "            \t")
       + "\nData:\n" + data
   }
 }

@@ -7,7 +7,8 @@ import SimBase
 enum ServiceCreateCommand {
   static let command = CLICommand(
     use: "create [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create a new service", arity: .atLeast(1),
-    options: ServiceOptions.create + ServiceOptions.sharedOptions(statesDefaults: true), endsFlagsAtArgument: true, run: run)
+    options: ServiceOptions.create + ServiceOptions.sharedOptions(statesDefaults: true), endsFlagsAtArgument: true,
+    run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
@@ -27,11 +28,14 @@ enum ServiceCreateCommand {
     try progress.wait()
   }
 
-  private static func sendCreateRequest(_ spec: GoValue, _ flags: ParsedFlags, in session: CLISession) throws(CLIError) -> String {
+  private static func sendCreateRequest(_ spec: GoValue, _ flags: ParsedFlags, in session: CLISession) throws(CLIError)
+    -> String
+  {
     var spec = spec
     let engine = session.engine()
     let image = spec["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
-    let authorization = flags.isOn("with-registry-auth") ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
+    let authorization =
+      flags.isOn("with-registry-auth") ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
     let warning = ImageDigestResolver.pinImageDigest(
       &spec["TaskTemplate"], asksRegistry: !flags.isOn("no-resolve-image"), authorization: authorization, engine)
     let headers = authorization.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? []

@@ -26,7 +26,8 @@ enum ServiceInspectCommand {
     let pretty = { (service: GoValue) throws(CLIError) in
       ServicePrettyPrinter(service: service, networks: fetchNetworkNames(of: service, engine), now: now).text
     }
-    try PrettyInspectPrinter.printObjects(call, format: isPretty ? "pretty" : format, find: fetchService, pretty: pretty)
+    try PrettyInspectPrinter.printObjects(
+      call, format: isPretty ? "pretty" : format, find: fetchService, pretty: pretty)
   }
 
   private static func fetchNetworkNames(of service: GoValue, _ engine: DaemonClient) -> [String] {

@@ -25,7 +25,8 @@ enum ServiceListCommand {
     if !isQuiet { query["status"] = "true" }
     let services = try call.session.engine().get("/services", query).array ?? []
     let rows = services.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map(makeTableRow)
-    call.session.write(try listing.formatRows(rows, format: call.listOutputFormat(setting: "servicesFormat"), quiet: isQuiet))
+    call.session.write(
+      try listing.formatRows(rows, format: call.listOutputFormat(setting: "servicesFormat"), quiet: isQuiet))
   }
 
   /// Returns the table row for a service, as shown by `docker service ls` and `docker stack services`.
@@ -37,7 +38,8 @@ enum ServiceListCommand {
         ("ID", .string(truncatedID(service["ID"].string ?? ""))),
         ("Name", .string(service["Spec"]["Name"].string ?? "")),
         ("Mode", .string(formatMode(service))), ("Replicas", .string(formatReplicaCounts(service))),
-        ("Image", .string(formatImageForListing(image))), ("Ports", .string(formatPorts(service["Endpoint"]["Ports"].array ?? []))),
+        ("Image", .string(formatImageForListing(image))),
+        ("Ports", .string(formatPorts(service["Endpoint"]["Ports"].array ?? []))),
       ])
   }
 

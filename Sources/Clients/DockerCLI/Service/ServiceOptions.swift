@@ -42,7 +42,8 @@ enum ServiceOptions {
         "Do not query the registry to resolve image digest and supported platforms"),
       Option("log-driver", nil, "Logging driver for service"), Option("log-opt", nil, .list, "Logging driver options"),
       Option("endpoint-mode", nil, default: "", usageWithDefault("Endpoint mode (vip or dnsrr)", "\"vip\"")),
-    ] + restartPolicyOptions(usageWithDefault) + updateConfigOptions("update", "update", usageWithDefault) + updateConfigOptions("rollback", "rollback", usageWithDefault) + health
+    ] + restartPolicyOptions(usageWithDefault) + updateConfigOptions("update", "update", usageWithDefault)
+      + updateConfigOptions("rollback", "rollback", usageWithDefault) + health
   }
 
   private static func restartPolicyOptions(_ text: (String, String) -> String) -> [Option] {
@@ -58,7 +59,9 @@ enum ServiceOptions {
     ]
   }
 
-  private static func updateConfigOptions(_ prefix: String, _ word: String, _ text: (String, String) -> String) -> [Option] {
+  private static func updateConfigOptions(_ prefix: String, _ word: String, _ text: (String, String) -> String)
+    -> [Option]
+  {
     let isUpdate = prefix == "update"
     let actions = isUpdate ? "(\"pause\", \"continue\", \"rollback\")" : "(\"pause\", \"continue\")"
     let verb = isUpdate ? "updated" : "rolled back"

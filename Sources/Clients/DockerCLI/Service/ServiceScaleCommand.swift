@@ -10,7 +10,9 @@ enum ServiceScaleCommand {
     arity: .atLeast(1), options: [SharedOptions.detach], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    func isScaleSpecifier(_ text: String) -> Bool { text.splitOnce("=").map { !$0.before.isEmpty && !$0.after.isEmpty } ?? false }
+    func isScaleSpecifier(_ text: String) -> Bool {
+      text.splitOnce("=").map { !$0.before.isEmpty && !$0.after.isEmpty } ?? false
+    }
     for argument in call.arguments where !isScaleSpecifier(argument) {
       throw CLIError(
         "invalid scale specifier '\(argument)'.\nSee '\(call.path) --help'.\n\n"

@@ -52,7 +52,8 @@ struct ServiceSpecBuilder {
     switch word {
     case "global", "global-job":
       try rejectFlagForMode(replicas != nil, "replicas", "replicated or replicated-job")
-      try rejectFlagForMode(flags.uintValue("replicas-max-per-node") > 0, "replicas-max-per-node", "replicated or replicated-job")
+      try rejectFlagForMode(
+        flags.uintValue("replicas-max-per-node") > 0, "replicas-max-per-node", "replicated or replicated-job")
       try rejectFlagForMode(concurrent != nil, "max-concurrent", "replicated-job")
       mode[word == "global" ? "Global" : "GlobalJob"] = .zero(
         word == "global" ? "swarm.GlobalService" : "swarm.GlobalJob")
@@ -92,7 +93,9 @@ struct ServiceSpecBuilder {
     spec["DNSConfig"]["Search"] = .strings(flags.allValues("dns-search"))
     spec["DNSConfig"]["Options"] = .strings(flags.allValues("dns-option"))
     setListField("Hosts", flags.allValues("host").compactMap(parseHostMapping).map { "\($0.address) \($0.name)" })
-    if flags.isSet("stop-grace-period") { spec["StopGracePeriod"] = .duration(flags.durationValue("stop-grace-period")) }
+    if flags.isSet("stop-grace-period") {
+      spec["StopGracePeriod"] = .duration(flags.durationValue("stop-grace-period"))
+    }
     if let health = try ServiceSpecFieldBuilder.makeHealthcheck(flags) { spec["Healthcheck"] = health }
     spec["Isolation"] = .string(flags.stringValue("isolation"))
     spec["Sysctls"] = .strings(flags.keyValueMap("sysctl"))
@@ -105,13 +108,16 @@ struct ServiceSpecBuilder {
       limits.sorted { ($0["Name"].string ?? "") < ($1["Name"].string ?? "") })
     spec["OomScoreAdj"] = .int(flags.intValue("oom-score-adj"))
     spec["Init"] = .bool(flags.isOn("init"))
-    if let credential = ServiceSpecFieldBuilder.parseCredentialSpec(flags) { spec["Privileges"]["CredentialSpec"] = credential }
+    if let credential = ServiceSpecFieldBuilder.parseCredentialSpec(flags) {
+      spec["Privileges"]["CredentialSpec"] = credential
+    }
     return spec
   }
 
   /// Returns the environment variables in order. A later value for a name replaces the earlier one and goes last.
   private func environmentVariables() throws(CLIError) -> [String] {
-    let given = try EnvVariableReader.collectVariables(files: flags.allValues("env-file"), flags: flags.allValues("env"), in: session.host)
+    let given = try EnvVariableReader.collectVariables(
+      files: flags.allValues("env-file"), flags: flags.allValues("env"), in: session.host)
     var result: [String] = []
     for variable in given {
       let name = variable.splitOnce("=")?.before ?? variable
@@ -133,7 +139,8 @@ struct ServiceSpecBuilder {
     var reservations = GoValue.zero("swarm.Resources")
     reservations["NanoCPUs"] = .int((try? parseCPUCount(flags.stringValue("reserve-cpu"))) ?? 0)
     reservations["MemoryBytes"] = .int(flags.byteSizeValue("reserve-memory"))
-    reservations["GenericResources"] = try ServiceSpecFieldBuilder.parseGenericResources(flags.allValues("generic-resource"))
+    reservations["GenericResources"] = try ServiceSpecFieldBuilder.parseGenericResources(
+      flags.allValues("generic-resource"))
     return reservations
   }
 

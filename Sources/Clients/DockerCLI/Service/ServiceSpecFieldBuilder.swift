@@ -179,10 +179,13 @@ enum ServiceSpecFieldBuilder {
   }
 
   /// Parses `--secret` or `--config` values (`kind`) into references, looking up their IDs on the engine.
-  static func parseFileReferences(_ texts: [String], kind: String, in session: CLISession) throws(CLIError) -> [GoValue] {
+  static func parseFileReferences(_ texts: [String], kind: String, in session: CLISession) throws(CLIError) -> [GoValue]
+  {
     var values: [SecretOrConfigFlagValue] = []
     for text in texts {
-      do throws(FlagError) { values.append(try SecretOrConfigFlagValue(text, kind: kind)) } catch { throw error.failure }
+      do throws(FlagError) { values.append(try SecretOrConfigFlagValue(text, kind: kind)) } catch {
+        throw error.failure
+      }
     }
     return try resolveFileReferences(values, kind: kind, in: session)
   }

@@ -57,19 +57,27 @@ struct ServiceSpecUpdater {
     updateMapField("sysctl", &spec["Sysctls"])
     if flags.isAnySet("ulimit-add", "ulimit-rm") { updateUlimits(&spec) }
     if flags.isSet("oom-score-adj") { spec["OomScoreAdj"] = .int(flags.intValue("oom-score-adj")) }
-    if flags.isSet("stop-grace-period") { spec["StopGracePeriod"] = .duration(flags.durationValue("stop-grace-period")) }
+    if flags.isSet("stop-grace-period") {
+      spec["StopGracePeriod"] = .duration(flags.durationValue("stop-grace-period"))
+    }
     updateListField("group", &spec["Groups"])
     for (flag, field) in [("dns", "Nameservers"), ("dns-option", "Options"), ("dns-search", "Search")]
-    where flags.isAnySet(flag + "-add", flag + "-rm") { updateListField(flag, &spec["DNSConfig"][field], eachOnce: true) }
+    where flags.isAnySet(flag + "-add", flag + "-rm") {
+      updateListField(flag, &spec["DNSConfig"][field], eachOnce: true)
+    }
     if flags.isAnySet("host-add", "host-rm") { updateExtraHosts(&spec) }
     if ServiceSpecFieldBuilder.hasHealthFlags(flags) { try updateHealthcheck(&spec) }
     if flags.isAnySet("cap-add", "cap-drop") { updateCapabilities(&spec) }
-    if let credential = ServiceSpecFieldBuilder.parseCredentialSpec(flags) { spec["Privileges"]["CredentialSpec"] = credential }
+    if let credential = ServiceSpecFieldBuilder.parseCredentialSpec(flags) {
+      spec["Privileges"]["CredentialSpec"] = credential
+    }
   }
 
   private func updateTaskSpec(_ task: inout GoValue) throws(CLIError) {
     if flags.isSet("limit-cpu") { task["Resources"]["Limits"]["NanoCPUs"] = parseNanoCPUs("limit-cpu") }
-    if flags.isSet("limit-memory") { task["Resources"]["Limits"]["MemoryBytes"] = .int(flags.byteSizeValue("limit-memory")) }
+    if flags.isSet("limit-memory") {
+      task["Resources"]["Limits"]["MemoryBytes"] = .int(flags.byteSizeValue("limit-memory"))
+    }
     if flags.isSet("limit-pids") { task["Resources"]["Limits"]["Pids"] = .int(flags.intValue("limit-pids")) }
     if flags.isSet("reserve-cpu") { task["Resources"]["Reservations"]["NanoCPUs"] = parseNanoCPUs("reserve-cpu") }
     if flags.isSet("reserve-memory") {
@@ -79,7 +87,9 @@ struct ServiceSpecUpdater {
     if let policy = ServiceSpecFieldBuilder.makeRestartPolicy(flags, over: dereferenced(task["RestartPolicy"])) {
       task["RestartPolicy"] = policy
     }
-    if flags.isAnySet("constraint-add", "constraint-rm") { updateListField("constraint", &task["Placement"]["Constraints"]) }
+    if flags.isAnySet("constraint-add", "constraint-rm") {
+      updateListField("constraint", &task["Placement"]["Constraints"])
+    }
     if flags.isAnySet("placement-pref-add", "placement-pref-rm") { updatePlacementPreferences(&task) }
     if flags.isSet("replicas-max-per-node") {
       task["Placement"]["MaxReplicas"] = .uint(flags.uintValue("replicas-max-per-node"))
@@ -117,7 +127,9 @@ struct ServiceSpecUpdater {
     func variableName(_ variable: String) -> String { variable.splitOnce("=")?.before ?? variable }
     let removed = flags.allValues("env-rm")
     var variables = spec["Env"].texts.filter { !removed.contains(variableName($0)) }
-    for variable in try EnvVariableReader.collectVariables(files: [], flags: flags.allValues("env-add"), in: session.host) {
+    for variable in try EnvVariableReader.collectVariables(
+      files: [], flags: flags.allValues("env-add"), in: session.host)
+    {
       if let place = variables.firstIndex(where: { variableName($0) == variableName(variable) }) {
         variables[place] = variable
       } else {

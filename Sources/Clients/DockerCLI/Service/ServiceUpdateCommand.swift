@@ -47,7 +47,8 @@ enum ServiceUpdateCommand {
   /// Updates a service's spec, passing the version at which the service was read.
   @discardableResult
   static func sendServiceUpdate(
-    _ service: GoValue, to engine: DaemonClient, _ query: URLQueryParameters = URLQueryParameters(), headers: [HTTPHeader] = []
+    _ service: GoValue, to engine: DaemonClient, _ query: URLQueryParameters = URLQueryParameters(),
+    headers: [HTTPHeader] = []
   ) throws(CLIError) -> JSON {
     var query = query
     query["version"] = String(service["Version"]["Index"].integer ?? 0)

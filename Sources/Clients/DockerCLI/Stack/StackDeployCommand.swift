@@ -64,7 +64,9 @@ enum StackDeployCommand {
     try failures.throwIfAny()
   }
 
-  private static func removeUndeclaredServices(_ namespace: StackNamespace, _ file: MergedStackFile, _ session: CLISession) throws(CLIError) {
+  private static func removeUndeclaredServices(
+    _ namespace: StackNamespace, _ file: MergedStackFile, _ session: CLISession
+  ) throws(CLIError) {
     let services = try session.engine().get("/services", namespace.filters.query).array ?? []
     let gone = services.filter { !file.services.contains(namespace.unprefixedName($0["Spec"]["Name"].string ?? "")) }
     _ = StackRemoveCommand.removeServices(gone, session)
@@ -94,7 +96,9 @@ private struct StackDeployer {
   func checkExternalNetworks() throws(CLIError) {
     for name in usedNetworks {
       let full = namespace.fullName(of: file.networks[name], name)
-      guard file.networks[name]?["external"].bool == true, StackServiceConverter.isUserDefined(network: full) else { continue }
+      guard file.networks[name]?["external"].bool == true, StackServiceConverter.isUserDefined(network: full) else {
+        continue
+      }
       let network: JSON
       do throws(CLIError) {
         network = try engine.get("/networks/\(pathEscaped(full))")
@@ -225,7 +229,9 @@ private struct StackDeployer {
         _ = ImageDigestResolver.pinImageDigest(
           &spec["TaskTemplate"], asksRegistry: asksRegistry, authorization: login, engine)
         do throws(CLIError) {
-          ids.append(try engine.post("/services/create", body: spec.json, headers: registryAuthHeaders(login))["ID"].string ?? "")
+          ids.append(
+            try engine.post("/services/create", body: spec.json, headers: registryAuthHeaders(login))["ID"].string ?? ""
+          )
         } catch {
           throw CLIError("failed to create service \(full): \(error.message)")
         }
@@ -234,7 +240,9 @@ private struct StackDeployer {
     return ids
   }
 
-  private func registryAuthHeaders(_ login: String?) -> [HTTPHeader] { login.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? [] }
+  private func registryAuthHeaders(_ login: String?) -> [HTTPHeader] {
+    login.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? []
+  }
 
   private func updateService(_ old: JSON, with spec: GoValue, _ login: String?) throws(CLIError) -> String {
     var service = GoValue(old, as: "swarm.Service")

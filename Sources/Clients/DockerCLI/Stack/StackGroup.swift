@@ -5,10 +5,12 @@ extension DockerCommandTree {
   static let stack = CLICommand(
     use: "stack COMMAND", short: "Manage Swarm stacks",
     options: [
-      Option("orchestrator", nil, hidden: true, "Orchestrator to use (swarm|all)").markingDeprecated("option will be ignored")
+      Option("orchestrator", nil, hidden: true, "Orchestrator to use (swarm|all)").markingDeprecated(
+        "option will be ignored")
     ], need: .manager,
     children: [
-      StackConfigCommand.command, StackDeployCommand.command, StackListCommand.command, StackPsCommand.command, StackRemoveCommand.command,
+      StackConfigCommand.command, StackDeployCommand.command, StackListCommand.command, StackPsCommand.command,
+      StackRemoveCommand.command,
       StackServicesCommand.command,
     ])
 }
@@ -33,7 +35,9 @@ struct StackNamespace {
   func fullName(of declared: JSON?, _ key: String) -> String { declared?["name"].string ?? prefixedName(key) }
 
   /// Returns a full name without the stack's prefix.
-  func unprefixedName(_ full: String) -> String { full.hasPrefix(name + "_") ? String(full.dropFirst(name.count + 1)) : full }
+  func unprefixedName(_ full: String) -> String {
+    full.hasPrefix(name + "_") ? String(full.dropFirst(name.count + 1)) : full
+  }
 
   /// The filters that match the stack's objects.
   var filters: APIListFilters { APIListFilters(("label", "\(Self.label)=\(name)")) }

@@ -37,10 +37,13 @@ extension StackServiceConverter {
     spec["CapabilityAdd"] = stringsOrNil(capabilities.add)
     spec["CapabilityDrop"] = stringsOrNil(capabilities.drop)
     spec["Ulimits"].elements = convertUlimits(service["ulimits"])
-    spec["Secrets"] = makeSortedReferenceSlice(try resolveFileReferences(service["secrets"], kind: "secret", file.secrets), kind: "secret")
+    spec["Secrets"] = makeSortedReferenceSlice(
+      try resolveFileReferences(service["secrets"], kind: "secret", file.secrets), kind: "secret")
     var configs = try resolveFileReferences(service["configs"], kind: "config", file.configs)
     if let key = service["credential_spec"]["config"].string {
-      configs.append(try ServiceSpecFieldBuilder.makeRuntimeConfigReference(try fullObjectName(of: key, kind: "config", file.configs), in: session))
+      configs.append(
+        try ServiceSpecFieldBuilder.makeRuntimeConfigReference(
+          try fullObjectName(of: key, kind: "config", file.configs), in: session))
     }
     spec["Configs"] = makeSortedReferenceSlice(configs, kind: "config")
     return spec
@@ -60,7 +63,8 @@ extension StackServiceConverter {
       throw CLIError("invalid credential spec: cannot specify both \(others) and \(last.goQuoted)")
     }
     if last == "Config" {
-      guard let config = configs.first(where: { [value, namespace.prefixedName(value)].contains($0["ConfigName"].string) })
+      guard
+        let config = configs.first(where: { [value, namespace.prefixedName(value)].contains($0["ConfigName"].string) })
       else {
         throw CLIError("invalid credential spec: spec specifies config \(value), but no such config can be found")
       }
@@ -103,7 +107,8 @@ extension StackServiceConverter {
   }
 
   /// Returns references to a service's secrets or configs, looking up their IDs on the engine.
-  private func resolveFileReferences(_ json: JSON, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError) -> [GoValue]
+  private func resolveFileReferences(_ json: JSON, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError)
+    -> [GoValue]
   {
     var values: [SecretOrConfigFlagValue] = []
     for entry in json.array ?? [] {
@@ -118,7 +123,9 @@ extension StackServiceConverter {
     return try ServiceSpecFieldBuilder.resolveFileReferences(values, kind: kind, in: session)
   }
 
-  private func fullObjectName(of key: String, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError) -> String {
+  private func fullObjectName(of key: String, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError)
+    -> String
+  {
     guard let object = declared[key] else { throw CLIError("undefined \(kind) \(key.goQuoted)") }
     return namespace.fullName(of: object, key)
   }

@@ -30,7 +30,9 @@ struct StackFileDecoder {
     }
   }
 
-  private mutating func expandToLongSyntax(_ value: JSON, _ shape: StackValueType, at place: String) throws(FlagError) -> JSON {
+  private mutating func expandToLongSyntax(_ value: JSON, _ shape: StackValueType, at place: String) throws(FlagError)
+    -> JSON
+  {
     switch shape {
     case .truth, .fraction, .external: return value
     case .text:
@@ -53,10 +55,14 @@ struct StackFileDecoder {
     case .test: return decodeValue(value.array == nil ? ["CMD-SHELL", value] : value, .list(.text), at: place)
     case .textOrTexts: return decodeValue(.array(ComposeValueNormalizer.toList(value)), .list(.text), at: place)
     case .exposed: return .array(value.texts.map(JSON.string))
-    case .labels, .options: return .object(ComposeValueNormalizer.toStringMap(value).map { .init($0.key, .string($0.value)) })
+    case .labels, .options:
+      return .object(ComposeValueNormalizer.toStringMap(value).map { .init($0.key, .string($0.value)) })
     case .variables:
       let variables = SortedMap((ComposeValueNormalizer.toObject(value).fields ?? []).map { ($0.key, $0.value) })
-      return .object(variables.map { .init($0.key, $0.value.isNull ? .null : .string(ComposeValueNormalizer.scalarToString($0.value))) })
+      return .object(
+        variables.map {
+          .init($0.key, $0.value.isNull ? .null : .string(ComposeValueNormalizer.scalarToString($0.value)))
+        })
     case .hosts: return .array(expandExtraHosts(value).map(JSON.string))
     case .ports:
       var all: [JSON] = []
@@ -96,7 +102,9 @@ struct StackFileDecoder {
 
   /// Returns `extra_hosts` as `name:address` strings. List entries split at `=` or `:`; addresses lose their brackets.
   private func expandExtraHosts(_ value: JSON) -> [String] {
-    let mapped = (value.fields ?? []).filter { !$0.value.isNull }.map { "\($0.key):\(ComposeValueNormalizer.scalarToString($0.value))" }
+    let mapped = (value.fields ?? []).filter { !$0.value.isNull }.map {
+      "\($0.key):\(ComposeValueNormalizer.scalarToString($0.value))"
+    }
     let listed = value.texts.compactMap { $0.splitOnce("=") ?? $0.splitOnce(":") }
     return (mapped.sorted().compactMap { $0.splitOnce(":") } + listed).map { name, address in
       let isBracketed = address.count > 2 && address.hasPrefix("[") && address.hasSuffix("]")

@@ -32,7 +32,9 @@ struct StackFileInterpolator {
       return .array(result)
     case .object(let members):
       var result: [JSON.Field] = []
-      for member in members { result.append(.init(member.key, try interpolateValue(member.value, at: path + [member.key]))) }
+      for member in members {
+        result.append(.init(member.key, try interpolateValue(member.value, at: path + [member.key])))
+      }
       return .object(result)
     default: return json
     }
@@ -73,7 +75,9 @@ struct StackFileInterpolator {
     }
     switch entry?.kind {
     case .integer:
-      guard let number = Int64(text) else { throw makeCastError("strconv.Atoi: parsing \(text.goQuoted): invalid syntax") }
+      guard let number = Int64(text) else {
+        throw makeCastError("strconv.Atoi: parsing \(text.goQuoted): invalid syntax")
+      }
       return .int(number)
     case .number:
       guard let number = Double(text) else {

@@ -8,19 +8,23 @@ enum StackFileSchema {
   static let service = StackSchemaRecord(
     extendsSince: 7,
     [
-      Key("build", .build), uniqueStringListField("cap_add"), uniqueStringListField("cap_drop"), Key("cgroupns_mode", since: 9),
+      Key("build", .build), uniqueStringListField("cap_add"), uniqueStringListField("cap_drop"),
+      Key("cgroupns_mode", since: 9),
       Key("cgroup_parent"), Key("command", .command), Key("configs", .references, since: 3), Key("container_name"),
       Key("credential_spec", strictRecord(Key("config", since: 8), Key("file"), Key("registry")), since: 3),
-      uniqueStringListField("depends_on"), Key("deploy", .record(deploy), rule: StackValidationRule(deploy).orNull), uniqueStringListField("devices"),
+      uniqueStringListField("depends_on"), Key("deploy", .record(deploy), rule: StackValidationRule(deploy).orNull),
+      uniqueStringListField("devices"),
       Key("dns", .textOrTexts, title: "DNS"), Key("dns_search", .textOrTexts), Key("domainname", title: "domainname"),
       Key("entrypoint", .command), Key("environment", .variables), Key("env_file", .textOrTexts),
       Key("expose", .exposed), uniqueStringListField("external_links"), Key("extra_hosts", .hosts), Key("hostname"),
       Key("healthcheck", healthcheck, kept: .always, title: "HealthCheck"), Key("image"),
       Key("init", .truth, kept: .always, since: 7), Key("ipc"), Key("isolation", since: 5, title: "isolation"),
-      labels, uniqueStringListField("links"), Key("logging", logging, kept: .always), Key("mac_address"), Key("network_mode"),
+      labels, uniqueStringListField("links"), Key("logging", logging, kept: .always), Key("mac_address"),
+      Key("network_mode"),
       Key("networks", .attachments), Key("pid", rule: StackValidationRule(.string, .null)), Key("ports", .ports),
       Key("privileged", .truth), Key("read_only", .truth), Key("restart"), Key("secrets", .references, since: 1),
-      uniqueStringListField("security_opt"), Key("shm_size", rule: StackValidationRule(.number, .string)), Key("stdin_open", .truth),
+      uniqueStringListField("security_opt"), Key("shm_size", rule: StackValidationRule(.number, .string)),
+      Key("stdin_open", .truth),
       Key("stop_grace_period", .duration, kept: .always), Key("stop_signal"), Key("sysctls", .labels),
       Key("tmpfs", .textOrTexts), Key("tty", .truth), Key("ulimits", .ulimits), Key("user"),
       Key("oom_score_adj", .signed, kept: .never, since: 13), Key("userns_mode"), Key("volumes", .mounts),
@@ -35,16 +39,20 @@ enum StackFileSchema {
       Key("target", since: 4), Key("shm_size", kept: .never, since: 5, rule: StackValidationRule(.integer, .string)),
     ])
 
-  static let port = StackSchemaRecord([Key("mode"), Key("target", .unsigned), Key("published", .unsigned), Key("protocol")])
+  static let port = StackSchemaRecord([
+    Key("mode"), Key("target", .unsigned), Key("published", .unsigned), Key("protocol"),
+  ])
 
   static let mount = StackSchemaRecord(
     required: ["type"],
     [
       Key("type"), Key("source"), Key("target"), Key("read_only", .truth), Key("consistency"),
       Key("bind", permissiveRecord(Key("propagation")), kept: .always),
-      Key("volume", permissiveRecord(Key("nocopy", .truth), Key("subpath", rule: .any, title: "subpath")), kept: .always),
       Key(
-        "tmpfs", permissiveRecord(Key("size", .signed, rule: StackValidationRule(.integer, demand: .notNegative))), kept: .always, since: 6),
+        "volume", permissiveRecord(Key("nocopy", .truth), Key("subpath", rule: .any, title: "subpath")), kept: .always),
+      Key(
+        "tmpfs", permissiveRecord(Key("size", .signed, rule: StackValidationRule(.integer, demand: .notNegative))),
+        kept: .always, since: 6),
     ])
 
   static let reference = StackSchemaRecord(
@@ -69,14 +77,16 @@ enum StackFileSchema {
     Key("retries", .unsigned, kept: .always, rule: StackValidationRule(.number)),
     Key("start_period", .duration, kept: .always, since: 4), Key("start_interval", .duration, kept: .always, since: 12),
     Key("disable", .truth))
-  private static let healthDuration = StackValidationRule(for: .duration).sinceVersion(4, before: StackValidationRule(.string))
+  private static let healthDuration = StackValidationRule(for: .duration).sinceVersion(
+    4, before: StackValidationRule(.string))
 
   // MARK: Deployment
 
   private static let deploy = StackSchemaRecord([
     Key("mode"), Key("replicas", .unsigned, kept: .always), labels, Key("update_config", update, kept: .always),
     Key("rollback_config", update, kept: .always, since: 7),
-    Key("resources", strictRecord(Key("limits", limits, kept: .always), Key("reservations", reservations, kept: .always))),
+    Key(
+      "resources", strictRecord(Key("limits", limits, kept: .always), Key("reservations", reservations, kept: .always))),
     Key("restart_policy", restart, kept: .always), Key("placement", placement), Key("endpoint_mode", since: 2),
   ])
 
@@ -108,7 +118,8 @@ enum StackFileSchema {
     extendsSince: 7,
     [
       Key("name", since: 5), Key("driver"), Key("driver_opts", .options),
-      Key("ipam", strictRecord(Key("driver"), Key("config", .list(strictRecord(Key("subnet")))))), Key("external", .external),
+      Key("ipam", strictRecord(Key("driver"), Key("config", .list(strictRecord(Key("subnet")))))),
+      Key("external", .external),
       Key("internal", .truth), Key("attachable", .truth, since: 2), labels,
     ])
 
@@ -131,7 +142,8 @@ enum StackFileSchema {
 
   private static let cluster = permissiveRecord(
     Key("group"), Key("access_mode", access, kept: .always),
-    Key("accessibility_requirements", permissiveRecord(Key("requisite", places), Key("preferred", places)), kept: .always),
+    Key(
+      "accessibility_requirements", permissiveRecord(Key("requisite", places), Key("preferred", places)), kept: .always),
     Key("capacity_range", permissiveRecord(Key("required_bytes", .size), Key("limit_bytes", .size)), kept: .always),
     Key("secrets", .list(permissiveRecord(Key("key"), Key("secret"))), rule: .any), Key("availability"))
   private static let access = permissiveRecord(
@@ -150,5 +162,7 @@ enum StackFileSchema {
   }
 
   private static func strictRecord(_ fields: Key...) -> StackValueType { .record(StackSchemaRecord(fields)) }
-  private static func permissiveRecord(_ fields: Key...) -> StackValueType { .record(StackSchemaRecord(openSince: 0, fields)) }
+  private static func permissiveRecord(_ fields: Key...) -> StackValueType {
+    .record(StackSchemaRecord(openSince: 0, fields))
+  }
 }

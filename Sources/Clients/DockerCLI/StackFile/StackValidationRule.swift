@@ -66,7 +66,8 @@ struct StackValidationRule: Sendable {
       case .references: .listRule(.oneOf(.text, Self(StackFileSchema.reference)))
       case .attachments:
         .oneOf(
-          .distinctTexts, .mappingRule(.plain, .oneOf(Self(StackFileSchema.attachment), Self(.null)), refusesOthers: true))
+          .distinctTexts,
+          .mappingRule(.plain, .oneOf(Self(StackFileSchema.attachment), Self(.null)), refusesOthers: true))
       case .ulimits: .mappingRule(.smallLetters, .oneOf(Self(.integer), Self(StackFileSchema.ulimit)))
       case .build: .oneOf(.text, Self(StackFileSchema.build))
       case .external: .externalFieldRule(isOpen: false)
@@ -82,7 +83,8 @@ struct StackValidationRule: Sendable {
     }
     let fields = [
       StackSchemaField("version"), makeSectionField("services", Self(StackFileSchema.service)),
-      makeSectionField("networks", Self(StackFileSchema.network).orNull), makeSectionField("volumes", Self(StackFileSchema.volume).orNull),
+      makeSectionField("networks", Self(StackFileSchema.network).orNull),
+      makeSectionField("volumes", Self(StackFileSchema.volume).orNull),
       makeSectionField("secrets", Self(StackFileSchema.secret), since: 1),
       makeSectionField("configs", Self(StackFileSchema.config), since: 3),
     ]
@@ -93,7 +95,8 @@ struct StackValidationRule: Sendable {
   static let distinctTexts = listRule(.text, distinct: true)
   private static let text = StackValidationRule(.string)
   private static let port = oneOf(
-    StackValidationRule(.number, demand: .ports), StackValidationRule(.string, demand: .ports), StackValidationRule(StackFileSchema.port)
+    StackValidationRule(.number, demand: .ports), StackValidationRule(.string, demand: .ports),
+    StackValidationRule(StackFileSchema.port)
   ).sinceVersion(2, before: StackValidationRule(.string, .number, demand: .ports))
 
   /// This rule, extended to also allow `null`.
@@ -103,14 +106,19 @@ struct StackValidationRule: Sendable {
     return rule
   }
 
-  func sinceVersion(_ minor: Int, before: StackValidationRule) -> StackValidationRule { Self(demand: .since(minor, self, before: before)) }
+  func sinceVersion(_ minor: Int, before: StackValidationRule) -> StackValidationRule {
+    Self(demand: .since(minor, self, before: before))
+  }
 
-  static func mappingRule(_ names: KeyPattern, _ entry: StackValidationRule, refusesOthers: Bool = false) -> StackValidationRule {
+  static func mappingRule(_ names: KeyPattern, _ entry: StackValidationRule, refusesOthers: Bool = false)
+    -> StackValidationRule
+  {
     Self(.mapping, demand: .entries(names, entry, refusesOthers: refusesOthers))
   }
 
   static func externalFieldRule(isOpen: Bool) -> StackValidationRule {
-    Self(.boolean, .mapping, demand: .fields(StackSchemaRecord(openSince: isOpen ? 0 : .max, [StackSchemaField("name")])))
+    Self(
+      .boolean, .mapping, demand: .fields(StackSchemaRecord(openSince: isOpen ? 0 : .max, [StackSchemaField("name")])))
   }
 
   private static func listRule(_ element: StackValidationRule, distinct: Bool = false) -> StackValidationRule {

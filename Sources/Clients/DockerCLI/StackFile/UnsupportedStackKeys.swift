@@ -44,7 +44,9 @@ struct UnsupportedStackKeys {
   var warnings: [String] {
     let ignored = keys.intersection(Self.unsupported).sorted().joined(separator: ", ")
     var paragraphs = ignored.isEmpty ? [] : ["Ignoring unsupported options: \(ignored)\n"]
-    if let found = formatKeyReasons(by: Self.deprecated) { paragraphs.append("Ignoring deprecated options:\n\n\(found)") }
+    if let found = formatKeyReasons(by: Self.deprecated) {
+      paragraphs.append("Ignoring deprecated options:\n\n\(found)")
+    }
     return paragraphs
   }
 

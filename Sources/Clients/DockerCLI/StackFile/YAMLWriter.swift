@@ -54,7 +54,9 @@ package enum YAMLWriter {
   }
 
   /// Returns a mapping of the fields, sorted as go-yaml sorts map keys.
-  package static func sortedMapping(_ fields: [JSON.Field]) -> JSON { .object(fields.sorted { keySortsBefore($0.key, $1.key) }) }
+  package static func sortedMapping(_ fields: [JSON.Field]) -> JSON {
+    .object(fields.sorted { keySortsBefore($0.key, $1.key) })
+  }
 
   /// Compares keys: digit runs numerically, and letters last unless they follow a digit.
   ///

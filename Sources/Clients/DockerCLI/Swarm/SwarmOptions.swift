@@ -40,7 +40,9 @@ enum SwarmOptions {
       spec["Dispatcher"]["HeartbeatPeriod"] = .duration(flags.durationValue("dispatcher-heartbeat"))
     }
     applyCAFlags(flags, to: &spec, root: root, in: host)
-    if flags.isSet("snapshot-interval") { spec["Raft"]["SnapshotInterval"] = .uint(flags.uintValue("snapshot-interval")) }
+    if flags.isSet("snapshot-interval") {
+      spec["Raft"]["SnapshotInterval"] = .uint(flags.uintValue("snapshot-interval"))
+    }
     if flags.isSet("max-snapshots") { spec["Raft"]["KeepOldSnapshots"] = .uint(flags.uintValue("max-snapshots")) }
   }
 

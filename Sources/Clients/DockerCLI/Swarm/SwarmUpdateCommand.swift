@@ -30,7 +30,9 @@ enum SwarmUpdateCommand {
   }
 
   /// Updates the cluster's spec, passing the version at which it was read.
-  static func sendSwarmUpdate(_ cluster: GoValue, to engine: DaemonClient, rotatingUnlockKey: Bool = false) throws(CLIError) {
+  static func sendSwarmUpdate(_ cluster: GoValue, to engine: DaemonClient, rotatingUnlockKey: Bool = false)
+    throws(CLIError)
+  {
     try engine.post(
       "/swarm/update",
       [

@@ -6,8 +6,10 @@ extension DockerCommandTree {
   static let context = CLICommand.group(
     "context", "Manage contexts",
     [
-      ContextCommands.create, ContextUpdateAndTransferCommands.export, ContextUpdateAndTransferCommands.import, ContextCommands.inspect,
-      ContextCommands.list, ContextCommands.remove, ContextCommands.show, ContextUpdateAndTransferCommands.update, ContextCommands.use,
+      ContextCommands.create, ContextUpdateAndTransferCommands.export, ContextUpdateAndTransferCommands.import,
+      ContextCommands.inspect,
+      ContextCommands.list, ContextCommands.remove, ContextCommands.show, ContextUpdateAndTransferCommands.update,
+      ContextCommands.use,
     ])
 }
 
@@ -100,7 +102,8 @@ enum ContextCommands {
     }
   }
 
-  private static func makeTableRow(_ name: String, _ description: String, _ host: String, _ isCurrent: Bool) -> TableRow {
+  private static func makeTableRow(_ name: String, _ description: String, _ host: String, _ isCurrent: Bool) -> TableRow
+  {
     TableRow(
       "formatter.clientContextContext",
       [
@@ -155,7 +158,8 @@ enum ContextCommands {
   static func checkName(_ name: String) throws(CLIError) {
     if name == "default" { throw CLIError("\"default\" is a reserved context name") }
     func isAlphanumeric(_ c: Character) -> Bool { c.isASCII && (c.isLetter || c.isNumber) }
-    guard name.count > 1, let first = name.first, isAlphanumeric(first), name.allSatisfy({ isAlphanumeric($0) || "_.+-".contains($0) })
+    guard name.count > 1, let first = name.first, isAlphanumeric(first),
+      name.allSatisfy({ isAlphanumeric($0) || "_.+-".contains($0) })
     else {
       throw CLIError(
         "context name \(name.goQuoted) is invalid, names are validated against regexp"
@@ -174,7 +178,8 @@ enum ContextCommands {
 
   /// Returns the engine address from `--docker`, or the default address.
   static func engineAddress(of call: CommandInvocation) -> String {
-    parseKeyValuePairs(call.flags.stringValue("docker").split(separator: ",").map(String.init))["host"] ?? call.session.defaultAddress
+    parseKeyValuePairs(call.flags.stringValue("docker").split(separator: ",").map(String.init))["host"]
+      ?? call.session.defaultAddress
   }
 
   /// Returns the `meta.json` contents for a new context.
@@ -187,7 +192,9 @@ enum ContextCommands {
 
   /// Writes a context's `meta.json`, replacing its description if one is given. Other fields are preserved, because the
   /// user's real Docker CLI may have written them.
-  static func writeContextMetadata(_ record: JSON, as name: String, description: String = "", in session: CLISession) throws(CLIError) {
+  static func writeContextMetadata(_ record: JSON, as name: String, description: String = "", in session: CLISession)
+    throws(CLIError)
+  {
     var (record, metadata) = (record, JSON.object(record["Metadata"].fields ?? []))
     if !description.isEmpty { metadata[field: "Description"] = .string(description) }
     record[field: "Name"] = .string(name)
@@ -216,7 +223,8 @@ enum ContextCommands {
   private static func runInspect(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let names = call.arguments.isEmpty ? [session.contextName] : call.arguments
-    try InspectOutputPrinter.printObjects(names, format: call.flags.stringValue("format"), in: session) { (name: String) throws(CLIError) in
+    try InspectOutputPrinter.printObjects(names, format: call.flags.stringValue("format"), in: session) {
+      (name: String) throws(CLIError) in
       let isDefault = name == "default"
       let record: JSON =
         isDefault
@@ -232,7 +240,8 @@ enum ContextCommands {
           "TLSPath": .string(isDefault ? folder : "\(folder)/tls/\(id)"),
         ],
       ]
-      return InspectOutputPrinter.InspectedObject(typed: InspectResponseConverter.makeGoValue(document, named: "context.contextWithTLSListing"), raw: nil)
+      return InspectOutputPrinter.InspectedObject(
+        typed: InspectResponseConverter.makeGoValue(document, named: "context.contextWithTLSListing"), raw: nil)
     }
   }
 }

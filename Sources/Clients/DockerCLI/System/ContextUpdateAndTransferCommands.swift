@@ -27,10 +27,12 @@ enum ContextUpdateAndTransferCommands {
     try ContextCommands.checkName(name)
     var record = try ContextCommands.loadExistingContext(name, session)
     if call.flags.isSet("docker") {
-      let endpoints = ContextCommands.makeContextMetadata(of: name, host: ContextCommands.engineAddress(of: call))["Endpoints"]
+      let endpoints = ContextCommands.makeContextMetadata(of: name, host: ContextCommands.engineAddress(of: call))[
+        "Endpoints"]
       record[field: "Endpoints"]?[field: "docker"] = endpoints["docker"]
     }
-    try ContextCommands.writeContextMetadata(record, as: name, description: call.flags.stringValue("description"), in: session)
+    try ContextCommands.writeContextMetadata(
+      record, as: name, description: call.flags.stringValue("description"), in: session)
     session.print(name)
     session.warn("Successfully updated context \(name.goQuoted)")
   }

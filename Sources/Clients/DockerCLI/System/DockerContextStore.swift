@@ -10,13 +10,17 @@ struct DockerContextStore {
 
   /// The current context from `DOCKER_CONTEXT` or `config.json`; nil for the default context.
   var currentContext: String? {
-    if let name = session.host.environmentVariable("DOCKER_CONTEXT"), !name.isEmpty { return name == "default" ? nil : name }
+    if let name = session.host.environmentVariable("DOCKER_CONTEXT"), !name.isEmpty {
+      return name == "default" ? nil : name
+    }
     guard let name = session.settings["currentContext"].string, !name.isEmpty, name != "default" else { return nil }
     return name
   }
 
   /// Returns the path of a context's `meta.json`.
-  func metadataPath(of name: String) -> String { session.configFolder + "/contexts/meta/\(SHA256.hexDigest(name))/meta.json" }
+  func metadataPath(of name: String) -> String {
+    session.configFolder + "/contexts/meta/\(SHA256.hexDigest(name))/meta.json"
+  }
 
   /// Returns a context's metadata, or nil if the context does not exist.
   func loadMetadata(of name: String) -> JSON? {

@@ -13,7 +13,9 @@ package struct LabDockerContexts {
 
   /// Creates a context, or updates the owner's context of that name.
   package func saveContext(_ name: String, host: String, description: String, isCurrent: Bool) throws(CLIError) {
-    if store.loadMetadata(of: name).map(isOwned) != true { try ContextCommands.checkNameIsAvailable(name, store.session) }
+    if store.loadMetadata(of: name).map(isOwned) != true {
+      try ContextCommands.checkNameIsAvailable(name, store.session)
+    }
     var record = ContextCommands.makeContextMetadata(of: name, host: host)
     record[field: "Metadata"] = .object([JSON.Field(Self.ownerField, .string(owner))])
     try ContextCommands.writeContextMetadata(record, as: name, description: description, in: store.session)

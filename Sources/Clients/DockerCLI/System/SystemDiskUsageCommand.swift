@@ -29,7 +29,9 @@ enum SystemDiskUsageCommand {
     call.session.write(try listing.formatRows(rows, format: format, quiet: false))
   }
 
-  private static func makeUsageRow(_ type: String, _ total: Int, _ active: Int, _ size: Int64, _ free: Int64) -> TableRow {
+  private static func makeUsageRow(_ type: String, _ total: Int, _ active: Int, _ size: Int64, _ free: Int64)
+    -> TableRow
+  {
     let share = size > 0 ? " (\(free * 100 / size)%)" : ""
     return TableRow(
       "formatter.diskUsage\(type.split(separator: " ").joined())Context",
@@ -103,7 +105,8 @@ enum SystemDiskUsageCommand {
     }
     let lists = [
       try formatJSONList("Images", images), try formatJSONList("Containers", containers),
-      try formatJSONList("Volumes", (usage["Volumes"].array ?? []).map(VolumeListCommand.makeTableRow)), try formatJSONList("BuildCache", []),
+      try formatJSONList("Volumes", (usage["Volumes"].array ?? []).map(VolumeListCommand.makeTableRow)),
+      try formatJSONList("BuildCache", []),
     ]
     session.print("{\(lists.joined(separator: ","))}")
   }

@@ -1,4 +1,8 @@
 extension DockerCommandTree {
   static let system = CLICommand.group(
-    "system", "Manage Docker", [SystemDiskUsageCommand.command, SystemEventsCommand.command, SystemInfoCommand.command, SystemPruneCommand.command])
+    "system", "Manage Docker",
+    [
+      SystemDiskUsageCommand.command, SystemEventsCommand.command, SystemInfoCommand.command,
+      SystemPruneCommand.command,
+    ])
 }

@@ -21,7 +21,10 @@ enum SystemPruneCommand {
     if takesVolumes, filters.contains("until") {
       throw CLIError("ERROR: The \"until\" filter is not supported with \"--volumes\"")
     }
-    if !call.flags.isOn("force"), !call.session.askForConfirmation(confirmationPrompt(takesAll, takesVolumes, filters)) { return }
+    if !call.flags.isOn("force"), !call.session.askForConfirmation(confirmationPrompt(takesAll, takesVolumes, filters))
+    {
+      return
+    }
     var space: Int64 = 0
     func pruneResources(_ kind: String, _ title: String, _ key: String, _ query: URLQueryParameters) throws(CLIError) {
       let answer = try engine.post("/\(kind)/prune", query)

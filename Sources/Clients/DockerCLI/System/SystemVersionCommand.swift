@@ -6,7 +6,8 @@ import SimBase
 /// Source: docker/cli `cli/command/system/version.go`.
 enum SystemVersionCommand {
   static let command = CLICommand(
-    use: "version [OPTIONS]", short: "Show the Docker version information", options: [InspectOutputPrinter.formatOption], run: run)
+    use: "version [OPTIONS]", short: "Show the Docker version information",
+    options: [InspectOutputPrinter.formatOption], run: run)
 
   private static let goVersion = "go1.24.9"
   private static let commit = "ecc6942"
@@ -26,7 +27,9 @@ enum SystemVersionCommand {
         .init("Client", clientVersionJSON(call.session)), .init("Server", server.map(withReadableDates) ?? .null),
       ])
       do throws(CLIError) {
-        call.session.write(try renderFormat(format, InspectResponseConverter.makeGoValue(document, named: "system.versionInfo"), document))
+        call.session.write(
+          try renderFormat(
+            format, InspectResponseConverter.makeGoValue(document, named: "system.versionInfo"), document))
       } catch {
         call.session.print("")
         throw error

@@ -126,7 +126,9 @@ final class SwarmObjectNameResolver {
     }
   }
 
-  private func resolveCachedName(_ id: String, _ ask: (DaemonClient) throws(CLIError) -> String) throws(CLIError) -> String {
+  private func resolveCachedName(_ id: String, _ ask: (DaemonClient) throws(CLIError) -> String) throws(CLIError)
+    -> String
+  {
     if isOff || id.isEmpty { return id }
     if let known = names[id] { return known }
     var name = id

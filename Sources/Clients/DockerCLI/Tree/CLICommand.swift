@@ -60,7 +60,9 @@ package struct CLICommand: Sendable {
   package var name: String { use.splitOnce(" ")?.before ?? use }
 
   /// Returns the subcommand with this name or alternative name.
-  package func subcommand(_ name: String) -> CLICommand? { children.first { $0.name == name || $0.otherNames.contains(name) } }
+  package func subcommand(_ name: String) -> CLICommand? {
+    children.first { $0.name == name || $0.otherNames.contains(name) }
+  }
 
   /// Returns the subcommand that the arguments select, and the remaining arguments. The subcommand inherits the group's
   /// flags, which, like `--help`, may precede its name.

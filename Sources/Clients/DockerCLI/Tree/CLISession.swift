@@ -73,7 +73,8 @@ package final class CLISession {
   /// Returns the client for the session's engine. The first call pings the engine.
   package func engine() -> DaemonClient {
     if let connected { return connected }
-    let engine = DaemonClient(address: engineAddress, host: host, usesTLS: credentials != nil, client: makeTransportClient)
+    let engine = DaemonClient(
+      address: engineAddress, host: host, usesTLS: credentials != nil, client: makeTransportClient)
     connected = engine
     return engine
   }

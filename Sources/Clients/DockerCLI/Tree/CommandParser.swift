@@ -50,7 +50,8 @@ package struct CommandParser {
   private enum HelpFlagForm { case byName, byShorthand }
 
   /// Parses `--name`, `--name=value` or `--name value`. Returns the value of `--help`, or nil for any other flag.
-  private func parseLongFlag(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout ParsedFlags) throws(FlagError)
+  private func parseLongFlag(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout ParsedFlags)
+    throws(FlagError)
     -> Bool?
   {
     if text.isEmpty || text.hasPrefix("-") || text.hasPrefix("=") { throw FlagError("bad flag syntax: --\(text)") }
@@ -133,7 +134,8 @@ extension CLICommand.Arity {
     case .atLeast(let n): return count >= n ? nil : ("requires at least \(pluralizeArguments(n))", "See")
     case .atMost(let n): return count <= n ? nil : ("requires at most \(pluralizeArguments(n))", "SRun")
     case .between(let low, let high):
-      return (low...high).contains(count) ? nil : ("requires at least \(low) and at most \(pluralizeArguments(high))", "Run")
+      return (low...high).contains(count)
+        ? nil : ("requires at least \(low) and at most \(pluralizeArguments(high))", "Run")
     case .any: return nil
     }
   }

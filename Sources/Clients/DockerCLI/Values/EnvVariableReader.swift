@@ -6,7 +6,9 @@ import SimBase
 /// Source: docker/cli `opts/env.go`, `pkg/kvfile/kvfile.go`, `opts/parse.go`.
 package enum EnvVariableReader {
   /// Returns the variables from the files and then the flags, in order. A name without a value inherits the caller's.
-  package static func collectVariables(files: [String], flags: [String], in host: any CLIHost) throws(CLIError) -> [String] {
+  package static func collectVariables(files: [String], flags: [String], in host: any CLIHost) throws(CLIError)
+    -> [String]
+  {
     var result: [String] = []
     for path in files { result += try readEnvFile(path, in: host) }
     for text in flags {
@@ -20,7 +22,9 @@ package enum EnvVariableReader {
   }
 
   /// Reads a file of `K=V` lines and `#` comments. A bare `K` takes the caller's value if `inherits` (not for labels).
-  package static func readEnvFile(_ path: String, in host: any CLIHost, inherits: Bool = true) throws(CLIError) -> [String] {
+  package static func readEnvFile(_ path: String, in host: any CLIHost, inherits: Bool = true) throws(CLIError)
+    -> [String]
+  {
     func invalidFileError(_ reason: String) -> CLIError { CLIError("invalid env file (\(path)): \(reason)") }
     if host.isFolder(host.absolute(path)) { throw invalidFileError("read \(path): is a directory") }
     let bytes = try host.contents(of: path)
@@ -28,7 +32,8 @@ package enum EnvVariableReader {
     if let number = saved.encoding.isUTF16 ? 1 : saved.firstGuessedLine {
       let line =
         saved.encoding.isUTF16 ? Array(bytes.prefix { $0 != UInt8(ascii: "\n") }) : saved.lines[number - 1].bytes
-      throw invalidFileError("invalid utf8 bytes at line \(number): [\(line.map { String($0) }.joined(separator: " "))]")
+      throw invalidFileError(
+        "invalid utf8 bytes at line \(number): [\(line.map { String($0) }.joined(separator: " "))]")
     }
     var result: [String] = []
     for line in saved.lines {

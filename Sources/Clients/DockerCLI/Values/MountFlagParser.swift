@@ -5,7 +5,9 @@ import SimBase
 ///
 /// Source: docker/cli `opts/mount.go`.
 enum MountFlagParser {
-  static let kind = Option.ValueKind.custom("mount", .many) { (text, host) throws(FlagError) in _ = try parse(text, host) }
+  static let kind = Option.ValueKind.custom("mount", .many) { (text, host) throws(FlagError) in
+    _ = try parse(text, host)
+  }
 
   /// Parses a value into a `mount.Mount`. A source that begins with `.` is made absolute.
   static func parse(_ text: String, _ host: any CLIHost) throws(FlagError) -> GoValue {

@@ -72,7 +72,8 @@ enum PublishFlagParser {
     let mapping = try PortMapping(text)
     if !mapping.address.isEmpty { throw FlagError("hostip is not supported") }
     return mapping.pairs.map { target, published in
-      makePortConfig(target: UInt64(target), published: UInt64(published), transport: mapping.transport, mode: "ingress")
+      makePortConfig(
+        target: UInt64(target), published: UInt64(published), transport: mapping.transport, mode: "ingress")
     }
   }
 }

@@ -11,7 +11,9 @@ struct NetworkFlagValue {
   var aliases: [String] = []
   var driverOptions = SortedMap<String, String>()
 
-  static let kind = Option.ValueKind.custom("network", .many) { (text, _) throws(FlagError) in _ = try NetworkFlagValue(text) }
+  static let kind = Option.ValueKind.custom("network", .many) { (text, _) throws(FlagError) in
+    _ = try NetworkFlagValue(text)
+  }
 
   init(_ text: String) throws(FlagError) {
     name = text
@@ -21,7 +23,8 @@ struct NetworkFlagValue {
     guard isLong == true else { return }
     name = ""
     for field in try parseCSVFields(text) {
-      guard let (key, value) = field.lowercased().splitOnce("=").map({ ($0.before.trimmed(), $0.after.trimmed()) }) else {
+      guard let (key, value) = field.lowercased().splitOnce("=").map({ ($0.before.trimmed(), $0.after.trimmed()) })
+      else {
         throw FlagError("invalid field \(field)")
       }
       switch key {
@@ -103,10 +106,13 @@ extension Option.ValueKind {
   }
 
   /// A number of CPUs, such as `0.5` or `1/2`.
-  static let cpus = Option.ValueKind.custom("decimal", .once) { (text, _) throws(FlagError) in _ = try parseCPUCount(text) }
+  static let cpus = Option.ValueKind.custom("decimal", .once) { (text, _) throws(FlagError) in
+    _ = try parseCPUCount(text)
+  }
 
   /// A ulimit as `name=soft:hard`.
-  static let ulimit = Option.ValueKind.custom("ulimit", .many) { (text, _) throws(FlagError) in _ = try parseUlimit(text)
+  static let ulimit = Option.ValueKind.custom("ulimit", .many) { (text, _) throws(FlagError) in
+    _ = try parseUlimit(text)
   }
 
   /// A command line in a single string.

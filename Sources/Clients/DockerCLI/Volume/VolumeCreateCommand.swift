@@ -46,7 +46,9 @@ enum VolumeCreateCommand {
     if !name.isEmpty { request.append(.init("Name", .string(name))) }
     // `--secret` and the topology flags alone do not make it a cluster volume.
     let clusterFlags = ["group", "scope", "sharing", "availability", "type", "limit-bytes", "required-bytes"]
-    if clusterFlags.contains(where: flags.isSet) { request.append(.init("ClusterVolumeSpec", makeClusterVolumeSpec(flags))) }
+    if clusterFlags.contains(where: flags.isSet) {
+      request.append(.init("ClusterVolumeSpec", makeClusterVolumeSpec(flags)))
+    }
     let answer = try call.session.engine().post("/volumes/create", body: .object(request))
     call.session.print(answer["Name"].string ?? "")
   }

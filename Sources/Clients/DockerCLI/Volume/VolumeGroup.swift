@@ -2,7 +2,8 @@ extension DockerCommandTree {
   static let volume = CLICommand.group(
     "volume", "Manage volumes",
     [
-      VolumeCreateCommand.command, VolumeInspectCommand.command, VolumeListCommand.command, VolumePruneCommand.command, VolumeRemoveCommand.command,
+      VolumeCreateCommand.command, VolumeInspectCommand.command, VolumeListCommand.command, VolumePruneCommand.command,
+      VolumeRemoveCommand.command,
       VolumeUpdateCommand.command,
     ])
 }

@@ -53,7 +53,8 @@ package enum VolumeListCommand {
         ("Links", usage["RefCount"].int.map { .string(String($0)) } ?? unknown),
         ("Size", usage["Size"].int.map { .string(formatDecimalSize(Double($0))) } ?? unknown),
         ("Availability", clusterFieldValue(cluster["Spec"]["Availability"].string ?? "")),
-        ("Group", clusterFieldValue(cluster["Spec"]["Group"].string ?? "")), ("Status", clusterFieldValue(formatClusterStatus(cluster))),
+        ("Group", clusterFieldValue(cluster["Spec"]["Group"].string ?? "")),
+        ("Status", clusterFieldValue(formatClusterStatus(cluster))),
       ], labels: labels)
   }
 

@@ -35,7 +35,8 @@ struct MachineContainerCreator {
 
   private func createContainer(at address: IPv4Address) throws(CLIError) -> String {
     func sendCreateRequest() throws(CLIError) -> String {
-      try inventory.engine.post("/containers/create", ["name": name], body: makeCreateBody(at: address))["Id"].string ?? ""
+      try inventory.engine.post("/containers/create", ["name": name], body: makeCreateBody(at: address))["Id"].string
+        ?? ""
     }
     do throws(CLIError) {
       return try sendCreateRequest()
@@ -51,7 +52,8 @@ struct MachineContainerCreator {
     let kept = flags.given.filter { MachineDriver.isSafeToStore($0.key) }
     let given = JSON.object(kept.map { JSON.Field($0.key, jsonArray($0.value)) })
     return [
-      "Image": .string("\(Self.image.name):\(Self.image.tag)"), "Hostname": .string(name), "Cmd": jsonArray(engineFlags),
+      "Image": .string("\(Self.image.name):\(Self.image.tag)"), "Hostname": .string(name),
+      "Cmd": jsonArray(engineFlags),
       "Env": jsonArray(flags.allValues("engine-env")),
       "Labels": .object([
         .init(Machine.Label.driver, .string(driver.name)), .init(Machine.Label.flags, .string(given.text)),

@@ -92,7 +92,9 @@ enum MachineCreateCommand {
     return Machine(name: name, driver: "none", state: .running, address: place, url: url, flags: flags)
   }
 
-  private static func createAndProvision(_ name: String, _ driver: MachineDriver, _ call: MachineInvocation) throws(CLIError) {
+  private static func createAndProvision(_ name: String, _ driver: MachineDriver, _ call: MachineInvocation)
+    throws(CLIError)
+  {
     let session = call.session
     let inventory = call.inventory
     func formatDriverMessages(_ texts: [String]) -> [String] {

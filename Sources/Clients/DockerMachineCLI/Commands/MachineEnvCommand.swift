@@ -109,7 +109,9 @@ enum MachineEnvCommand {
   private static func detectShellSyntax(of call: MachineInvocation) throws(CLIError) -> ShellSyntax {
     let wanted = call.flags.stringValue("shell")
     if !wanted.isEmpty { return ShellSyntax(wanted) }
-    if let own = call.session.host.environmentVariable("SHELL")?.split(separator: "/").last { return ShellSyntax(String(own)) }
+    if let own = call.session.host.environmentVariable("SHELL")?.split(separator: "/").last {
+      return ShellSyntax(String(own))
+    }
     call.session.write(
       "The default lines below are for a sh/bash shell, you can specify the shell you're using, with the --shell flag."
         + "\n\n")

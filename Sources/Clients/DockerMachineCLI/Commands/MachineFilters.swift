@@ -47,7 +47,8 @@ struct MachineFilters {
     case "swarm":
       let discovery = machine.flags.stringValue("swarm-discovery")
       return all.contains {
-        $0.flags.isOn("swarm-master") && $0.flags.stringValue("swarm-discovery") == discovery && matchesIgnoringCase($0.name)
+        $0.flags.isOn("swarm-master") && $0.flags.stringValue("swarm-discovery") == discovery
+          && matchesIgnoringCase($0.name)
       }
     default:
       guard let pattern = try? Regex(value) else { throw CLIError("error parsing regexp: \(value.goQuoted)") }

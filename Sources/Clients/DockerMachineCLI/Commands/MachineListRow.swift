@@ -16,7 +16,9 @@ struct MachineListRow {
     var version = "Unknown"
     var failure = ""
     if machine.isRunning {
-      do throws(CLIError) { version = "v" + (try inventory.engineVersion(of: machine)) } catch { failure = error.message }
+      do throws(CLIError) { version = "v" + (try inventory.engineVersion(of: machine)) } catch {
+        failure = error.message
+      }
     }
     let document = MachineConfigBuilder(machine: machine, store: inventory.store).json["HostOptions"]
     let isActive = machine.isActive(at: host)
@@ -27,7 +29,8 @@ struct MachineListRow {
       ("State", .named("state.State", .string(machine.state.rawValue))), ("URL", .string(machine.url)),
       ("SwarmOptions", MachineListRow.makeGoStruct(document["SwarmOptions"], "swarm.Options")),
       ("Swarm", .string(MachineListRow.swarmMasterName(of: machine, among: all))),
-      ("EngineOptions", MachineListRow.makeGoStruct(document["EngineOptions"], "engine.Options")), ("Error", .string(failure)),
+      ("EngineOptions", MachineListRow.makeGoStruct(document["EngineOptions"], "engine.Options")),
+      ("Error", .string(failure)),
       ("DockerVersion", .string(version)), ("ResponseTime", .duration(.milliseconds(milliseconds))),
     ])
   }

@@ -8,7 +8,9 @@ enum MachinePowerCommands {
   static let start = MachineCommand(
     name: "start", usage: "Start a machine", description: MachineCommand.someNames
   ) { (call) throws(CLIError) in
-    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in try startMachine(machine, in: call) }
+    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
+      try startMachine(machine, in: call)
+    }
     call.session.log("Started \(mayHaveMoved)")
   }
 
@@ -68,7 +70,8 @@ enum MachinePowerCommands {
   /// Prints the driver's messages for starting a machine.
   static func printStartMessages(_ machine: Machine, in call: MachineInvocation) {
     let driver = MachineDriver.forMachine(machine)
-    let lines = driver.fillPlaceholders(driver.startMessages, about: machine.name, flags: machine.flags, store: call.session.store)
+    let lines = driver.fillPlaceholders(
+      driver.startMessages, about: machine.name, flags: machine.flags, store: call.session.store)
     call.session.log(lines, of: machine.name)
   }
 

@@ -9,7 +9,9 @@ import SimBase
 enum ProvisionCommands {
   static let provision = MachineCommand(name: "provision", usage: "Re-provision existing machines") {
     (call) throws(CLIError) in
-    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in try provisionMachine(machine, in: call) }
+    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
+      try provisionMachine(machine, in: call)
+    }
   }
 
   static let regenerate = MachineCommand(
@@ -29,7 +31,8 @@ enum ProvisionCommands {
     try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
       if call.flags.isOn("client-certs") {
         session.log("Regenerating local certificates")
-        try session.store.save(try call.inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
+        try session.store.save(
+          try call.inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
       }
       try provisionMachine(machine, in: call)
     }
@@ -38,7 +41,9 @@ enum ProvisionCommands {
   static let upgrade = MachineCommand(
     name: "upgrade", usage: "Upgrade a machine to the latest version of Docker", description: MachineCommand.someNames
   ) { (call) throws(CLIError) in
-    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in try upgradeMachine(machine, in: call) }
+    try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
+      try upgradeMachine(machine, in: call)
+    }
   }
 
   /// Waits for a machine's engine and saves its certificates. `driver` is given only for a newly created machine.
@@ -79,7 +84,8 @@ enum ProvisionCommands {
       try call.inventory.stop(machine)
       session.log("Upgrading machine \(machine.name.goQuoted)...")
       let store = session.store
-      session.log("Copying \(store.root)/cache/boot2docker.iso to \(store.machineFolder(of: machine.name))/boot2docker.iso...")
+      session.log(
+        "Copying \(store.root)/cache/boot2docker.iso to \(store.machineFolder(of: machine.name))/boot2docker.iso...")
       session.log("Starting machine back up...")
       try call.inventory.start(machine)
       MachinePowerCommands.printStartMessages(machine, in: call)

@@ -75,7 +75,8 @@ enum SCPLocation {
     case .there(let home, let path):
       do throws(CLIError) {
         try home.inventory.engine.put(
-          "\(try home.inventory.containerAPIPath(of: home.machine))/archive", ["path": folder, "noOverwriteDirNonDir": "true"],
+          "\(try home.inventory.containerAPIPath(of: home.machine))/archive",
+          ["path": folder, "noOverwriteDirNonDir": "true"],
           bytes: archive.bytes)
       } catch {
         if error.isNotFound { throw CLIError("\(path): No such file or directory") }

@@ -49,7 +49,8 @@ struct MachineDriver: Sendable {
   /// Returns the driver of an existing machine.
   static func forMachine(_ machine: Machine) -> MachineDriver { named(machine.driver) ?? lab }
 
-  private static func makeDriver(_ name: String, _ flags: String, _ change: (inout MachineDriver) -> Void = { _ in }) -> MachineDriver
+  private static func makeDriver(_ name: String, _ flags: String, _ change: (inout MachineDriver) -> Void = { _ in })
+    -> MachineDriver
   {
     var driver = MachineDriver(name, flags)
     change(&driver)

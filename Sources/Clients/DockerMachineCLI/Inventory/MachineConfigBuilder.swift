@@ -26,7 +26,8 @@ struct MachineConfigBuilder {
     return [
       "ConfigVersion": 3, "Driver": .object(driverFields(flags)), "DriverName": .string(machine.driver),
       "HostOptions": [
-        "Driver": "", "Memory": 0, "Disk": 0, "EngineOptions": engineOptionsJSON(flags), "SwarmOptions": swarmOptionsJSON(flags),
+        "Driver": "", "Memory": 0, "Disk": 0, "EngineOptions": engineOptionsJSON(flags),
+        "SwarmOptions": swarmOptionsJSON(flags),
         "AuthOptions": authOptionsJSON(flags),
       ],
       "Name": .string(machine.name),
@@ -52,27 +53,34 @@ struct MachineConfigBuilder {
       return base + [
         .init("VBoxManager", .object([])), .init("HostInterfaces", .object([])),
         .init("CPU", intFlagJSON("virtualbox-cpu-count")), .init("Memory", intFlagJSON("virtualbox-memory")),
-        .init("DiskSize", intFlagJSON("virtualbox-disk-size")), .init("NatNicType", stringFlagJSON("virtualbox-nat-nictype")),
+        .init("DiskSize", intFlagJSON("virtualbox-disk-size")),
+        .init("NatNicType", stringFlagJSON("virtualbox-nat-nictype")),
         .init("Boot2DockerURL", stringFlagJSON("virtualbox-boot2docker-url")),
         .init("Boot2DockerImportVM", stringFlagJSON("virtualbox-import-boot2docker-vm")),
         .init("HostDNSResolver", boolFlagJSON("virtualbox-host-dns-resolver")),
         .init("HostOnlyCIDR", stringFlagJSON("virtualbox-hostonly-cidr")),
         .init("HostOnlyNicType", stringFlagJSON("virtualbox-hostonly-nictype")),
         .init("HostOnlyPromiscMode", stringFlagJSON("virtualbox-hostonly-nicpromisc")),
-        .init("UIType", stringFlagJSON("virtualbox-ui-type")), .init("HostOnlyNoDHCP", boolFlagJSON("virtualbox-hostonly-no-dhcp")),
-        .init("NoShare", boolFlagJSON("virtualbox-no-share")), .init("DNSProxy", .bool(!flags.isOn("virtualbox-no-dns-proxy"))),
-        .init("NoVTXCheck", boolFlagJSON("virtualbox-no-vtx-check")), .init("ShareFolder", stringFlagJSON("virtualbox-share-folder")),
+        .init("UIType", stringFlagJSON("virtualbox-ui-type")),
+        .init("HostOnlyNoDHCP", boolFlagJSON("virtualbox-hostonly-no-dhcp")),
+        .init("NoShare", boolFlagJSON("virtualbox-no-share")),
+        .init("DNSProxy", .bool(!flags.isOn("virtualbox-no-dns-proxy"))),
+        .init("NoVTXCheck", boolFlagJSON("virtualbox-no-vtx-check")),
+        .init("ShareFolder", stringFlagJSON("virtualbox-share-folder")),
       ]
     case "hyperv":
       return base + [
-        .init("Boot2DockerURL", stringFlagJSON("hyperv-boot2docker-url")), .init("VSwitch", stringFlagJSON("hyperv-virtual-switch")),
+        .init("Boot2DockerURL", stringFlagJSON("hyperv-boot2docker-url")),
+        .init("VSwitch", stringFlagJSON("hyperv-virtual-switch")),
         .init("DiskSize", intFlagJSON("hyperv-disk-size")), .init("MemSize", intFlagJSON("hyperv-memory")),
         .init("CPU", intFlagJSON("hyperv-cpu-count")), .init("MacAddr", stringFlagJSON("hyperv-static-macaddress")),
         .init("VLanID", intFlagJSON("hyperv-vlan-id")),
         .init("DisableDynamicMemory", boolFlagJSON("hyperv-disable-dynamic-memory")),
       ]
     case "generic":
-      return base + [.init("EnginePort", intFlagJSON("generic-engine-port")), .init("SSHKey", stringFlagJSON("generic-ssh-key"))]
+      return base + [
+        .init("EnginePort", intFlagJSON("generic-engine-port")), .init("SSHKey", stringFlagJSON("generic-ssh-key")),
+      ]
     case "none": return base + [.init("URL", .string(machine.url))]
     default: return base
     }
@@ -80,11 +88,13 @@ struct MachineConfigBuilder {
 
   private func engineOptionsJSON(_ flags: MachineFlags) -> JSON {
     [
-      "ArbitraryFlags": listFlagJSON(flags, "engine-opt"), "Dns": .null, "GraphDir": "", "Env": listFlagJSON(flags, "engine-env"),
+      "ArbitraryFlags": listFlagJSON(flags, "engine-opt"), "Dns": .null, "GraphDir": "",
+      "Env": listFlagJSON(flags, "engine-env"),
       "Ipv6": false, "InsecureRegistry": listFlagJSON(flags, "engine-insecure-registry"),
       "Labels": listFlagJSON(flags, "engine-label"), "LogLevel": "",
       "StorageDriver": .string(flags.stringValue("engine-storage-driver")), "SelinuxEnabled": false, "TlsVerify": true,
-      "RegistryMirror": listFlagJSON(flags, "engine-registry-mirror"), "InstallURL": .string(flags.stringValue("engine-install-url")),
+      "RegistryMirror": listFlagJSON(flags, "engine-registry-mirror"),
+      "InstallURL": .string(flags.stringValue("engine-install-url")),
     ]
   }
 
@@ -92,9 +102,12 @@ struct MachineConfigBuilder {
     func swarmFlagJSON(_ name: String) -> JSON { .string(flags.stringValue("swarm-" + name)) }
     let isMaster = flags.isOn("swarm-master")
     return [
-      "IsSwarm": .bool(flags.isOn("swarm") || isMaster), "Address": swarmFlagJSON("addr"), "Discovery": swarmFlagJSON("discovery"),
-      "Agent": .bool(flags.isOn("swarm")), "Master": .bool(isMaster), "Host": swarmFlagJSON("host"), "Image": swarmFlagJSON("image"),
-      "Strategy": swarmFlagJSON("strategy"), "Heartbeat": 0, "Overcommit": 0, "ArbitraryFlags": listFlagJSON(flags, "swarm-opt"),
+      "IsSwarm": .bool(flags.isOn("swarm") || isMaster), "Address": swarmFlagJSON("addr"),
+      "Discovery": swarmFlagJSON("discovery"),
+      "Agent": .bool(flags.isOn("swarm")), "Master": .bool(isMaster), "Host": swarmFlagJSON("host"),
+      "Image": swarmFlagJSON("image"),
+      "Strategy": swarmFlagJSON("strategy"), "Heartbeat": 0, "Overcommit": 0,
+      "ArbitraryFlags": listFlagJSON(flags, "swarm-opt"),
       "ArbitraryJoinFlags": listFlagJSON(flags, "swarm-join-opt"), "Env": .null,
       "IsExperimental": .bool(flags.isOn("swarm-experimental")),
     ]
@@ -113,5 +126,7 @@ struct MachineConfigBuilder {
     ]
   }
 
-  private func listFlagJSON(_ flags: MachineFlags, _ name: String) -> JSON { .array(flags.allValues(name).map { .string($0) }) }
+  private func listFlagJSON(_ flags: MachineFlags, _ name: String) -> JSON {
+    .array(flags.allValues(name).map { .string($0) })
+  }
 }

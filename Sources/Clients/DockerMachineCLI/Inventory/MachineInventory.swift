@@ -102,7 +102,8 @@ struct MachineInventory {
   /// Returns the last log line of a machine's container, to explain why it stopped.
   private func lastLogLine(of machine: Machine) throws(CLIError) -> String {
     let stream = ContainerOutputReader(
-      stream: try engine.open("\(try containerAPIPath(of: machine))/logs", ["stderr": "1", "stdout": "1", "tail": "1"]),
+      stream: try engine.open(
+        "\(try containerAPIPath(of: machine))/logs", ["stderr": "1", "stdout": "1", "tail": "1"]),
       isFramed: true)
     var bytes: [UInt8] = []
     try stream.forEach { piece, _ in

@@ -57,7 +57,8 @@ struct MachineStore {
 
   /// Returns the named external machine, or nil if there is none.
   func externalMachine(_ name: String) -> Machine? {
-    guard let bytes = try? host.readFile(machineFolder(of: name) + "/config.json"), let document = try? JSON.parse(bytes),
+    guard let bytes = try? host.readFile(machineFolder(of: name) + "/config.json"),
+      let document = try? JSON.parse(bytes),
       document["DriverName"] == "none"
     else { return nil }
     let driver = document["Driver"]

@@ -14,10 +14,12 @@ struct MachineCommand: Sendable {
 
   /// All commands, in the order that the help lists them.
   static let all: [MachineCommand] = [
-    MachineQueryCommands.active, MachineEnvCommand.config, MachineCreateCommand.command, MachineEnvCommand.command, MachineInspectCommand.command,
+    MachineQueryCommands.active, MachineEnvCommand.config, MachineCreateCommand.command, MachineEnvCommand.command,
+    MachineInspectCommand.command,
     MachineQueryCommands.address, MachinePowerCommands.kill, MachineListCommand.command, ProvisionCommands.provision,
     ProvisionCommands.regenerate, MachinePowerCommands.restart, MachineRemoveCommand.command, MachineSSHCommand.command,
-    MachineSCPCommand.command, MachineMountCommand.command, MachinePowerCommands.start, MachineQueryCommands.status, MachinePowerCommands.stop,
+    MachineSCPCommand.command, MachineMountCommand.command, MachinePowerCommands.start, MachineQueryCommands.status,
+    MachinePowerCommands.stop,
     ProvisionCommands.upgrade, MachineQueryCommands.url, MachineQueryCommands.version,
   ]
 

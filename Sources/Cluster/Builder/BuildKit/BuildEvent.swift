@@ -53,7 +53,8 @@ public enum BuildEvent: Hashable, Sendable {
     switch json[0].string {
     case "step": self = .step(text)
     case "output": self = .output(text)
-    case "progress": self = .progress(text, current: intValue(json[2]), total: intValue(json[3]), isDone: json[4] == true)
+    case "progress":
+      self = .progress(text, current: intValue(json[2]), total: intValue(json[3]), isDone: json[4] == true)
     case "done": self = .done(isCached: json[1] == true)
     case "built": self = .built(text)
     case "failed": self = .failed(BuildKitError(text, lines: (json[2].array ?? []).map(intValue)))

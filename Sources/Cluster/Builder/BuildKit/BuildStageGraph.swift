@@ -117,7 +117,9 @@ public struct BuildStageGraph: Sendable {
       if image.isEmpty { throw BuildKitError("base name (\(written)) should not be blank") }
       let platform = try scope.expandForBuildKit(of: platform ?? "", step.instruction)
       stages.append(
-        Stage(name: name ?? "stage-\(stages.count)", base: try resolveSourceName(image), platform: platform, lines: step.lines))
+        Stage(
+          name: name ?? "stage-\(stages.count)", base: try resolveSourceName(image), platform: platform,
+          lines: step.lines))
     case .arg(let pairs) where stages.isEmpty:
       for pair in pairs {
         // An `ARG` without a value keeps the value of a predefined platform argument.
@@ -137,7 +139,8 @@ public struct BuildStageGraph: Sendable {
   /// Returns the sources that an instruction copies from or mounts.
   public func resolveSources(of instruction: DockerfileInstruction, in stage: Int) throws(BuildKitError) -> [Source] {
     var sources: [Source] = []
-    for name in instruction.flagValues(of: "from") + instruction.flagValues(of: "mount").compactMap({ try? RunMount($0).from })
+    for name in instruction.flagValues(of: "from")
+      + instruction.flagValues(of: "mount").compactMap({ try? RunMount($0).from })
     {
       sources.append(try resolveSource(from: name, in: stage))
     }
@@ -196,7 +199,9 @@ public struct BuildStageGraph: Sendable {
       let mount = try RunMount(text)
       showsNames = true
       if mount.kind == .secret, !secrets.contains(mount.id) { secrets.append(mount.id) }
-      if mount.kind == .bind { addDependency(try resolveSource(from: mount.from, in: stage), [mount.source], step.lines) }
+      if mount.kind == .bind {
+        addDependency(try resolveSource(from: mount.from, in: stage), [mount.source], step.lines)
+      }
     }
   }
 

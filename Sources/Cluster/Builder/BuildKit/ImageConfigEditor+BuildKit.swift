@@ -16,7 +16,8 @@ extension ImageConfigEditor {
   public func expandedContent(of document: HereDocument) throws(BuildKitError) -> String {
     if document.isLiteral { return document.content }
     do throws(DockerfileWordExpander.ExpansionError) {
-      return try DockerfileWordExpander.expandToString(document.content, variables, escape: "\\", behavior: .init(ignoresQuotes: true))
+      return try DockerfileWordExpander.expandToString(
+        document.content, variables, escape: "\\", behavior: .init(ignoresQuotes: true))
     } catch {
       throw BuildKitError(error.message)
     }
@@ -30,7 +31,9 @@ extension ImageConfigEditor {
     if let lines = instruction.script?.content.trimmed().split(separator: "\n") {
       text += " (\(lines.first ?? "")\(lines.count > 1 ? "..." : ""))"
     }
-    text = (try? DockerfileWordExpander.expandToString(text, variables, escape: instruction.escape, behavior: behavior)) ?? text
+    text =
+      (try? DockerfileWordExpander.expandToString(text, variables, escape: instruction.escape, behavior: behavior))
+      ?? text
     let name = text.prefix { !$0.isDockerfileBlank }
     return name.uppercased() + text.dropFirst(name.count)
   }

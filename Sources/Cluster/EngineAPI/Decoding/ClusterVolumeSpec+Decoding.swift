@@ -51,7 +51,9 @@ extension ClusterVolumeSpec.AccessMode {
 }
 
 extension ClusterVolumeSpec.TopologySegments {
-  fileprivate static func decodeTopologies(_ fields: JSONObjectDecoder, _ key: String) throws(JSONDecodingError) -> [Self] {
+  fileprivate static func decodeTopologies(_ fields: JSONObjectDecoder, _ key: String) throws(JSONDecodingError)
+    -> [Self]
+  {
     var places: [Self] = []
     for fields in try fields.nestedObjects(key, "Topology") {
       var place = Self()

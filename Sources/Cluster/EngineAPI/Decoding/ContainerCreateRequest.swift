@@ -106,7 +106,9 @@ extension ContainerConfig {
     stdinOnce = try fields.decodeBool("StdinOnce")
     env = try fields.decodeStrings("Env")
     command = try fields.decodeCommandLine("Cmd")
-    healthCheck = try fields.nestedObject("Healthcheck").map { fields throws(JSONDecodingError) in try HealthCheck(fields) }
+    healthCheck = try fields.nestedObject("Healthcheck").map { fields throws(JSONDecodingError) in
+      try HealthCheck(fields)
+    }
     image = try fields.decodeString("Image")
     volumes = fields.sortedEntries("Volumes").map(\.key)
     workingDirectory = try fields.decodeString("WorkingDir")
@@ -124,7 +126,8 @@ extension HealthCheck {
     self.init(
       test: try fields.decodeStrings("Test"), interval: try fields.decodeDuration("Interval"),
       timeout: try fields.decodeDuration("Timeout"), startPeriod: try fields.decodeDuration("StartPeriod"),
-      startInterval: try fields.decodeDuration("StartInterval"), retries: Int(try fields.decodeInt("Retries", as: "int")))
+      startInterval: try fields.decodeDuration("StartInterval"),
+      retries: Int(try fields.decodeInt("Retries", as: "int")))
   }
 }
 
@@ -194,7 +197,9 @@ extension JSONObjectDecoder {
   }
 
   /// Decodes an array of strings; nil if absent.
-  func decodeOptionalStrings(_ key: String) throws(JSONDecodingError) -> [String]? { hasValue(key) ? try decodeStrings(key) : nil }
+  func decodeOptionalStrings(_ key: String) throws(JSONDecodingError) -> [String]? {
+    hasValue(key) ? try decodeStrings(key) : nil
+  }
 
   /// Decodes an array of objects with `read`; nil if absent or null.
   func decodeOptionalList<T>(

@@ -39,7 +39,9 @@ public struct ContainerListOptions: Sendable, Equatable {
     }
   }
 
-  private static func invalidFilterValueError(_ word: String, _ key: String, _ noun: String, _ words: [String]) -> APIError {
+  private static func invalidFilterValueError(_ word: String, _ key: String, _ noun: String, _ words: [String])
+    -> APIError
+  {
     APIError(
       .invalidParameter,
       "invalid filter '\(key)=\(word)': invalid value for \(noun) (\(word)): must be one of "

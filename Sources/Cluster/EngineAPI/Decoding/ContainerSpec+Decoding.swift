@@ -24,11 +24,15 @@ extension ContainerSpec {
     readOnly = try fields.decodeBool("ReadOnly")
     stopGracePeriod = try fields.decodeOptionalDuration("StopGracePeriod")
     hosts = try fields.decodeStrings("Hosts")
-    for secret in try fields.nestedObjects("Secrets", "*SecretReference") { secrets.append(try SecretReference(secret)) }
+    for secret in try fields.nestedObjects("Secrets", "*SecretReference") {
+      secrets.append(try SecretReference(secret))
+    }
     let wanted = try fields.decodeString("Isolation").lowercased()
     isolation = ["hyperv", "process"].contains(wanted) ? wanted : "default"
     try decodeLimits(fields, version: version)
-    dns = try fields.nestedObject("DNSConfig", "DNSConfig").map { fields throws(JSONDecodingError) in try DNSConfig(fields) }
+    dns = try fields.nestedObject("DNSConfig", "DNSConfig").map { fields throws(JSONDecodingError) in
+      try DNSConfig(fields)
+    }
     privileges =
       try fields.nestedObject("Privileges", "Privileges").map { fields throws(JSONDecodingError) in
         try PrivilegesNormalizer.normalizedJSONText(fields, version: version)
@@ -37,7 +41,8 @@ extension ContainerSpec {
       configs.append(try ConfigReference(config, version: version))
     }
     for mount in try fields.nestedObjects("Mounts", "mount.Mount") { mounts.append(try Mount(mount)) }
-    healthcheck = try fields.nestedObject("Healthcheck", "v1.HealthcheckConfig").map { fields throws(JSONDecodingError) in
+    healthcheck = try fields.nestedObject("Healthcheck", "v1.HealthcheckConfig").map {
+      fields throws(JSONDecodingError) in
       try HealthConfig(fields, version: version)
     }
   }
@@ -164,14 +169,17 @@ extension Mount.VolumeOptions {
     noCopy = try fields.decodeBool("NoCopy")
     labels = try fields.decodeStringMap("Labels")
     subpath = try fields.decodeString("Subpath")
-    driver = try fields.nestedObject("DriverConfig", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields) }
+    driver = try fields.nestedObject("DriverConfig", "Driver").map { fields throws(JSONDecodingError) in
+      try Driver(fields)
+    }
   }
 }
 
 /// Normalises a service's `PrivilegesNormalizer` object, which the model stores as the JSON text that Docker would write.
 private enum PrivilegesNormalizer {
   static func normalizedJSONText(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) -> String {
-    let credential = try fields.nestedObject("CredentialSpec", "CredentialSpec").map { fields throws(JSONDecodingError) in
+    let credential = try fields.nestedObject("CredentialSpec", "CredentialSpec").map {
+      fields throws(JSONDecodingError) in
       try decodeCredentialSpec(fields, version: version)
     }
     let knowsNewFields = version >= APIVersion("1.44")
@@ -189,7 +197,8 @@ private enum PrivilegesNormalizer {
     if knowsNewFields, let armor = try fields.nestedObject("AppArmor", "AppArmorOpts") {
       entries.append(JSON.Field("AppArmor", ["Mode": .string(try armor.decodeString("Mode"))]))
     }
-    entries.append(JSON.Field("NoNewPrivileges", .bool(knowsNewFields ? try fields.decodeBool("NoNewPrivileges") : false)))
+    entries.append(
+      JSON.Field("NoNewPrivileges", .bool(knowsNewFields ? try fields.decodeBool("NoNewPrivileges") : false)))
     return JSON.object(entries).text
   }
 
@@ -202,7 +211,9 @@ private enum PrivilegesNormalizer {
     ]
   }
 
-  private static func decodeCredentialSpec(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) -> JSON {
+  private static func decodeCredentialSpec(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError)
+    -> JSON
+  {
     let config = version < APIVersion("1.40") ? "" : try fields.decodeString("Config")
     let file = try fields.decodeString("File")
     let registry = try fields.decodeString("Registry")

@@ -33,7 +33,8 @@ extension EngineMount {
       driver = try options.nestedObject("DriverConfig")?.decodeString("Name") ?? ""
       self.options = try options.nestedObject("DriverConfig")?.decodeStringMap("Options") ?? [:]
     }
-    details.subpath = try fields.nestedObject(kind == .image ? "ImageOptions" : "VolumeOptions")?.decodeString("Subpath") ?? ""
+    details.subpath =
+      try fields.nestedObject(kind == .image ? "ImageOptions" : "VolumeOptions")?.decodeString("Subpath") ?? ""
     if let reason = optionsValidationError {
       throw .malformed("invalid mount config for type \(word.goQuoted): \(reason)")
     }
@@ -69,7 +70,8 @@ extension EngineMount {
     if version < APIVersion("1.44"), kind == "bind", try bind?.decodeBool("ReadOnlyForceRecursive") ?? false {
       throw .malformed("BindOptions.ReadOnlyForceRecursive needs API v1.44 or newer")
     }
-    if version < APIVersion("1.45"), try fields.nestedObject("VolumeOptions")?.decodeString("Subpath").isEmpty == false {
+    if version < APIVersion("1.45"), try fields.nestedObject("VolumeOptions")?.decodeString("Subpath").isEmpty == false
+    {
       throw .malformed("VolumeOptions.Subpath needs API v1.45 or newer")
     }
     if version < APIVersion("1.48"), kind == "image" {
@@ -82,8 +84,8 @@ extension EngineMount {
     if ["bind", "image"].contains(kind) && isWithoutSource {
       throw .malformed(place + "field Source must not be empty")
     }
-    for (options, own) in [("BindOptions", "bind"), ("ImageOptions", "image")] where own != kind && fields.hasValue(options)
-    {
+    for (options, own) in [("BindOptions", "bind"), ("ImageOptions", "image")]
+    where own != kind && fields.hasValue(options) {
       throw .malformed(place + "field \(options) must not be specified")
     }
     if kind == "tmpfs" && !isWithoutSource { throw .malformed(place + "field Source must not be specified") }

@@ -57,7 +57,8 @@ extension HostConfig {
       for binding in bindings.array ?? [] {
         let place = try JSONObjectDecoder(binding, "nat.PortBinding")
         asked.append(
-          PortBinding(port, hostAddress: try place.decodeString("HostIp"), hostPort: try place.decodeString("HostPort")))
+          PortBinding(port, hostAddress: try place.decodeString("HostIp"), hostPort: try place.decodeString("HostPort"))
+        )
       }
     }
     portBindings = asked
@@ -103,7 +104,8 @@ extension HostConfig {
     oomScoreAdjustment = Int(try fields.decodeInt("OomScoreAdj", as: "int"))
     isOOMKillDisabled = try fields.decodeBool("OomKillDisable")
     limits = try fields.decodeOptionalList("Ulimits", "Ulimit") { limit throws(JSONDecodingError) in
-      ResourceLimit(try limit.decodeString("Name"), soft: try limit.decodeInt("Soft"), hard: try limit.decodeInt("Hard"))
+      ResourceLimit(
+        try limit.decodeString("Name"), soft: try limit.decodeInt("Soft"), hard: try limit.decodeInt("Hard"))
     }
   }
 
@@ -113,7 +115,8 @@ extension HostConfig {
         hostPath: try device.decodeString("PathOnHost"), containerPath: try device.decodeString("PathInContainer"),
         permissions: try device.decodeString("CgroupPermissions"))
     }
-    deviceRequests = try fields.decodeOptionalList("DeviceRequests", "DeviceRequest") { asked throws(JSONDecodingError) in
+    deviceRequests = try fields.decodeOptionalList("DeviceRequests", "DeviceRequest") {
+      asked throws(JSONDecodingError) in
       var request = DeviceRequest()
       request.driver = try asked.decodeString("Driver")
       request.count = try asked.decodeInt("Count", as: "int")
@@ -129,7 +132,9 @@ extension HostConfig {
     blockIO.writes = try decodeThrottleRates(fields, "BlkioDeviceWriteIOps")
   }
 
-  private func decodeThrottleRates(_ fields: JSONObjectDecoder, _ key: String) throws(JSONDecodingError) -> [DeviceRateLimit]? {
+  private func decodeThrottleRates(_ fields: JSONObjectDecoder, _ key: String) throws(JSONDecodingError)
+    -> [DeviceRateLimit]?
+  {
     try fields.decodeOptionalList(key, "ThrottleDevice") { device throws(JSONDecodingError) in
       DeviceRateLimit(path: try device.decodeString("Path"), rate: try device.decodeUInt("Rate"))
     }

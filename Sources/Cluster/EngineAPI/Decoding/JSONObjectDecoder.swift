@@ -32,7 +32,9 @@ struct JSONObjectDecoder {
   }
 
   /// Returns an empty object, to stand in for an absent one.
-  static func emptyObject(_ type: String) -> JSONObjectDecoder { JSONObjectDecoder(json: .null, path: type, package: "swarm") }
+  static func emptyObject(_ type: String) -> JSONObjectDecoder {
+    JSONObjectDecoder(json: .null, path: type, package: "swarm")
+  }
 
   private init(json: JSON, path: String, package: String) {
     self.json = json
@@ -89,7 +91,9 @@ struct JSONObjectDecoder {
     let value = json.field(key)
     if value.isNull { return nil }
     if case .double(let number) = value, let whole = UInt64(exactly: number) { return whole }
-    guard case .int(let number) = value, let whole = UInt64(exactly: number) else { throw typeMismatchError(key, value, type) }
+    guard case .int(let number) = value, let whole = UInt64(exactly: number) else {
+      throw typeMismatchError(key, value, type)
+    }
     return whole
   }
 
@@ -205,7 +209,8 @@ struct JSONObjectDecoder {
   ) -> JSONDecodingError {
     let place = index.map { "\(path).\(key).\($0)" } ?? "Go struct field \(path).\(key)"
     return .malformed(
-      "invalid JSON: json: cannot unmarshal \(JSONObjectDecoder.goTypeName(of: value, for: type)) into \(place) of type \(type)")
+      "invalid JSON: json: cannot unmarshal \(JSONObjectDecoder.goTypeName(of: value, for: type)) into \(place) of type \(type)"
+    )
   }
 
   /// Returns Go's name for a JSON value's type. Go includes a number's value only if the target type is numeric.

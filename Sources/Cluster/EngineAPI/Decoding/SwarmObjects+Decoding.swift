@@ -44,10 +44,12 @@ extension SecretOrConfigSpec {
     self.init()
     annotations = try Annotations(fields)
     data = try fields.decodeBase64("Data")
-    templating = try fields.nestedObject("Templating", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields)
+    templating = try fields.nestedObject("Templating", "Driver").map { fields throws(JSONDecodingError) in
+      try Driver(fields)
     }
     if type == "swarm.SecretSpec" {
-      driver = try fields.nestedObject("Driver", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields) }
+      driver = try fields.nestedObject("Driver", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields)
+      }
     }
   }
 }

@@ -9,7 +9,9 @@ extension TaskSpec {
     resources = try fields.nestedObject("Resources", "ResourceRequirements").map { fields throws(JSONDecodingError) in
       try ResourceRequirements(fields, version: version)
     }
-    logDriver = try fields.nestedObject("LogDriver", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields) }
+    logDriver = try fields.nestedObject("LogDriver", "Driver").map { fields throws(JSONDecodingError) in
+      try Driver(fields)
+    }
     for network in try fields.nestedObjects("Networks", "NetworkAttachmentConfig") {
       networks.append(try NetworkAttachmentConfig(network))
     }
@@ -35,7 +37,8 @@ extension TaskSpec {
 extension ResourceRequirements {
   fileprivate init(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) {
     self.init()
-    limits = try fields.nestedObject("Limits", "Limit").map { fields throws(JSONDecodingError) in try Resources(fields) }
+    limits = try fields.nestedObject("Limits", "Limit").map { fields throws(JSONDecodingError) in try Resources(fields)
+    }
     if version < APIVersion("1.41") { limits?.pids = 0 }
     reservations = try fields.nestedObject("Reservations", "Resources").map { fields throws(JSONDecodingError) in
       try Resources(fields)
@@ -94,7 +97,8 @@ extension Placement {
     }
     if version >= APIVersion("1.40") { maxReplicas = try fields.decodeUInt("MaxReplicas") }
     for platform in try fields.nestedObjects("Platforms", "Platform") {
-      platforms.append(Platform(architecture: try platform.decodeString("Architecture"), os: try platform.decodeString("OS")))
+      platforms.append(
+        Platform(architecture: try platform.decodeString("Architecture"), os: try platform.decodeString("OS")))
     }
   }
 }

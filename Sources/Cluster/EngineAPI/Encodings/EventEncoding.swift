@@ -111,7 +111,9 @@ extension EventView {
   private mutating func addChangeAttributes(_ old: Service, _ new: Service) {
     let before = old.spec.value
     let after = new.spec.value
-    if let was = before.task.container?.image, let now = after.task.container?.image { addAttributesIfChanged("image", was, now) }
+    if let was = before.task.container?.image, let now = after.task.container?.image {
+      addAttributesIfChanged("image", was, now)
+    }
     if case .replicated(let was) = before.mode, case .replicated(let now) = after.mode {
       addAttributesIfChanged("replicas", String(was), String(now))
     }

@@ -13,7 +13,9 @@ package enum SwarmSpecExporter {
   /// SHA-256.
   package static func exportObjects(in store: Store) -> [JSON] {
     var objects: [JSON] = []
-    func appendObject(_ kind: String, _ id: some CustomStringConvertible, _ name: String, _ fields: JSON, data: [UInt8]? = nil) {
+    func appendObject(
+      _ kind: String, _ id: some CustomStringConvertible, _ name: String, _ fields: JSON, data: [UInt8]? = nil
+    ) {
       objects.append([
         "kind": .string(kind), "id": .string(id.description), "name": .string(name), "fields": fields,
         "digest": data.map { .string(hexText(SHA256.digest($0))) } ?? .null,
@@ -24,7 +26,8 @@ package enum SwarmSpecExporter {
       appendObject("swarm", cluster.id, cluster.spec.annotations.name, selectFields(keys) { $0.writeSwarm(cluster) })
     }
     for node in store.nodes.values {
-      appendObject("node", node.value.id, node.value.description?.hostname ?? "", selectFields { $0.writeNode(NodeReport(node)) })
+      appendObject(
+        "node", node.value.id, node.value.description?.hostname ?? "", selectFields { $0.writeNode(NodeReport(node)) })
     }
     for service in store.services.values.map(\.value) {
       let spec = service.spec.value
@@ -46,10 +49,12 @@ package enum SwarmSpecExporter {
     for config in store.configs.values.map(\.value) {
       var withoutData = config
       withoutData.data = []
-      appendObject("config", config.id, config.annotations.name, selectFields { $0.writeConfig(withoutData) }, data: config.data)
+      appendObject(
+        "config", config.id, config.annotations.name, selectFields { $0.writeConfig(withoutData) }, data: config.data)
     }
     for secret in store.secrets.values.map(\.value) where !secret.isInternal {
-      appendObject("secret", secret.id, secret.annotations.name, selectFields { $0.writeSecret(secret) }, data: secret.data)
+      appendObject(
+        "secret", secret.id, secret.annotations.name, selectFields { $0.writeSecret(secret) }, data: secret.data)
     }
     return objects
   }

@@ -33,7 +33,8 @@ public enum EngineRouter {
     return RoutedRequest(version: version, call: decodeCall(request, target, version))
   }
 
-  private static func decodeCall(_ request: EngineRequest, _ target: RequestTarget, _ version: APIVersion) -> EngineCall {
+  private static func decodeCall(_ request: EngineRequest, _ target: RequestTarget, _ version: APIVersion) -> EngineCall
+  {
     if request.method == "OPTIONS" { return .answered(.emptyResponse()) }
     if let clean = target.cleanTarget {
       var answer = EngineAnswer.pageNotFound
@@ -45,7 +46,9 @@ public enum EngineRouter {
     let segments = target.path.split(separator: "/", omittingEmptySubsequences: false).dropFirst()
     for route in table[String(segments.first ?? "")] ?? [] where route.method == request.method {
       guard let names = route.matchPath(Array(segments)) else { continue }
-      do throws(APIError) { try version.checkSupported() } catch { return .answered(.unsupportedVersionResponse(version, error)) }
+      do throws(APIError) { try version.checkSupported() } catch {
+        return .answered(.unsupportedVersionResponse(version, error))
+      }
       do throws(RouteError) {
         return try route.makeCall(
           RouteInput(names: names, query: target.query, request: request, version: version))

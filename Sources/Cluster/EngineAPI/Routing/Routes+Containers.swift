@@ -28,12 +28,14 @@ extension EngineRouter {
     Route("GET", "/containers/{*}/stats") { input throws(RouteError) in
       .container(
         .stats(
-          input.name, isStream: input.query.boolValue("stream", absent: true), isOneShot: input.query.boolValue("one-shot")))
+          input.name, isStream: input.query.boolValue("stream", absent: true),
+          isOneShot: input.query.boolValue("one-shot")))
     },
     Route("GET", "/containers/{*}/export") { input throws(RouteError) in .container(.export(input.name)) },
     Route("GET", "/containers/{*}/attach/ws") { input throws(RouteError) in
       let options = AttachOptions(input.query, input.request)
-      return .container(.attachWebSocket(input.name, options, handshake: WebSocket.handshakeHeaders(for: input.request)))
+      return .container(
+        .attachWebSocket(input.name, options, handshake: WebSocket.handshakeHeaders(for: input.request)))
     },
     Route("GET", "/containers/{*}/checkpoints") { input throws(RouteError) in throw .refused(.onlyExperimental) },
     Route("POST", "/containers/{*}/checkpoints") { input throws(RouteError) in throw .refused(.onlyExperimental) },
@@ -44,7 +46,9 @@ extension EngineRouter {
     Route("POST", "/containers/create") { input throws(RouteError) in
       let config = try input.parseJSONBody(isNeeded: true)
       try input.withRouteError { () throws(APIError) in
-        do throws(JSONDecodingError) { try ContainerCreateRequest.checkHasConfig(config) } catch { throw APIError(error) }
+        do throws(JSONDecodingError) { try ContainerCreateRequest.checkHasConfig(config) } catch {
+          throw APIError(error)
+        }
       }
       return .container(
         .create(name: input.query["name"], platform: input.query["platform"], config: config))
@@ -73,7 +77,9 @@ extension EngineRouter {
       .container(.attach(input.name, AttachOptions(input.query, input.request)))
     },
     Route("POST", "/containers/{*}/resize") { input throws(RouteError) in
-      .container(.resize(input.name, height: try input.parseTerminalDimension("h"), width: try input.parseTerminalDimension("w")))
+      .container(
+        .resize(input.name, height: try input.parseTerminalDimension("h"), width: try input.parseTerminalDimension("w"))
+      )
     },
     Route("POST", "/containers/{*}/update") { input throws(RouteError) in
       .container(.update(input.name, config: try input.parseJSONBody()))
@@ -81,7 +87,8 @@ extension EngineRouter {
     Route("DELETE", "/containers/{*}") { input throws(RouteError) in
       let query = input.query
       return .container(
-        .remove(input.name, force: query.boolValue("force"), volumes: query.boolValue("v"), link: query.boolValue("link")))
+        .remove(
+          input.name, force: query.boolValue("force"), volumes: query.boolValue("v"), link: query.boolValue("link")))
     },
   ]
 
@@ -110,7 +117,9 @@ extension EngineRouter {
       return .exec(.start(input.name, detach: detach, tty: tty, upgrades: upgrades))
     },
     Route("POST", "/exec/{*}/resize") { input throws(RouteError) in
-      .exec(.resize(input.name, height: try input.parseTerminalDimension("h"), width: try input.parseTerminalDimension("w")))
+      .exec(
+        .resize(input.name, height: try input.parseTerminalDimension("h"), width: try input.parseTerminalDimension("w"))
+      )
     },
     Route("GET", "/exec/{*}/json") { input throws(RouteError) in .exec(.inspect(input.name)) },
   ]

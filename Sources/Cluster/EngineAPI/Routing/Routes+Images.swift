@@ -51,7 +51,8 @@ extension EngineRouter {
       .image(.remove(input.name, force: input.query.boolValue("force"), keepsParents: input.query.boolValue("noprune")))
     },
     Route("POST", "/build") { input throws(RouteError) in
-      .image(.build(try input.withRouteError { () throws(APIError) in try ImageBuildRequest(input.query, input.request) }))
+      .image(
+        .build(try input.withRouteError { () throws(APIError) in try ImageBuildRequest(input.query, input.request) }))
     },
     Route("POST", BuildKitRequest.route) { input throws(RouteError) in .image(.solve(input.request.body)) },
     Route("POST", "/commit") { input throws(RouteError) in
@@ -97,7 +98,8 @@ extension EngineRouter {
     },
     Route("PUT", "/volumes/{*}") { input throws(RouteError) in
       let request = try input.decodeBody { json throws(JSONDecodingError) in
-        try JSONObjectDecoder(json, "volume.UpdateOptions").nestedObject("Spec", "ClusterVolumeSpec")?.decodeString("Availability")
+        try JSONObjectDecoder(json, "volume.UpdateOptions").nestedObject("Spec", "ClusterVolumeSpec")?.decodeString(
+          "Availability")
       }
       return .volume(.update(input.name, version: input.query["version"], request.flatMap(Availability.init(word:))))
     },

@@ -11,7 +11,8 @@ extension EngineRouter {
     Route("POST", "/networks/create") { input throws(RouteError) in
       let version = input.version
       return .network(
-        .create(try input.decodeBody { json throws(JSONDecodingError) in try NetworkCreateRequest(json, version: version) }))
+        .create(
+          try input.decodeBody { json throws(JSONDecodingError) in try NetworkCreateRequest(json, version: version) }))
     },
     Route("POST", "/networks/prune") { input throws(RouteError) in .network(.prune(try input.parseFilters())) },
     Route("POST", "/networks/{*}/connect") { input throws(RouteError) in

@@ -15,10 +15,13 @@ extension EngineRouter {
       let version = input.version
       return .swarm(
         .initialize(
-          try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try SwarmInitParameters(json, version: version) }))
+          try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in
+            try SwarmInitParameters(json, version: version)
+          }))
     },
     Route("POST", "/swarm/join") { input throws(RouteError) in
-      .swarm(.join(try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try SwarmJoinParameters(json) }))
+      .swarm(
+        .join(try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try SwarmJoinParameters(json) }))
     },
     Route("POST", "/swarm/leave") { input throws(RouteError) in .swarm(.leave(force: input.query.boolValue("force"))) },
     Route("POST", "/swarm/unlock") { input throws(RouteError) in
@@ -79,7 +82,9 @@ extension EngineRouter {
       }
     },
     Route("GET", "/services/{}") { input throws(RouteError) in
-      let insertDefaults = try input.withRouteError { () throws(APIError) in try input.query.parseStrictBool("insertDefaults") }
+      let insertDefaults = try input.withRouteError { () throws(APIError) in
+        try input.query.parseStrictBool("insertDefaults")
+      }
       return .control(.getService(input.name, insertDefaults: insertDefaults), .object)
     },
     Route("POST", "/services/{}/update") { input throws(RouteError) in
@@ -119,7 +124,8 @@ extension EngineRouter {
     },
     Route("POST", "/secrets/create") { input throws(RouteError) in
       .control(
-        .createSecret(try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }), .created)
+        .createSecret(try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }), .created
+      )
     },
     Route("GET", "/secrets/{}") { input throws(RouteError) in .control(.getSecret(input.name), .object) },
     Route("POST", "/secrets/{}/update") { input throws(RouteError) in
@@ -142,12 +148,16 @@ extension EngineRouter {
       return .control(.listConfigs(filter), .object)
     },
     Route("POST", "/configs/create") { input throws(RouteError) in
-      let draft = try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
+      let draft = try input.decodeBody { json throws(JSONDecodingError) in
+        try SecretOrConfigSpec(json, "swarm.ConfigSpec")
+      }
       return .control(.createConfig(draft), .created)
     },
     Route("GET", "/configs/{}") { input throws(RouteError) in .control(.getConfig(input.name), .object) },
     Route("POST", "/configs/{}/update") { input throws(RouteError) in
-      let draft = try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
+      let draft = try input.decodeBody { json throws(JSONDecodingError) in
+        try SecretOrConfigSpec(json, "swarm.ConfigSpec")
+      }
       let version = try input.withRouteError { () throws(APIError) in
         try input.query.parseSecretOrConfigVersion(of: "config")
       }

@@ -14,7 +14,9 @@ extension EngineRouter {
       .system(.events(try input.withRouteError { () throws(APIError) in try EventsQuery(input.query) }))
     },
     Route("GET", "/system/df") { input throws(RouteError) in
-      .system(.diskUsage(try input.withRouteError { () throws(APIError) in try DiskUsageKind.parseRequestedKinds(input.query) }))
+      .system(
+        .diskUsage(
+          try input.withRouteError { () throws(APIError) in try DiskUsageKind.parseRequestedKinds(input.query) }))
     },
     Route("POST", "/auth") { input throws(RouteError) in
       try input.withRouteError { () throws(APIError) in

@@ -52,14 +52,17 @@ public struct URLQuery: Sendable, Equatable {
   }
 
   /// Parses the object version that an update is based on. `kind` names the object in the error: `service`.
-  func parseObjectVersion(of kind: String) throws(APIError) -> UInt64 { try URLQuery.parseObjectVersion(self["version"], of: kind) }
+  func parseObjectVersion(of kind: String) throws(APIError) -> UInt64 {
+    try URLQuery.parseObjectVersion(self["version"], of: kind)
+  }
 
   /// Parses an object version number. `kind` names the object in the error.
   static func parseObjectVersion(_ text: String, of kind: String) throws(APIError) -> UInt64 {
     switch GoNumberParser.parseUInt(text) {
     case .success(let number): return number
     case .failure(let error):
-      throw APIError(.invalidParameter, "invalid \(kind) version '\(text)': \(error.goErrorMessage(of: "ParseUint", text))")
+      throw APIError(
+        .invalidParameter, "invalid \(kind) version '\(text)': \(error.goErrorMessage(of: "ParseUint", text))")
     }
   }
 

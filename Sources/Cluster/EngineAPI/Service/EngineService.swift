@@ -54,7 +54,8 @@ public struct EngineService: Sendable {
 
   /// Delivers bytes from a client to its operation.
   public mutating func receiveInput(
-    _ bytes: [UInt8], for id: RequestID, on node: inout SwarmNode, at now: Instant, into out: inout Outbox<EngineResponsePart>
+    _ bytes: [UInt8], for id: RequestID, on node: inout SwarmNode, at now: Instant,
+    into out: inout Outbox<EngineResponsePart>
   ) {
     if queuedRequests.contains(id) { queuedRequests[existing: id].bytes += bytes }
     deliverEvent(id, .input(bytes), on: &node, at: now, into: &out)

@@ -55,5 +55,7 @@ struct NodeInterfaces {
     if !text.isEmpty && reachableIP(of: text) == nil { throw .badDataPathAddress }
   }
 
-  private func reachableIP(of text: String) -> String? { resolveIP(of: text).flatMap { $0 == NetAddress.anyIP ? nil : $0 } }
+  private func reachableIP(of text: String) -> String? {
+    resolveIP(of: text).flatMap { $0 == NetAddress.anyIP ? nil : $0 }
+  }
 }

@@ -80,7 +80,8 @@ struct SwarmLogsOperation: EngineOperation {
     case .lines(let lines): for line in lines { context.sendBody(encodeLogFrame(line)) }
     case .ended(let complaint):
       if !complaint.isEmpty {
-        context.sendBody(StreamFrameEncoder.encodeSystemError("Error grabbing logs: rpc error: code = Unknown desc = \(complaint)\n"))
+        context.sendBody(
+          StreamFrameEncoder.encodeSystemError("Error grabbing logs: rpc error: code = Unknown desc = \(complaint)\n"))
       }
       context.finishStream()
     }

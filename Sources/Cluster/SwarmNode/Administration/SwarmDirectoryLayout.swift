@@ -150,7 +150,8 @@ extension SwarmNode {
 
   func swarmFileContents(of path: String, _ identity: NodeIdentity) -> [UInt8]? {
     if let name = SwarmDirectoryLayout.recordFiles[path] {
-      return disk.recordCount(name) > 0 || name == Self.tasksFile ? SwarmDirectoryLayout.encodeRecordFile(of: disk.records(name)) : nil
+      return disk.recordCount(name) > 0 || name == Self.tasksFile
+        ? SwarmDirectoryLayout.encodeRecordFile(of: disk.records(name)) : nil
     }
     if path == SwarmDirectoryLayout.rootCertificate { return Array(identity.trust.trustRoot.utf8) }
     let document: JSON =

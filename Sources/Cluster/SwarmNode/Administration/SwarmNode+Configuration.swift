@@ -30,6 +30,8 @@ extension SwarmNode {
       // If this is merged into one expression with the next line, Swift 6.3 releases the flags twice.
       let fresh = try flags.mergingConfigFile(by: engine.machineFiles)
       handleHostEvent(.reloaded(engine.config.daemon.reloading(fresh)), at: now)
-    } catch { journal.appendEntry(.error("msg=\"Error reloading configuration\" error=\(error.text.goQuoted)"), at: now) }
+    } catch {
+      journal.appendEntry(.error("msg=\"Error reloading configuration\" error=\(error.text.goQuoted)"), at: now)
+    }
   }
 }

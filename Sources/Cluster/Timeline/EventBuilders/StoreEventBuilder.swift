@@ -21,7 +21,9 @@ struct StoreEventBuilder {
       + taskEvents(tasks: new.tasks.differences(from: old.tasks))
   }
 
-  func nodeName(_ member: NodeID) -> String { roster.name(of: member, in: new.nodes.contains(member) ? new : old, world) }
+  func nodeName(_ member: NodeID) -> String {
+    roster.name(of: member, in: new.nodes.contains(member) ? new : old, world)
+  }
 
   // MARK: Nodes
 

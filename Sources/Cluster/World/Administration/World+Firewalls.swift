@@ -35,7 +35,9 @@ extension World {
   }
 
   /// Puts `rules` in force. New rules that allow a port also end `block-port` and `reject-port` faults on that port.
-  mutating func activateFirewallRules(_ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, opening new: [FirewallRule]) {
+  mutating func activateFirewallRules(
+    _ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, opening new: [FirewallRule]
+  ) {
     saveFirewallRules(rules, at: tool.activePath, on: host)
     changeFleet { $0.installFirewalls(of: host) }
     let opened = new.filter { $0.action == "allow" }.flatMap { $0.filterRules ?? [] }

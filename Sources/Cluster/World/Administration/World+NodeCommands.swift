@@ -19,7 +19,9 @@ struct NodeCommand: Sendable {
     self.host = host
   }
 
-  func failureReply(_ text: String, code: Int32 = 1) -> NodeCommandReply { NodeCommandReply(error: text + "\n", code: code) }
+  func failureReply(_ text: String, code: Int32 = 1) -> NodeCommandReply {
+    NodeCommandReply(error: text + "\n", code: code)
+  }
 
   func unsupportedReply(_ what: String, use remedy: String) -> NodeCommandReply {
     failureReply("\(name): \(what) is not modelled; \(remedy)")
@@ -49,7 +51,9 @@ extension World {
     case "ufw": return try runUFW(command)
     case "firewall-cmd": return try runFirewallCmd(command)
     case "netstat", "ss":
-      return NodeCommandReply(output: ListeningSocketInfo.formatListing(listeningSockets(of: command.host), [command.name] + command.arguments))
+      return NodeCommandReply(
+        output: ListeningSocketInfo.formatListing(
+          listeningSockets(of: command.host), [command.name] + command.arguments))
     case "exportfs": return try runExportfs(command)
     case "ip", "ifconfig": applyFault(command.arguments.last == "up" ? .heal(command.host) : .cut(command.host))
     default: try shutDown(by: command)
@@ -85,13 +89,15 @@ extension World {
   private mutating func listeningSockets(of host: HostID) -> [ListeningSocketInfo] {
     var survey = OpenPortLister(of: self)
     let published = survey.openPorts(of: host, in: &self).map {
-      ListeningSocketInfo($0.number, $0.transport, at: $0.address == .any ? "::" : $0.address.description, of: "dockerd")
+      ListeningSocketInfo(
+        $0.number, $0.transport, at: $0.address == .any ? "::" : $0.address.description, of: "dockerd")
     }
     let own = self[host].ownPorts.map {
       ListeningSocketInfo($0, .tcp, at: "::", of: $0 == ExternalServerAddress.nfsPort ? "" : "dockerd")
     }
     let datagrams = [
-      ListeningSocketInfo(Self.overlayPort, .udp), ListeningSocketInfo(SwarmNode.gossipPort, .udp, at: "::", of: "dockerd"),
+      ListeningSocketInfo(Self.overlayPort, .udp),
+      ListeningSocketInfo(SwarmNode.gossipPort, .udp, at: "::", of: "dockerd"),
     ]
     let all = own + published + (self[host].localState == .inactive ? [] : datagrams)
     return all.sorted { ($0.transport, $0.port) < ($1.transport, $1.port) }

@@ -36,7 +36,9 @@ extension World {
     if verb == "daemon-reload" {
       return NodeCommandReply(error: self[command.host].engine.unitFileGap.map { "swarmlab: \($0)\n" } ?? "")
     }
-    if words.count < 2 { throw command.unsupportedReply("this form", use: "name a unit, as in `systemctl status docker`") }
+    if words.count < 2 {
+      throw command.unsupportedReply("this form", use: "name a unit, as in `systemctl status docker`")
+    }
     var reply = NodeCommandReply()
     for name in words.dropFirst() where name != "docker.socket" || words.count == 2 {
       guard let unit = SystemdUnit(name) else {
@@ -78,7 +80,8 @@ extension World {
     case ("enable", .docker) where isNow: return try controlEngine("start", &command)
     case ("enable", _), ("start", _), ("restart", .nfs), ("reload", .nfs): break
     default:
-      throw command.unsupportedReply("`\(verb)` of this unit", use: "there are start, stop, restart and status of docker")
+      throw command.unsupportedReply(
+        "`\(verb)` of this unit", use: "there are start, stop, restart and status of docker")
     }
     return NodeCommandReply()
   }

@@ -47,7 +47,9 @@ extension World {
     all.removeAll { $0.target == "default" }
     defer { all += policy }
     if words.first == "delete" || words.first == "insert", let number {
-      guard number > 0, number <= all.count else { throw command.failureReply("ERROR: Could not find rule '\(number)'") }
+      guard number > 0, number <= all.count else {
+        throw command.failureReply("ERROR: Could not find rule '\(number)'")
+      }
       if words[0] == "delete" { all.remove(at: number - 1) }
       if words[0] == "insert" { all.insert(try parseUFWRule(words.dropFirst(2), command), at: number - 1) }
       return words[0] == "delete" ? "Rule deleted" : "Rule inserted"
@@ -69,9 +71,11 @@ extension World {
   }
 
   /// Parses a rule such as `allow 2377/tcp` or `allow from 10.0.0.0/24 to any port 2377 proto tcp`.
-  private static func parseUFWRule(_ given: ArraySlice<String>, _ command: NodeCommand) throws(NodeCommandReply) -> FirewallRule
+  private static func parseUFWRule(_ given: ArraySlice<String>, _ command: NodeCommand) throws(NodeCommandReply)
+    -> FirewallRule
   {
-    let refusal = command.unsupportedReply("this form", use: "write `ufw allow|deny|reject [from ADDRESS to any port] PORT`")
+    let refusal = command.unsupportedReply(
+      "this form", use: "write `ufw allow|deny|reject [from ADDRESS to any port] PORT`")
     var words = given.prefix { $0 != "comment" }
     guard let action = words.popFirst(), ["allow", "deny", "reject"].contains(action), !words.isEmpty else {
       throw refusal

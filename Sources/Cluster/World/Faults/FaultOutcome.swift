@@ -16,7 +16,9 @@ public enum FaultOutcome: Sendable, Equatable {
     let lasting = cluster.activeFaults
     if faults.contains(where: { Self.wouldChange(cluster, $0) }) {
       self = .effective
-    } else if let obstacle = lasting.first(where: { active in faults.contains { Self.preventsRemedy(active.fault, $0) } }) {
+    } else if let obstacle = lasting.first(where: { active in faults.contains { Self.preventsRemedy(active.fault, $0) }
+      })
+    {
       let words = FaultParser.commandText(for: obstacle.fault, in: cluster)
       self = .moot("the cause is \(obstacle.id), `\(words)`, which `chaos heal \(obstacle.id)` ends")
     } else if case .restart? = faults.first {

@@ -126,7 +126,8 @@ public enum FaultParser {
 
   /// Parses `NODES PORT[/udp]`, and returns one fault per node.
   private static func parsePortFaults(
-    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargetResolver, make: (HostID, UInt16, TransportProtocol?) -> Fault
+    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargetResolver,
+    make: (HostID, UInt16, TransportProtocol?) -> Fault
   ) throws(ParseError) -> [Fault] {
     let parts = (words.last ?? "").split(separator: "/", omittingEmptySubsequences: false).map(String.init)
     let transport = parts.count == 2 ? TransportProtocol(name: parts[1]) : nil

@@ -49,7 +49,8 @@ extension World {
     let answerer = flow.isOpen ? listener : flow.missed ?? listener
     traffic.observations.append(
       .exchanged(
-        ObservedExchange(origin: effectiveOrigin(flow.origin), target: flow.target, answerer: answerer, outcome: outcome)))
+        ObservedExchange(
+          origin: effectiveOrigin(flow.origin), target: flow.target, answerer: answerer, outcome: outcome)))
   }
 
   /// Records which container the load balancer chose for a connection attempt that failed.

@@ -46,7 +46,9 @@ extension World {
   // MARK: Making a connection
 
   /// Opens a connection. The caller later receives a `connected` or `failed` event.
-  mutating func openConnection(_ caller: FlowEnd, from origin: Origin, to target: SocketAddress, over transport: TransportProtocol) {
+  mutating func openConnection(
+    _ caller: FlowEnd, from origin: Origin, to target: SocketAddress, over transport: TransportProtocol
+  ) {
     traffic.lastFlow += 1
     let id = FlowID(number: traffic.lastFlow)
     traffic.flows[id] = Flow(origin: origin, target: target, transport: transport, caller: caller)
@@ -80,7 +82,11 @@ extension World {
   }
 
   private mutating func handleBlockedSYN(_ id: FlowID, on way: NetworkPath) {
-    if isRejected(way) { failConnection(id, .noRoute, at: now + travelTime(way) + travelTime(way)) } else { scheduleSYNRetry(id) }
+    if isRejected(way) {
+      failConnection(id, .noRoute, at: now + travelTime(way) + travelTime(way))
+    } else {
+      scheduleSYNRetry(id)
+    }
   }
 
   /// Schedules the next SYN. Like Linux, it retries after 1, 3, 7, … seconds and gives up after 127.
@@ -88,7 +94,11 @@ extension World {
     recordFailedAttempt(of: id)
     let synCount = traffic.flows[id]?.synCount ?? 0
     let wait = Duration.seconds(1 << Int64(max(0, synCount - 1)))
-    if synCount > 6 { failConnection(id, .timedOut, at: now + wait) } else { traffic.schedule.append((.synDue(id), now + wait)) }
+    if synCount > 6 {
+      failConnection(id, .timedOut, at: now + wait)
+    } else {
+      traffic.schedule.append((.synDue(id), now + wait))
+    }
   }
 
   private mutating func failConnection(_ id: FlowID, _ failure: ConnectFailure, at instant: Instant) {
@@ -252,12 +262,16 @@ extension World {
 
   /// Hands an arrived event to its recipient. Data that arrives at a closed end resets the other end.
   mutating func completeDelivery(_ delivery: Delivery, cause: UInt64) {
-    guard let (id, toCaller) = delivery.flow else { return deliverNetworkEvent(delivery.to, delivery.event, cause: cause) }
+    guard let (id, toCaller) = delivery.flow else {
+      return deliverNetworkEvent(delivery.to, delivery.event, cause: cause)
+    }
     guard let flow = traffic.flows[id], let end = toCaller ? flow.caller : flow.answerer else { return }
     if traffic.sockets[end] == nil {
       if case .received = delivery.event, let other = toCaller ? flow.answerer : flow.caller {
         traffic.flows[id] = nil
-        if traffic.sockets.removeValue(other) != nil { deliverNetworkEvent(other.recipient, .reset(other.socket), cause: cause) }
+        if traffic.sockets.removeValue(other) != nil {
+          deliverNetworkEvent(other.recipient, .reset(other.socket), cause: cause)
+        }
       }
       return
     }
@@ -278,7 +292,11 @@ extension World {
     endGuestRequests(of: speaker)
     for (end, _) in traffic.sockets.from(speaker.flowEnd(.own(.min))) {
       guard end.recipient == speaker else { break }
-      if case .accepted = end.socket { closeConnectionEnd(end, with: .reset) } else { closeConnectionEnd(end, with: .finish) }
+      if case .accepted = end.socket {
+        closeConnectionEnd(end, with: .reset)
+      } else {
+        closeConnectionEnd(end, with: .finish)
+      }
     }
   }
 

@@ -33,7 +33,9 @@ extension World {
     let ports = traffic.endpoints.meshPorts
     if ports == traffic.meshPorts { return }
     traffic.meshPorts = ports
-    for host in hosts where self[host].isUp && self[host].clusterID != nil { nodeSlots[host].node.reserveMeshPorts(ports) }
+    for host in hosts where self[host].isUp && self[host].clusterID != nil {
+      nodeSlots[host].node.reserveMeshPorts(ports)
+    }
   }
 
   /// Records each running node's swarm, because a node cannot be asked once it is down.

@@ -39,7 +39,9 @@ extension World {
   }
 
   /// Returns the name of the service or container behind a node's port; nil if there currently is none.
-  public mutating func backendName(of port: SocketAddress, over transport: TransportProtocol, at host: HostID) -> String? {
+  public mutating func backendName(of port: SocketAddress, over transport: TransportProtocol, at host: HostID)
+    -> String?
+  {
     for record in self[host].engine.networks where record.isIngress {
       let picture = networkView(of: record.id, at: host)
       if let task = picture.tasks(behind: port.port, over: transport)?.rotation.places.first {

@@ -41,7 +41,9 @@ extension World {
   /// The VXLAN port that carries overlay traffic between nodes.
   static let overlayPort: UInt16 = 4789
 
-  mutating func routeConnection(_ origin: Origin, to target: SocketAddress, over transport: TransportProtocol) -> RouteResult {
+  mutating func routeConnection(_ origin: Origin, to target: SocketAddress, over transport: TransportProtocol)
+    -> RouteResult
+  {
     switch effectiveOrigin(origin) {
     case .container(let host, let id): return routeFromContainer(id, on: host, to: target, over: transport)
     case .node(let host): return routeFromNode(host, to: target, over: transport)
@@ -200,7 +202,8 @@ extension World {
   }
 
   private mutating func routeToListener(
-    on container: ContainerID, _ number: UInt16, over transport: TransportProtocol, at host: HostID, from source: IPv4Address,
+    on container: ContainerID, _ number: UInt16, over transport: TransportProtocol, at host: HostID,
+    from source: IPv4Address,
     _ way: NetworkPath
   ) -> RouteResult {
     if let machine = representedNode(container, on: host) {
@@ -216,7 +219,8 @@ extension World {
 
   /// Routes to a machine's port: a routing mesh port, a container's published port, or the machine's own port.
   private mutating func routeToHostPort(
-    _ host: HostID, at target: SocketAddress, over transport: TransportProtocol, from source: IPv4Address, _ way: NetworkPath
+    _ host: HostID, at target: SocketAddress, over transport: TransportProtocol, from source: IPv4Address,
+    _ way: NetworkPath
   ) -> RouteResult {
     if !isOn(host) { return .silence }
     if self[host].isUp, let ingress = self[host].engine.ingressNetwork,

@@ -46,7 +46,9 @@ package struct DaemonSettings: Sendable, Equatable {
     }
   }
 
-  private static func parseOption(in word: String) throws(DaemonFlags.ConfigurationError) -> (DaemonOption, value: String?) {
+  private static func parseOption(in word: String) throws(DaemonFlags.ConfigurationError) -> (
+    DaemonOption, value: String?
+  ) {
     guard word.first == "-", let letter = word.dropFirst().first else {
       throw .init(text: "\"dockerd\" accepts no argument(s).")
     }
@@ -119,7 +121,9 @@ package struct DaemonSettings: Sendable, Equatable {
       if let other = fields.first(where: { $0.value.string == nil }) { throw typeMismatchError(other.value, "string") }
       return fields.map { "\($0.key)=\($0.value.string ?? "")" }
     }
-    if option.kind == .list, option.help != nil, field.value.array == nil { throw typeMismatchError(field.value, "[]string") }
+    if option.kind == .list, option.help != nil, field.value.array == nil {
+      throw typeMismatchError(field.value, "[]string")
+    }
     if option.kind == .flag, field.value.bool == nil { throw typeMismatchError(field.value, "bool") }
     return (field.value.array ?? [field.value]).map { $0.string ?? $0.text }
   }

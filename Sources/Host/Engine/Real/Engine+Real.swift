@@ -110,7 +110,9 @@ extension Engine {
 
   /// Applies a start, output, exit or image report from the real Docker engine. Reports about ended processes are
   /// ignored.
-  public mutating func handleRealReport(_ report: RealEngineReport, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func handleRealReport(
+    _ report: RealEngineReport, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
     switch report {
     case .image(let image, let name):
       if let name = try? ImageReference(name) {
@@ -129,7 +131,9 @@ extension Engine {
     case .exited(let id, let code, let isOutOfMemory):
       performActions(as: id, (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
     case .talked(let id, let order):
-      guard case .main(let number)? = memory.real.owners[id], let program = realPlaceholderProgram(of: number) else { return }
+      guard case .main(let number)? = memory.real.owners[id], let program = realPlaceholderProgram(of: number) else {
+        return
+      }
       memory.networkCalls.append(.order(program, in: disk.containers[existing: number].id, order))
     }
   }

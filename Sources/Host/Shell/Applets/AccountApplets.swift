@@ -48,7 +48,9 @@ enum AccountApplets {
     let users = AccountFile.readPasswdFile(call.files)
     let groups = AccountFile.readGroupFile(call.files)
     guard let name = words.operands.first else { return call.fail("missing operand") }
-    if words.operands.count > 1, users.findEntry(name) != nil { return addToGroups(name, to: [words.operands[1]], &call) }
+    if words.operands.count > 1, users.findEntry(name) != nil {
+      return addToGroups(name, to: [words.operands[1]], &call)
+    }
     if users.findEntry(name) != nil { return call.fail("user '\(name)' in use") }
     let number = words["u", "--uid"].flatMap { UInt32($0) } ?? words.firstUnusedID(in: users)
     let asked = words[isShadows ? "g" : "G", "--gid", "--ingroup"]
@@ -71,9 +73,13 @@ enum AccountApplets {
     return addToGroups(name, to: others.split(separator: ",").map(String.init), &call)
   }
 
-  private static func addToGroups(_ user: String, to names: [String], _ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  private static func addToGroups(_ user: String, to names: [String], _ call: inout Applet.AppletInvocation)
+    -> Applet.StartResult
+  {
     let groups = AccountFile.readGroupFile(call.files)
-    if let unknown = names.first(where: { groups.findEntry($0) == nil }) { return call.fail("unknown group \(unknown)") }
+    if let unknown = names.first(where: { groups.findEntry($0) == nil }) {
+      return call.fail("unknown group \(unknown)")
+    }
     return rewriteFileLines("/etc/group", &call) { lines in
       lines.map { line in
         guard names.contains(where: { line.hasPrefix($0 + ":") }) else { return line }
@@ -88,7 +94,9 @@ enum AccountApplets {
   static func runHtpasswd(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var reader = OptionReader(call.arguments)
     var letters: [String] = []
-    while let letter = reader.nextOption() { if letter == "C" { _ = reader.takeOptionValue() } else { letters.append(letter) } }
+    while let letter = reader.nextOption() {
+      if letter == "C" { _ = reader.takeOptionValue() } else { letters.append(letter) }
+    }
     let words = reader.operands
     guard letters.contains("b"), words.count == (letters.contains("n") ? 2 : 3) else {
       return call.fail("only `-nb USER PASSWORD` and `[-c] -b FILE USER PASSWORD` are modelled", 2)

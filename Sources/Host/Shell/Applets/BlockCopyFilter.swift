@@ -83,7 +83,9 @@ struct BlockCopyFilter: StreamFilter {
     return .copy(filter, from: from, to: to)
   }
 
-  private static func prepareOutputFile(_ target: FileLocation, truncates: Bool, _ call: inout Applet.AppletInvocation) throws(FileError) {
+  private static func prepareOutputFile(_ target: FileLocation, truncates: Bool, _ call: inout Applet.AppletInvocation)
+    throws(FileError)
+  {
     let before = call.files.exists(target.path) ? try call.files.read(target.path) : []
     if truncates || !call.files.exists(target.path) {
       try call.files.write(target.path, Array(before.prefix(target.offset)), at: call.now)

@@ -4,7 +4,9 @@ struct BufferedLines: Sendable {
   /// The memory use in bytes, including the overhead of each slice.
   private(set) var bufferedByteCount = 0
 
-  private static func memoryFootprint(_ line: ArraySlice<UInt8>) -> Int { line.count + MemoryLayout<ArraySlice<UInt8>>.size }
+  private static func memoryFootprint(_ line: ArraySlice<UInt8>) -> Int {
+    line.count + MemoryLayout<ArraySlice<UInt8>>.size
+  }
 
   mutating func append(_ line: ArraySlice<UInt8>) {
     lines.append(line)

@@ -172,7 +172,8 @@ enum FileApplets {
     return words.flatMap { word in
       let inside = ((try? call.files.listDirectory(call.absolutePath(word))) ?? []).map { "\(word)/\($0)" }
       return [word]
-        + includingDescendants(inside.filter { call.files.entryWithoutFollowingLink(call.absolutePath($0))?.isLink == false }, call)
+        + includingDescendants(
+          inside.filter { call.files.entryWithoutFollowingLink(call.absolutePath($0))?.isLink == false }, call)
     }
   }
 
@@ -240,7 +241,9 @@ enum FileApplets {
     }
     return forEachOperand(reader.operands, &call) { call, word throws(FileError) in
       let path = call.absolutePath(word)
-      guard let entry = follows ? call.files.entry(path) : call.files.entryWithoutFollowingLink(path) else { throw .notFound }
+      guard let entry = follows ? call.files.entry(path) : call.files.entryWithoutFollowingLink(path) else {
+        throw .notFound
+      }
       let kind: String
       var quoted = word
       switch entry.content {
@@ -308,5 +311,7 @@ enum FileApplets {
 
 extension FileEntry {
   /// Applies a `chmod` mode to permission bits. Returns nil for an invalid mode.
-  public static func parseChmodMode(_ text: String, from mode: UInt16) -> UInt16? { FileApplets.applyingMode(mode, text) }
+  public static func parseChmodMode(_ text: String, from mode: UInt16) -> UInt16? {
+    FileApplets.applyingMode(mode, text)
+  }
 }

@@ -52,7 +52,8 @@ struct GrepFilter: LineFilter {
       case "w": filter.wholeWord = true
       case "r", "R": isRecursive = true
       case "e":
-        texts += (reader.takeOptionValue() ?? "").split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+        texts += (reader.takeOptionValue() ?? "").split(separator: "\n", omittingEmptySubsequences: false).map(
+          String.init)
       case "m": filter.most = reader.takeOptionValue().flatMap { Int($0) }
       case "A": filter.after = reader.takeOptionValue().flatMap { Int($0) } ?? 0
       case "B": filter.before = reader.takeOptionValue().flatMap { Int($0) } ?? 0
@@ -139,7 +140,9 @@ struct GrepFilter: LineFilter {
       }
       for match in pattern.allMatches(in: bytes) {
         if wholeLine && match.range != 0..<bytes.count { continue }
-        if wholeWord && (isWordCharacter(bytes, match.range.lowerBound - 1) || isWordCharacter(bytes, match.range.upperBound)) {
+        if wholeWord
+          && (isWordCharacter(bytes, match.range.lowerBound - 1) || isWordCharacter(bytes, match.range.upperBound))
+        {
           continue
         }
         found.append(match.range)
@@ -148,7 +151,9 @@ struct GrepFilter: LineFilter {
     return found.sorted { $0.lowerBound < $1.lowerBound }
   }
 
-  private func isWordCharacter(_ bytes: [UInt8], _ at: Int) -> Bool { bytes.indices.contains(at) && isNameByte(bytes[at]) }
+  private func isWordCharacter(_ bytes: [UInt8], _ at: Int) -> Bool {
+    bytes.indices.contains(at) && isNameByte(bytes[at])
+  }
 
   private mutating func printLine(_ number: Int, _ bytes: [UInt8], _ sign: String, _ sink: inout AppletOutput) {
     if before > 0 || after > 0, lastShown > 0, number > lastShown + 1 { sink.print("--") }

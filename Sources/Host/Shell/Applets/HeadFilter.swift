@@ -17,7 +17,9 @@ struct HeadFilter: StreamFilter {
       switch option {
       case "n", "c":
         filter.countsBytes = option == "c"
-        guard let text = reader.takeOptionValue(), let count = Applet.parseByteCount(text) else { return call.fail("invalid number") }
+        guard let text = reader.takeOptionValue(), let count = Applet.parseByteCount(text) else {
+          return call.fail("invalid number")
+        }
         if count < 0 {
           return .filter(
             DropLastFilter(count: Int(clamping: count.magnitude), countsBytes: option == "c"),

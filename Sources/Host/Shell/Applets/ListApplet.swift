@@ -46,7 +46,10 @@ enum ListApplet {
     var files: [String] = []
     var directories: [String] = []
     for word in words {
-      guard let entry = call.files.entry(call.absolutePath(word)) ?? call.files.entryWithoutFollowingLink(call.absolutePath(word)) else {
+      guard
+        let entry = call.files.entry(call.absolutePath(word))
+          ?? call.files.entryWithoutFollowingLink(call.absolutePath(word))
+      else {
         call.sink.writeError("ls: \(word): No such file or directory")
         status = 1
         continue
@@ -79,12 +82,14 @@ enum ListApplet {
     var rows = names.map { ($0, FileTree.absolutePath($0, from: path)) }
     if options.isLong {
       call.sink.print(
-        "total \(names.reduce(0) { $0 + diskUsageInKilobytes(call.files.entryWithoutFollowingLink(FileTree.absolutePath($1, from: path))) })")
+        "total \(names.reduce(0) { $0 + diskUsageInKilobytes(call.files.entryWithoutFollowingLink(FileTree.absolutePath($1, from: path))) })"
+      )
     }
     if options.showsDots { rows = [(".", path), ("..", FileTree.absolutePath("..", from: path))] + rows }
     printEntries(rows, options, &call)
     guard options.isRecursive else { return }
-    for name in names where call.files.entryWithoutFollowingLink(FileTree.absolutePath(name, from: path))?.isDirectory == true {
+    for name in names
+    where call.files.entryWithoutFollowingLink(FileTree.absolutePath(name, from: path))?.isDirectory == true {
       listDirectory(word + "/" + name, options, showsNames: true, &isFirst, &call)
     }
   }
@@ -113,12 +118,14 @@ enum ListApplet {
       if case .link(let path) = entry.content { target = " -> " + path }
       let size = String(repeating: " ", count: max(0, width - sizes[place].count)) + sizes[place]
       let links = entry.isDirectory ? 2 : 1
-      let owners = [(entry.user, AccountFile.readPasswdFile(call.files)), (entry.group, .readGroupFile(call.files))].map {
+      let owners = [(entry.user, AccountFile.readPasswdFile(call.files)), (entry.group, .readGroupFile(call.files))].map
+      {
         number, file in
         (options.showsNumbers ? String(number) : file.displayName(number)).padded(to: 8)
       }.joined(separator: " ")
       call.sink.print(
-        "\(formatPermissions(entry))   \(rightAlignedNumber(links, 2)) \(owners) \(size) \(formatModificationTime(entry, call)) \(shown)\(target)")
+        "\(formatPermissions(entry))   \(rightAlignedNumber(links, 2)) \(owners) \(size) \(formatModificationTime(entry, call)) \(shown)\(target)"
+      )
     }
   }
 

@@ -2,7 +2,9 @@ import SimBase
 
 /// Applets that print information and read no input, such as `echo`, `env`, `id` and `uname`.
 enum PrintApplets {
-  static func printConstant(_ text: String, _ call: inout Applet.AppletInvocation, status: Int = 0) -> Applet.StartResult {
+  static func printConstant(_ text: String, _ call: inout Applet.AppletInvocation, status: Int = 0)
+    -> Applet.StartResult
+  {
     call.sink.print(text)
     return .done(status)
   }
@@ -77,7 +79,9 @@ enum PrintApplets {
     func formatIDWithName(_ number: Int, in file: AccountFile) -> String {
       "\(number)" + (file.entryForID(of: number).map { "(\($0.name))" } ?? "")
     }
-    func accountName(_ number: Int, in file: AccountFile) -> String { file.entryForID(of: number)?.name ?? String(number) }
+    func accountName(_ number: Int, in file: AccountFile) -> String {
+      file.entryForID(of: number)?.name ?? String(number)
+    }
     switch words.joined().filter({ $0 != "-" }) {
     case "u": call.sink.print("\(user.userID)")
     case "g": call.sink.print("\(user.groupID)")

@@ -206,7 +206,9 @@ extension ShellProcess {
   }
 
   /// Passes newly appended bytes of followed files to the filter. A truncated file is read again from the start.
-  private func pollFollowedFiles(_ run: inout RunningFilter, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput) {
+  private func pollFollowedFiles(
+    _ run: inout RunningFilter, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput
+  ) {
     let isFirst = run.lengths.isEmpty
     if isFirst { run.lengths = run.sources.map { $0 == "-" || $0.hasPrefix("/dev/") ? nil : 0 } }
     for (place, source) in run.sources.enumerated() {

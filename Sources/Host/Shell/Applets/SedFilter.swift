@@ -346,7 +346,9 @@ struct SedFilter: LineFilter {
     return isIn != commands[place].isNegated
   }
 
-  private mutating func updateAddressRange(_ place: Int, _ first: Address, _ second: Address, _ space: [UInt8], isLast: Bool)
+  private mutating func updateAddressRange(
+    _ place: Int, _ first: Address, _ second: Address, _ space: [UInt8], isLast: Bool
+  )
     -> Bool
   {
     if commands[place].isInRange {

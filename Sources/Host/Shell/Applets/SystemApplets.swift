@@ -31,7 +31,9 @@ enum SystemApplets {
   static func runSudo(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var reader = OptionReader(call.arguments, permutes: false)
     while let option = reader.nextOption() {
-      if option == "u", reader.takeOptionValue() != "root" { return call.fail("other users than root are not modelled") }
+      if option == "u", reader.takeOptionValue() != "root" {
+        return call.fail("other users than root are not modelled")
+      }
       if !"uEHSiknsv".includes(option) { return call.fail("option '\(option)' is not modelled") }
     }
     if call.user.userID != 0 { return call.fail("changing a process's user is not modelled: start the shell as root") }

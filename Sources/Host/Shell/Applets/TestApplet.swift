@@ -102,7 +102,8 @@ struct TestApplet {
     case "f": return entry.map { !$0.isDirectory } ?? false
     case "d": return entry?.isDirectory ?? false
     case "s": return entry.map { $0.size > 0 } ?? false
-    case "r", "w": return call.files.allowsAccess(letter == "r" ? .read : .write, call.absolutePath(word)) || isDevice(word)
+    case "r", "w":
+      return call.files.allowsAccess(letter == "r" ? .read : .write, call.absolutePath(word)) || isDevice(word)
     case "x": return entry.map { $0.isDirectory || $0.mode & 0o111 != 0 } ?? false
     case "h", "L": return call.files.entryWithoutFollowingLink(call.absolutePath(word))?.isLink ?? false
     case "c": return isDevice(word)

@@ -49,7 +49,8 @@ struct TranslateFilter: StreamFilter {
       if bytes[at] == UInt8(ascii: "["), at + 1 < bytes.count, bytes[at + 1] == UInt8(ascii: ":"),
         let end = bytes[at...].firstRange(of: Array(":]".utf8))
       {
-        for range in BracketExpression.posixClassRanges(String(decoding: bytes[at + 2..<end.lowerBound], as: UTF8.self)) {
+        for range in BracketExpression.posixClassRanges(String(decoding: bytes[at + 2..<end.lowerBound], as: UTF8.self))
+        {
           members += Array(range)
         }
         at = end.upperBound

@@ -30,7 +30,9 @@ struct AwkFilter: LineFilter {
       case "v": assignments.append(reader.takeOptionValue() ?? "")
       case "f":
         let path = reader.takeOptionValue() ?? ""
-        guard let file = call.files.readText(call.absolutePath(path)) else { return call.fail("can't open file \(path)") }
+        guard let file = call.files.readText(call.absolutePath(path)) else {
+          return call.fail("can't open file \(path)")
+        }
         text = (text.map { $0 + "\n" } ?? "") + file
       default: return call.fail("unrecognized option: \(option)")
       }

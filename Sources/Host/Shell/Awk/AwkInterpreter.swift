@@ -66,8 +66,10 @@ struct AwkInterpreter: Sendable {
   /// The number of bytes that the interpreter holds in memory.
   var memoryUsage: Int {
     func totalMemorySize(_ values: [AwkValue]) -> Int { values.reduce(0) { $0 + AwkInterpreter.memorySize($1) } }
-    return totalMemorySize(globals) + totalMemorySize(stack) + totalMemorySize(locals) + totalMemorySize(fields) + record.utf8.count + heldInArrays
-      + calls.count * MemoryLayout<CallFrame>.size + walks.reduce(0) { $0 + $1.keys.count * MemoryLayout<AwkArrayKey>.size }
+    return totalMemorySize(globals) + totalMemorySize(stack) + totalMemorySize(locals) + totalMemorySize(fields)
+      + record.utf8.count + heldInArrays
+      + calls.count * MemoryLayout<CallFrame>.size
+      + walks.reduce(0) { $0 + $1.keys.count * MemoryLayout<AwkArrayKey>.size }
   }
 
   private static func memorySize(_ value: AwkValue) -> Int {
@@ -99,7 +101,8 @@ struct AwkInterpreter: Sendable {
   /// Assigns a value from the command line to a variable. Variables that the program never uses are ignored.
   mutating func assignVariable(_ name: String, _ value: String) {
     guard let number = code.names.firstIndex(of: name) else { return }
-    storeValue(.global(number), .input(String(decoding: BackslashEscapes.unescape(Array(value.utf8)).bytes, as: UTF8.self)), "")
+    storeValue(
+      .global(number), .input(String(decoding: BackslashEscapes.unescape(Array(value.utf8)).bytes, as: UTF8.self)), "")
   }
 
   mutating func setEnvironment(_ environment: SortedMap<String, String>) {
@@ -140,7 +143,9 @@ struct AwkInterpreter: Sendable {
     case .drop: _ = pop()
     case .subscriptOf(let count):
       let values = popValues(count)
-      push(text: count == 1 ? stringValue(values[0]) : values.map(stringValue).joined(separator: stringValue(self[.SUBSEP])))
+      push(
+        text: count == 1
+          ? stringValue(values[0]) : values.map(stringValue).joined(separator: stringValue(self[.SUBSEP])))
     case .load(let place):
       let address = popAddress(of: place)
       stack.append(loadValue(place, address))
@@ -333,7 +338,9 @@ struct AwkInterpreter: Sendable {
     rebuildRecordFromFields()
   }
 
-  private mutating func rebuildRecordFromFields() { record = fields.map(stringValue).joined(separator: stringValue(self[.OFS])) }
+  private mutating func rebuildRecordFromFields() {
+    record = fields.map(stringValue).joined(separator: stringValue(self[.OFS]))
+  }
 
   // MARK: Arrays
 
@@ -344,7 +351,9 @@ struct AwkInterpreter: Sendable {
     }
   }
 
-  private static func elementMemorySize(_ key: AwkArrayKey, _ value: AwkValue) -> Int { 48 + key.text.utf8.count + memorySize(value) }
+  private static func elementMemorySize(_ key: AwkArrayKey, _ value: AwkValue) -> Int {
+    48 + key.text.utf8.count + memorySize(value)
+  }
 
   private mutating func setElement(_ key: AwkArrayKey, _ value: AwkValue, in number: Int) {
     if let old = arrays[number][key] { heldInArrays -= AwkInterpreter.elementMemorySize(key, old) }
@@ -403,7 +412,9 @@ struct AwkInterpreter: Sendable {
     if case .file = output { stringValue(pop()) } else { "/dev/stdout" }
   }
 
-  private mutating func writeOutput(_ text: String, to path: String, _ output: AwkPrintDestination, _ sink: inout AppletOutput) {
+  private mutating func writeOutput(
+    _ text: String, to path: String, _ output: AwkPrintDestination, _ sink: inout AppletOutput
+  ) {
     switch (path, output) {
     case ("/dev/stdout", _): sink.out += text.utf8
     case ("/dev/stderr", _): sink.err += text.utf8

@@ -32,18 +32,26 @@ extension FileTree {
     try checkWritable(real)
     let directory = FileTree.parentDirectory(of: real)
     try checkAccess(.write, directory)
-    if !currentUserOwns(real), !currentUserOwns(directory), let above = entryWithoutFollowingLink(directory), above.mode & 0o1000 != 0 { throw .notPermitted }
+    if !currentUserOwns(real), !currentUserOwns(directory), let above = entryWithoutFollowingLink(directory),
+      above.mode & 0o1000 != 0
+    {
+      throw .notPermitted
+    }
   }
 
   /// Returns whether the current user owns the entry or has `CAP_FOWNER`.
   func currentUserOwns(_ real: String) -> Bool {
-    guard let user, !user.capabilities.contains(.ownAll), let entry = entryWithoutFollowingLink(real) else { return true }
+    guard let user, !user.capabilities.contains(.ownAll), let entry = entryWithoutFollowingLink(real) else {
+      return true
+    }
     return entry.user == user.userID
   }
 
   /// Returns whether the current user may set this owner and group. Owners may only choose among their own groups.
   func mayChangeOwner(_ real: String, to owner: UInt32, _ group: UInt32) -> Bool {
-    guard let user, !user.capabilities.contains(.changeOwner), let entry = entryWithoutFollowingLink(real) else { return true }
+    guard let user, !user.capabilities.contains(.changeOwner), let entry = entryWithoutFollowingLink(real) else {
+      return true
+    }
     return entry.user == user.userID && owner == entry.user && (group == entry.group || user.isMemberOfGroup(group))
   }
 

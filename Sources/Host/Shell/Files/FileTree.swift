@@ -264,7 +264,9 @@ public struct FileTree: Sendable, Equatable {
       entry.user = UInt32(clamping: user.userID)
       entry.group = UInt32(clamping: user.groupID)
       // Overwriting a virtual kernel file needs its parent directory as a stored entry.
-      if !entries.contains(directory) { try insertEntry(FileEntry(.directory, mode: 0o755, modified: .zero), at: directory) }
+      if !entries.contains(directory) {
+        try insertEntry(FileEntry(.directory, mode: 0o755, modified: .zero), at: directory)
+      }
     }
     let bytes = if case .file(let bytes) = entry.content { bytes.count } else { 0 }
     let beside = FileTree.diskUsage(entry, at: real) - bytes

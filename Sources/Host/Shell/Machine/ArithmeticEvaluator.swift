@@ -69,7 +69,8 @@ struct ArithmeticEvaluator {
       where isAtOperator(sign) && !(sign == "=" && isAtOperator("==")) {
         at += sign.utf8.count
         let right = try evaluateAssignment()
-        let value = sign == "=" ? right : try applyOperator(String(sign.dropLast()), try evaluateVariable(of: name), right)
+        let value =
+          sign == "=" ? right : try applyOperator(String(sign.dropLast()), try evaluateVariable(of: name), right)
         assignVariable(name, value)
         return value
       }

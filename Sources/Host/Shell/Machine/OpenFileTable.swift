@@ -190,7 +190,8 @@ struct OpenFileTable: Sendable {
     case .writer(let pipe):
       guard pipes[pipe]?.hasReader == true else { return .noReader }
       pipes[existing: pipe].bytes.append(bytes)
-    case .file(let path, let offset, let appends): return writeRegularFile(bytes, to: path, offset, appends, file, now, &files)
+    case .file(let path, let offset, let appends):
+      return writeRegularFile(bytes, to: path, offset, appends, file, now, &files)
     case .null, .zeros, .noise: break
     case .input, .reader, nil: return .failed(.badDescriptor)
     }

@@ -2,7 +2,9 @@ import SimBase
 
 /// Runs the shell's builtin commands.
 extension ShellProcess {
-  mutating func runBuiltin(_ builtin: ShellBuiltin, _ words: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func runBuiltin(
+    _ builtin: ShellBuiltin, _ words: [String], _ task: inout ShellTask, _ context: inout ShellContext
+  ) {
     let arguments = Array(words.dropFirst())
     var status = 0
     switch builtin {

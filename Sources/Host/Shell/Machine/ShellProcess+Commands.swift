@@ -25,7 +25,8 @@ extension ShellProcess {
   }
 
   /// Runs a command given by path: a script, an applet in a standard `bin` directory, or a program of the host.
-  private mutating func runCommandAtPath(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+  private mutating func runCommandAtPath(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext)
+  {
     let path = task.absolutePath(arguments[0])
     let slash = path.lastIndex(of: "/") ?? path.startIndex
     let base = String(path[path.index(after: slash)...])
@@ -47,7 +48,9 @@ extension ShellProcess {
     }
     if binaries.contains(String(path[..<slash])) {
       let bare = [base] + arguments.dropFirst()
-      if let builtin = ShellBuiltin(rawValue: base), builtin.isAlsoAFile { return runBuiltin(builtin, bare, &task, &context) }
+      if let builtin = ShellBuiltin(rawValue: base), builtin.isAlsoAFile {
+        return runBuiltin(builtin, bare, &task, &context)
+      }
       if !configuration.programs.contains(base), startApplet(bare, &task, &context) { return }
     }
     runExternalProgram(arguments, &task, &context)
@@ -212,7 +215,8 @@ extension ShellProcess {
     var target: String
   }
 
-  func expandRedirections(_ redirections: [Redirection], _ expander: inout WordExpander) throws(WordExpander.ExpansionError)
+  func expandRedirections(_ redirections: [Redirection], _ expander: inout WordExpander) throws(WordExpander
+    .ExpansionError)
     -> [ResolvedRedirection]
   {
     var resolved: [ResolvedRedirection] = []
@@ -279,10 +283,14 @@ extension ShellProcess {
       }
       openFiles.retain(file)
       return file
-    case .read: return try openRedirectionFile(one.target, reads: true, truncates: false, appends: false, task, &context)
-    case .write: return try openRedirectionFile(one.target, reads: false, truncates: true, appends: false, task, &context)
-    case .readWrite: return try openRedirectionFile(one.target, reads: false, truncates: false, appends: false, task, &context)
-    case .append: return try openRedirectionFile(one.target, reads: false, truncates: false, appends: true, task, &context)
+    case .read:
+      return try openRedirectionFile(one.target, reads: true, truncates: false, appends: false, task, &context)
+    case .write:
+      return try openRedirectionFile(one.target, reads: false, truncates: true, appends: false, task, &context)
+    case .readWrite:
+      return try openRedirectionFile(one.target, reads: false, truncates: false, appends: false, task, &context)
+    case .append:
+      return try openRedirectionFile(one.target, reads: false, truncates: false, appends: true, task, &context)
     case .both(let append):
       return try openRedirectionFile(one.target, reads: false, truncates: !append, appends: append, task, &context)
     }

@@ -74,7 +74,9 @@ extension ShellProcess {
 
   // MARK: Beginning commands
 
-  private mutating func beginCommand(_ command: ParsedShellCommand, _ task: inout ShellTask, _ context: inout ShellContext) {
+  private mutating func beginCommand(
+    _ command: ParsedShellCommand, _ task: inout ShellTask, _ context: inout ShellContext
+  ) {
     switch command {
     case .simple(let simple):
       task.substitutionStatus = nil
@@ -130,7 +132,9 @@ extension ShellProcess {
     task.frames.append(.children(children))
   }
 
-  private mutating func selectBranch(_ clauses: ArraySlice<IfClause>, _ otherwise: ParsedShellCommand?, _ task: inout ShellTask) {
+  private mutating func selectBranch(
+    _ clauses: ArraySlice<IfClause>, _ otherwise: ParsedShellCommand?, _ task: inout ShellTask
+  ) {
     guard let clause = clauses.first else { return }
     if task.status == 0 {
       task.frames.append(.begin(clause.body))
@@ -158,7 +162,9 @@ extension ShellProcess {
 
   // MARK: Expansions
 
-  private mutating func performExpansion(_ expansion: PendingExpansion, _ task: inout ShellTask, _ context: inout ShellContext) {
+  private mutating func performExpansion(
+    _ expansion: PendingExpansion, _ task: inout ShellTask, _ context: inout ShellContext
+  ) {
     var surroundings = task.surroundings
     surroundings.memory = configuration.memory
     var expander = WordExpander(
@@ -181,7 +187,9 @@ extension ShellProcess {
         let resolved = try expandRedirections(redirections, &expander)
         expander.releaseFiles()
         task.variables = expander.variables
-        guard let saved = applyRedirections(resolved, &task, &context) else { return completeCommand(&task, 1, &context) }
+        guard let saved = applyRedirections(resolved, &task, &context) else {
+          return completeCommand(&task, 1, &context)
+        }
         task.frames += [.restoreDescriptors(saved), .begin(command)]
       }
     } catch {
@@ -189,7 +197,8 @@ extension ShellProcess {
     }
   }
 
-  private func matchCase(_ subject: ShellWord, _ cases: [CaseBranch], _ expander: inout WordExpander) throws(WordExpander
+  private func matchCase(_ subject: ShellWord, _ cases: [CaseBranch], _ expander: inout WordExpander)
+    throws(WordExpander
     .ExpansionError) -> CaseBranch?
   {
     let text = try expander.expandText(subject)
@@ -200,7 +209,8 @@ extension ShellProcess {
   }
 
   private mutating func handleExpansionError(
-    _ stop: WordExpander.ExpansionError, _ expansion: PendingExpansion, _ task: inout ShellTask, _ context: inout ShellContext
+    _ stop: WordExpander.ExpansionError, _ expansion: PendingExpansion, _ task: inout ShellTask,
+    _ context: inout ShellContext
   ) {
     switch stop {
     case .outOfMemory:
@@ -266,7 +276,8 @@ extension ShellProcess {
     task.substitutionStatus = nil
     if !command.assignments.isEmpty {
       task.frames.append(
-        .restoreVariables(command.assignments.map { SavedVariable(name: $0.name, variable: before.snapshotOfVariable($0.name)) }))
+        .restoreVariables(
+          command.assignments.map { SavedVariable(name: $0.name, variable: before.snapshotOfVariable($0.name)) }))
       for assignment in command.assignments {
         task.variables.set(assignment.name, expander.variables[assignment.name] ?? "")
         task.variables.export(assignment.name)

@@ -104,7 +104,8 @@ extension ShellProcess {
     guard let first = arguments.first else { return completeCommand(&task, 0, &context) }
     if first == "-v" || first == "-V" {
       let kind: ShellBuiltin = first == "-v" ? .command : .type
-      return completeCommand(&task, printCommandLocations(kind, Array(arguments.dropFirst()), &task, &context), &context)
+      return completeCommand(
+        &task, printCommandLocations(kind, Array(arguments.dropFirst()), &task, &context), &context)
     }
     let words = first == "-p" || first == "--" ? Array(arguments.dropFirst()) : arguments
     if words.isEmpty { return completeCommand(&task, 0, &context) }

@@ -17,7 +17,8 @@ extension ShellProcess {
       }
       for letter in word.dropFirst() {
         let isKnown =
-          letter == "o" ? task.options.setOption(named: rest.popFirst() ?? "", isOn) : task.options.setOption(letter, isOn)
+          letter == "o"
+          ? task.options.setOption(named: rest.popFirst() ?? "", isOn) : task.options.setOption(letter, isOn)
         if !isKnown {
           writeError("set: illegal option \(word)", task, &context)
           return 2
@@ -101,7 +102,8 @@ extension ShellProcess {
     task.frames.append(.read(read))
   }
 
-  mutating func continueReadBuiltin(_ read: PendingReadBuiltin, _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func continueReadBuiltin(_ read: PendingReadBuiltin, _ task: inout ShellTask, _ context: inout ShellContext)
+  {
     guard let file = task.descriptors[0] else { return completeCommand(&task, 1, &context) }
     switch openFiles.readLine(file, inParts: true, files: context.files, rng: &context.rng) {
     case .nothingYet:

@@ -20,7 +20,9 @@ struct ShellVariables: Sendable {
     }
 
     /// Returns the bytes that the value adds to a process's memory use; an inherited value counts as 0.
-    fileprivate func memoryFootprint(in generation: Int32) -> Int { self.generation == generation ? value?.utf8.count ?? 0 : 0 }
+    fileprivate func memoryFootprint(in generation: Int32) -> Int {
+      self.generation == generation ? value?.utf8.count ?? 0 : 0
+    }
   }
 
   private var table = SortedMap<String, Variable>()
@@ -60,7 +62,8 @@ struct ShellVariables: Sendable {
   /// Returns a variable's value and flags, for a later `restore`.
   func snapshotOfVariable(_ name: String) -> Variable? { table[name] }
   mutating func restore(_ name: String, _ variable: Variable?) {
-    memoryUsage += (variable?.memoryFootprint(in: generation) ?? 0) - (table[name]?.memoryFootprint(in: generation) ?? 0)
+    memoryUsage +=
+      (variable?.memoryFootprint(in: generation) ?? 0) - (table[name]?.memoryFootprint(in: generation) ?? 0)
     table[name] = variable
   }
 

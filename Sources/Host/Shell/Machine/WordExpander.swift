@@ -137,7 +137,9 @@ struct WordExpander {
   }
 
   /// Expands a word into a glob pattern, in which quoted characters are literal.
-  mutating func expandPattern(_ word: ShellWord) throws(ExpansionError) -> GlobPattern { GlobPattern(try expandToPieces(word)) }
+  mutating func expandPattern(_ word: ShellWord) throws(ExpansionError) -> GlobPattern {
+    GlobPattern(try expandToPieces(word))
+  }
 
   /// Expands the value of an assignment and sets the variable.
   mutating func assign(_ assignment: VariableAssignment) throws(ExpansionError) {
@@ -196,7 +198,9 @@ struct WordExpander {
     return user == "root" ? "/root" : "~" + user
   }
 
-  private mutating func expandParameter(_ parameter: ParameterExpansion, isQuoted: Bool) throws(ExpansionError) -> [Segment] {
+  private mutating func expandParameter(_ parameter: ParameterExpansion, isQuoted: Bool) throws(ExpansionError)
+    -> [Segment]
+  {
     let name = parameter.name
     if case .plain = parameter.operation, name == "@" || name == "*" {
       return try expandPositional(name, isQuoted: isQuoted)
@@ -232,7 +236,8 @@ struct WordExpander {
     case .replace(let word, let replacement, let all):
       let pattern = try expandPattern(word)
       let other = try expandText(replacement)
-      guard let replaced = pattern.replacingMatches(in: result, with: other, all: all, atMost: surroundings.memory) else {
+      guard let replaced = pattern.replacingMatches(in: result, with: other, all: all, atMost: surroundings.memory)
+      else {
         throw .outOfMemory
       }
       result = replaced
@@ -270,7 +275,9 @@ struct WordExpander {
     }
   }
 
-  private mutating func expandSubstring(_ value: String, _ offset: ShellWord, _ length: ShellWord?) throws(ExpansionError) -> String {
+  private mutating func expandSubstring(_ value: String, _ offset: ShellWord, _ length: ShellWord?)
+    throws(ExpansionError) -> String
+  {
     let characters = Array(value.unicodeScalars)
     let start = try evaluateArithmetic(try expandText(offset))
     let from = min(max(start < 0 ? Int64(characters.count) + start : start, 0), Int64(characters.count))
@@ -353,7 +360,8 @@ struct WordExpander {
   /// Returns the paths that match a field, or the field itself if it is not a pattern or nothing matches.
   private func expandGlob(_ pieces: [Piece]) -> [String] {
     let literal = pieces.map(\.text).joined()
-    guard surroundings.isGlobbing, pieces.contains(where: { !$0.isQuoted && GlobPattern.containsWildcard($0.text) }) else {
+    guard surroundings.isGlobbing, pieces.contains(where: { !$0.isQuoted && GlobPattern.containsWildcard($0.text) })
+    else {
       return [literal]
     }
     var components: [[Piece]] = [[]]

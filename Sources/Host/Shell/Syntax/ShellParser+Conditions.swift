@@ -59,7 +59,9 @@ extension ShellParser {
       guard let second = try parseOperand() else { throw unexpectedTokenError() }
       return makeTestCommand([first.quoted, ShellWord(parts: [.text(sign, isQuoted: true)]), second.quoted])
     }
-    guard let sign = try parseOperand()?.bareText else { return makeTestCommand([ShellWord(text: "-n"), first.quoted]) }
+    guard let sign = try parseOperand()?.bareText else {
+      return makeTestCommand([ShellWord(text: "-n"), first.quoted])
+    }
     if sign == "=~" {
       return makeTestCommand([first.quoted, ShellWord(text: "=~"), try parseRegexOperand()])
     }
@@ -109,7 +111,9 @@ extension ShellParser {
     .simple(SimpleCommand(words: [ShellWord(text: "[")] + words + [ShellWord(text: "]")]))
   }
 
-  private func makeCommand(_ name: String) -> ParsedShellCommand { .simple(SimpleCommand(words: [ShellWord(text: name)])) }
+  private func makeCommand(_ name: String) -> ParsedShellCommand {
+    .simple(SimpleCommand(words: [ShellWord(text: name)]))
+  }
 
   private mutating func skipConditionBlanks() {
     skipBlanks()
@@ -140,7 +144,8 @@ extension ShellParser {
   /// Parses `for ((init; condition; step))`. Returns nil if no such header starts here.
   ///
   /// The step runs before every test of the condition except the first, so that `continue` does not skip it.
-  mutating func parseArithmeticFor(body: (inout ShellParser) throws(ShellSyntaxError) -> ParsedShellCommand) throws(ShellSyntaxError)
+  mutating func parseArithmeticFor(body: (inout ShellParser) throws(ShellSyntaxError) -> ParsedShellCommand)
+    throws(ShellSyntaxError)
     -> ParsedShellCommand?
   {
     let start = at
@@ -152,7 +157,8 @@ extension ShellParser {
     let step = ParsedShellCommand.and(isLater, try makeEvaluationCommand(parts[2]))
     let holds =
       parts[1].allSatisfy { $0 == 32 } ? makeCommand("true") : makeNonZeroTest(try makeArithmeticWord(parts[1]))
-    let first = ParsedShellCommand.simple(SimpleCommand(assignments: [VariableAssignment(name: marker, value: ShellWord(text: "0"))]))
+    let first = ParsedShellCommand.simple(
+      SimpleCommand(assignments: [VariableAssignment(name: marker, value: ShellWord(text: "0"))]))
     let loop = WhileLoop(condition: .sequence([step, holds]), body: try body(&self), isUntil: false)
     return .sequence([first, try makeEvaluationCommand(parts[0]), .loop(loop)])
   }
@@ -166,7 +172,9 @@ extension ShellParser {
     return ShellWord(parts: [.arithmetic(ShellWord(parts: try inner.parseQuotedParts(until: nil)), isQuoted: true)])
   }
 
-  private func makeNonZeroTest(_ word: ShellWord) -> ParsedShellCommand { makeTestCommand([word, ShellWord(text: "-ne"), ShellWord(text: "0")]) }
+  private func makeNonZeroTest(_ word: ShellWord) -> ParsedShellCommand {
+    makeTestCommand([word, ShellWord(text: "-ne"), ShellWord(text: "0")])
+  }
 }
 
 extension ShellWord {

@@ -120,7 +120,9 @@ extension ShellParser {
       at += 1
       return .parameter(try parseBracedParameter(isQuoted: isQuoted), isQuoted: isQuoted)
     }
-    if let name = readIdentifier() { return .parameter(ParameterExpansion(name: name, operation: .plain), isQuoted: isQuoted) }
+    if let name = readIdentifier() {
+      return .parameter(ParameterExpansion(name: name, operation: .plain), isQuoted: isQuoted)
+    }
     if isDigit(byte) || specialParameters.contains(byte) {
       at += 1
       let name = String(decoding: [byte], as: UTF8.self)

@@ -59,7 +59,9 @@ struct RegexMatcher {
     var walk = NFASimulation(program, bytes)
     guard let range = walk.firstMatch(from: start) else { return nil }
     stepsLeft = RegexMatcher.stepLimitPerLine
-    if program.groupCount > 0, case .match(let match) = matchByBacktracking(range.lowerBound, endingAt: range.upperBound) {
+    if program.groupCount > 0,
+      case .match(let match) = matchByBacktracking(range.lowerBound, endingAt: range.upperBound)
+    {
       return match
     }
     return PosixRegex.Match(range: range, groups: Array(repeating: nil, count: program.groupCount))

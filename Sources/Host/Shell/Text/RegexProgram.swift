@@ -97,7 +97,9 @@ struct RegexProgram: Sendable {
     }
   }
 
-  private mutating func compileRepetition(_ inner: PosixRegex.Node, least: Int, most: Int?) throws(PosixRegex.CompileError) {
+  private mutating func compileRepetition(_ inner: PosixRegex.Node, least: Int, most: Int?) throws(PosixRegex
+    .CompileError)
+  {
     for _ in 0..<least { try compileNode(inner) }
     guard let most else {
       if let single = RegexProgram.characterTest(inner) {

@@ -35,14 +35,19 @@ struct CaddyConfigParser {
     {
       return ProxyConfig(.caddy, notModelling: "`caddy \(command)`")
     }
-    var text = context.readTextFile(context.commandLineOption("config") ?? "/etc/caddy/Caddyfile") ?? ":80\nrespond \"Caddy works!\""
+    var text =
+      context.readTextFile(context.commandLineOption("config") ?? "/etc/caddy/Caddyfile")
+      ?? ":80\nrespond \"Caddy works!\""
     if context.arguments.contains("reverse-proxy") {
-      text = "\(context.commandLineOption("from") ?? "localhost")\nreverse_proxy \(context.commandLineOption("to") ?? "")"
+      text =
+        "\(context.commandLineOption("from") ?? "localhost")\nreverse_proxy \(context.commandLineOption("to") ?? "")"
     }
     if context.commandLineOption("config")?.hasSuffix(".json") == true {
       return ProxyConfig(.caddy, notModelling: "Caddy's JSON configuration")
     }
-    text = text.replacing(/\{\$(\w+)(?::([^}]*))?\}/) { context.environmentVariable(String($0.1)) ?? String($0.2 ?? "") }
+    text = text.replacing(/\{\$(\w+)(?::([^}]*))?\}/) {
+      context.environmentVariable(String($0.1)) ?? String($0.2 ?? "")
+    }
     var rest = text.split(separator: "\n").map { splitConfigLine($0) }.filter { !$0.isEmpty }[...]
     let redirects = !rest.contains { [["auto_https", "off"], ["auto_https", "disable_redirects"]].contains($0) }
     var sites = parseBlock(&rest, depth: 0).filter { !$0.words.isEmpty && !$0.words[0].hasPrefix("(") }
@@ -65,7 +70,10 @@ struct CaddyConfigParser {
     var lines: [CaddyfileLine] = []
     while let words = rest.popFirst(), words != ["}"] {
       let opens = words.last == "{" && depth < InputLimits.nesting
-      lines.append(opens ? CaddyfileLine(words: words.dropLast(), block: parseBlock(&rest, depth: depth + 1)) : CaddyfileLine(words: words))
+      lines.append(
+        opens
+          ? CaddyfileLine(words: words.dropLast(), block: parseBlock(&rest, depth: depth + 1))
+          : CaddyfileLine(words: words))
     }
     return lines
   }
@@ -81,7 +89,9 @@ struct CaddyConfigParser {
       if redirects { config.addRoute(ProxyRoute(port: 80, match: host, action: Self.toHTTPS)) }
       return
     }
-    for route in buildRoutes(site.block, outer: [], port: server.port) { config.addRoute(ProxyRoute(route, onlyIf: host)) }
+    for route in buildRoutes(site.block, outer: [], port: server.port) {
+      config.addRoute(ProxyRoute(route, onlyIf: host))
+    }
   }
 
   private mutating func buildRoutes(_ lines: [CaddyfileLine], outer: [CaddyfileLine], port: UInt16) -> [ProxyRoute] {
@@ -110,7 +120,9 @@ struct CaddyConfigParser {
     }) {
       let words = line.words.dropFirst(matcherToken(line) == nil ? 1 : 2).map(Self.convertingPlaceholders)
       guard let match = Self.parseMatcher(matcherToken(line), in: scope) else {
-        return routes + [ProxyRoute(port: port, action: .notModelled("the matcher \(matcherToken(line) ?? "") in Caddy"))]
+        return routes + [
+          ProxyRoute(port: port, action: .notModelled("the matcher \(matcherToken(line) ?? "") in Caddy"))
+        ]
       }
       var route = ProxyRoute(port: port, match: match, action: .respond(200))
       switch directiveName(line) {
@@ -122,15 +134,19 @@ struct CaddyConfigParser {
         route.action = .respond(
           words.last.flatMap { Int($0) } ?? 200, text: words.first.flatMap { Int($0) == nil ? $0 : nil } ?? "")
       case "reverse_proxy":
-        configureForwarding(&route, to: words + line.block.filter { directiveName($0) == "to" }.flatMap { $0.words.dropFirst() }, line.block)
+        configureForwarding(
+          &route, to: words + line.block.filter { directiveName($0) == "to" }.flatMap { $0.words.dropFirst() },
+          line.block)
       case "file_server":
-        let tries = scope.last { directiveName($0) == "try_files" }?.words.dropFirst().map(Self.convertingPlaceholders) ?? []
+        let tries =
+          scope.last { directiveName($0) == "try_files" }?.words.dropFirst().map(Self.convertingPlaceholders) ?? []
         route.action = .files(
           root: scope.last { directiveName($0) == "root" }?.words.last ?? "/srv", index: ["index.html", "index.txt"],
           tries: tries)
       default:
         let prefix =
-          directiveName(line) == "handle_path" ? (matcherToken(line) ?? "").replacing("/*", with: "").replacing("*", with: "") : ""
+          directiveName(line) == "handle_path"
+          ? (matcherToken(line) ?? "").replacing("/*", with: "").replacing("*", with: "") : ""
         for var inner in self.buildRoutes(line.block, outer: scope, port: port) {
           if !prefix.isEmpty, inner.match != .all([]) {
             inner.action = .notModelled("a matcher inside handle_path in Caddy")
@@ -146,7 +162,9 @@ struct CaddyConfigParser {
     return routes + [ProxyRoute(port: port, action: .respond(200))]
   }
 
-  private mutating func configureForwarding(_ route: inout ProxyRoute, to addresses: [String], _ options: [CaddyfileLine]) {
+  private mutating func configureForwarding(
+    _ route: inout ProxyRoute, to addresses: [String], _ options: [CaddyfileLine]
+  ) {
     let servers = addresses.map { address in
       var server = Upstream.Server(address)
       server.resolvesPerRequest = true

@@ -48,7 +48,9 @@ struct HAProxyConfigParser {
     reader.config.logsRequests = reader.sections.contains {
       $0.arguments("log").contains { ["stdout", "stderr"].contains($0.first) }
     }
-    for section in reader.sections where ["frontend", "listen"].contains(section.kind) { reader.addFrontendRoutes(section) }
+    for section in reader.sections where ["frontend", "listen"].contains(section.kind) {
+      reader.addFrontendRoutes(section)
+    }
     return reader.config
   }
 

@@ -34,12 +34,14 @@ struct NginxConfigParser {
     let path = given ?? "/etc/nginx/nginx.conf"
     let start = context.startupScriptsAndArguments
     let hasOwnEntryPoint =
-      context.readTextFile("/docker-entrypoint.sh").map { $0.hasPrefix("#!") && !$0.includes("docker-entrypoint.d") } ?? false
+      context.readTextFile("/docker-entrypoint.sh").map { $0.hasPrefix("#!") && !$0.includes("docker-entrypoint.d") }
+      ?? false
     let runsEntryPoint = start.contains { $0.includes("docker-entrypoint.sh") } || start.isEmpty
     var reader = NginxConfigParser(place: context, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint)
     guard reader.readConfigFile(path) != nil || given != nil else { return nil }
     for name in context.list("/docker-entrypoint.d") ?? []
-    where name.hasSuffix(".sh") && context.readTextFile("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true {
+    where name.hasSuffix(".sh") && context.readTextFile("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true
+    {
       return ProxyConfig(.nginx, notModelling: "a configuration that /docker-entrypoint.d/\(name) writes")
     }
     do {
@@ -144,7 +146,8 @@ struct NginxConfigParser {
         let port = Self.parseListenPort(of: listen)
         let own =
           listen.arguments.contains("ssl")
-          ? [ProxyRoute(port: port, action: .notModelled("TLS termination"))] : buildServerRoutes(of: server, port: port)
+          ? [ProxyRoute(port: port, action: .notModelled("TLS termination"))]
+          : buildServerRoutes(of: server, port: port)
         for name in server.block.filter({ $0.name == "server_name" }).flatMap(\.arguments) {
           let host: ProxyRoute.Match =
             name.hasPrefix("~")
@@ -178,16 +181,23 @@ struct NginxConfigParser {
     var prefixes = [(path: String, isFinal: Bool, route: ProxyRoute)]()
     for location in locations {
       let mark = location.arguments.count > 1 ? location.arguments[0] : ""
-      let own = buildRoute(outer + [location.block], prefix: mark.hasPrefix("~") ? nil : locationPath(location), port: port)
+      let own = buildRoute(
+        outer + [location.block], prefix: mark.hasPrefix("~") ? nil : locationPath(location), port: port)
       switch mark {
       case "=": exact.append(ProxyRoute(own, onlyIf: .path(locationPath(location))))
-      case "~", "~*": regexes.append(ProxyRoute(own, onlyIf: .pathRegex((mark == "~*" ? "(?i)" : "") + locationPath(location))))
-      default: prefixes.append((locationPath(location), mark == "^~", ProxyRoute(own, onlyIf: .path(locationPath(location) + "*"))))
+      case "~", "~*":
+        regexes.append(ProxyRoute(own, onlyIf: .pathRegex((mark == "~*" ? "(?i)" : "") + locationPath(location))))
+      default:
+        prefixes.append(
+          (locationPath(location), mark == "^~", ProxyRoute(own, onlyIf: .path(locationPath(location) + "*"))))
       }
       let bare = String(locationPath(location).dropLast())
-      if case .forward = own.action, locationPath(location).hasSuffix("/"), !locations.contains(where: { locationPath($0) == bare }) {
+      if case .forward = own.action, locationPath(location).hasSuffix("/"),
+        !locations.contains(where: { locationPath($0) == bare })
+      {
         exact.append(
-          ProxyRoute(port: port, match: .path(bare), action: .redirect(301, to: locationPath(location) + "$is_args$args")))
+          ProxyRoute(
+            port: port, match: .path(bare), action: .redirect(301, to: locationPath(location) + "$is_args$args")))
       }
     }
     let noRegex = ProxyRoute.Match.not(.any(regexes.map(\.match)))
@@ -213,7 +223,8 @@ struct NginxConfigParser {
     let nested = levels.count > 2 && own.contains { $0.name == "location" } ? "a nested location" : nil
     let tries = own.last { $0.name == "try_files" }?.arguments ?? []
     let unknown =
-      Self.unmodelled.first { inheritedArguments($0).contains { $0 != ["off"] } } ?? own.first { $0.name.includes("_lua") }?.name
+      Self.unmodelled.first { inheritedArguments($0).contains { $0 != ["off"] } }
+      ?? own.first { $0.name.includes("_lua") }?.name
     if let what = unknown ?? nested
       ?? tries.first(where: { $0.hasPrefix("@") || $0.includes(".php") }).map({ "try_files " + $0 })
     {
@@ -241,7 +252,8 @@ struct NginxConfigParser {
         route.addedPrefix = path
       }
       func parseTimeout(_ name: String) -> Duration {
-        inheritedArguments(name).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "s") } ?? .seconds(60)
+        inheritedArguments(name).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "s") }
+          ?? .seconds(60)
       }
       let servers = upstreamServers(of: String(authority), at: pass.origin, followsName: followsName)
       let upstream = Upstream(

@@ -42,7 +42,9 @@ struct TraefikSettings: Hashable, Sendable {
     entries.contains { $0.key == key && $0.value != "false" || $0.key.hasPrefix(key + ".") }
   }
 
-  func commaSeparatedValues(_ key: String) -> [String] { self[key]?.split(separator: ",").map { String($0).trimmed() } ?? [] }
+  func commaSeparatedValues(_ key: String) -> [String] {
+    self[key]?.split(separator: ",").map { String($0).trimmed() } ?? []
+  }
 
   /// Returns the settings under a key, with that prefix removed.
   func section(_ key: String) -> TraefikSettings {
@@ -72,7 +74,9 @@ struct TraefikConfigParser {
     let kind = ProxyKind.traefik(major: major)
     if major < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
     let settings = staticSettings(in: context)
-    if major > 2 && settings.isEnabled("providers.docker.swarmmode") || major == 2 && settings.isEnabled("providers.swarm") {
+    if major > 2 && settings.isEnabled("providers.docker.swarmmode")
+      || major == 2 && settings.isEnabled("providers.swarm")
+    {
       return ProxyConfig(
         kind,
         error:
@@ -119,7 +123,8 @@ struct TraefikConfigParser {
   static func buildConfig(
     _ kind: ProxyKind, _ settings: TraefikSettings, dynamic: TraefikSettings, upstreams: [Upstream]
   ) -> ProxyConfig {
-    var reader = TraefikConfigParser(settings: settings, dynamic: dynamic, upstreams: upstreams, config: ProxyConfig(kind))
+    var reader = TraefikConfigParser(
+      settings: settings, dynamic: dynamic, upstreams: upstreams, config: ProxyConfig(kind))
     reader.config.logsRequests = settings.isEnabled("accesslog")
     let points = settings.section("entrypoints")
     for name in points.names.isEmpty ? ["http"] : points.names
@@ -159,7 +164,8 @@ struct TraefikConfigParser {
           action: .redirect(point["http.redirections.entrypoint.permanent"] == "false" ? 302 : 301, to: location)))
     }
     let routers = dynamic.section("routers").names.map { dynamic.section("routers.\($0)") }.filter {
-      $0.commaSeparatedValues("entrypoints").isEmpty || $0.commaSeparatedValues("entrypoints").contains { $0.lowercased() == name }
+      $0.commaSeparatedValues("entrypoints").isEmpty
+        || $0.commaSeparatedValues("entrypoints").contains { $0.lowercased() == name }
     }
     func priority(_ router: TraefikSettings) -> Int {
       router["priority"].flatMap { Int($0) } ?? router["rule"]?.count ?? 0
@@ -167,7 +173,9 @@ struct TraefikConfigParser {
     func needsTLS(_ router: TraefikSettings) -> Bool { router.isEnabled("tls") || point.isEnabled("http.tls") }
     for router in routers.filter({ !needsTLS($0) }).sorted(by: { priority($0) > priority($1) }) {
       for route in buildRouterRoutes(
-        of: router, middlewares: point.commaSeparatedValues("http.middlewares") + router.commaSeparatedValues("middlewares"), port: port)
+        of: router,
+        middlewares: point.commaSeparatedValues("http.middlewares") + router.commaSeparatedValues("middlewares"),
+        port: port)
       { config.addRoute(route) }
     }
     if port != 80, routers.contains(where: needsTLS) {
@@ -176,18 +184,25 @@ struct TraefikConfigParser {
   }
 
   /// Returns a router's routes; none if Traefik would disable it because its service or a middleware is missing.
-  private mutating func buildRouterRoutes(of router: TraefikSettings, middlewares: [String], port: UInt16) -> [ProxyRoute] {
+  private mutating func buildRouterRoutes(of router: TraefikSettings, middlewares: [String], port: UInt16)
+    -> [ProxyRoute]
+  {
     func withoutProviderSuffix(_ name: String) -> String { String(name.lowercased().prefix { $0 != "@" }) }
-    guard let match = TraefikRuleParser.parse(router["rule"] ?? "", isVersion2: config.kind == .traefik(major: 2)) else {
+    guard let match = TraefikRuleParser.parse(router["rule"] ?? "", isVersion2: config.kind == .traefik(major: 2))
+    else {
       return [ProxyRoute(port: port, action: .notModelled("the rule \(router["rule"] ?? "") in Traefik"))]
     }
     let service = router["service"] ?? ""
     var route = ProxyRoute(port: port, match: match, action: .notModelled("the service \(service) in Traefik"))
     route.requestHeaders =
       ProxyRoute.forwardedHeaders + [.init("X-Forwarded-Port", "$server_port"), .init("X-Real-Ip", "$remote_addr")]
-    var upstream = upstreams.first { $0.name == withoutProviderSuffix(service) } ?? fileProviderUpstream(withoutProviderSuffix(service))
+    var upstream =
+      upstreams.first { $0.name == withoutProviderSuffix(service) }
+      ?? fileProviderUpstream(withoutProviderSuffix(service))
     var prefixes = [String]()
-    if upstream == nil, !service.hasSuffix("@internal"), !dynamic.isEnabled("services.\(withoutProviderSuffix(service)).weighted") {
+    if upstream == nil, !service.hasSuffix("@internal"),
+      !dynamic.isEnabled("services.\(withoutProviderSuffix(service)).weighted")
+    {
       return []
     }
     for middleware in middlewares.map({ dynamic.section("middlewares.\(withoutProviderSuffix($0))") }) {

@@ -22,7 +22,9 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   private var provider: TraefikSettings {
     settings.section(settings.isEnabled("providers.swarm") ? "providers.swarm" : "providers.docker")
   }
-  private var readsSwarm: Bool { settings.isEnabled("providers.swarm") || settings.isEnabled("providers.docker.swarmmode") }
+  private var readsSwarm: Bool {
+    settings.isEnabled("providers.swarm") || settings.isEnabled("providers.docker.swarmmode")
+  }
 
   func buildConfig(labels: TraefikSettings, upstreams: [Upstream]) -> ProxyConfig {
     var config = TraefikConfigParser.buildConfig(kind, settings, dynamic: fromFiles + labels, upstreams: upstreams)

@@ -98,7 +98,8 @@ extension WebServer {
   }
 
   private mutating func handleDNSAnswer(
-    _ name: String, _ answer: DNSLookupResult, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ name: String, _ answer: DNSLookupResult, in place: ProgramContext, at now: Instant,
+    into out: inout Outbox<NetAction>
   ) {
     let found = if case .addresses(let addresses) = answer { addresses.sorted() } else { [IPv4Address]() }
     proxy?.addresses[name] = found
@@ -115,7 +116,8 @@ extension WebServer {
 
   // MARK: Requests
 
-  mutating func routeProxyRequest(_ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
+  mutating func routeProxyRequest(_ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>)
+  {
     guard let request = filling.request, let kind = proxy?.config.kind else { return }
     let port = connections[existing: socket].port
     let normal = kind == .nginx ? request.withNormalPath : request
@@ -124,9 +126,12 @@ extension WebServer {
         [0, port].contains($0.port) && $0.match.matches(for: normal, ignoresCase: kind == .caddy)
       })
     else {
-      return sendProxyResponse(kind == .haproxy ? 503 : kind == .caddy ? 200 : 404, nil, [], filling, socket, into: &out)
+      return sendProxyResponse(
+        kind == .haproxy ? 503 : kind == .caddy ? 200 : 404, nil, [], filling, socket, into: &out)
     }
-    let headers = route.responseHeaders.map { WebMessage.Header($0.name, filling.expandNginxVariables($0.value, port: port)) }
+    let headers = route.responseHeaders.map {
+      WebMessage.Header($0.name, filling.expandNginxVariables($0.value, port: port))
+    }
     let asked = route.strippedPrefix.isEmpty ? request.target : normal.target
     let rest =
       route.addedPrefix + asked.dropFirst(asked.hasPrefix(route.strippedPrefix) ? route.strippedPrefix.count : 0)
@@ -134,14 +139,17 @@ extension WebServer {
     switch route.action {
     case .respond(444, _) where kind == .nginx: if removeConnection(socket, into: &out) { out.post(.close(socket)) }
     case .respond(let status, let text):
-      sendProxyResponse(status, text.map { filling.expandNginxVariables($0, port: port) }, headers, filling, socket, into: &out)
+      sendProxyResponse(
+        status, text.map { filling.expandNginxVariables($0, port: port) }, headers, filling, socket, into: &out)
     case .redirect(let status, let location):
       let absolute =
         kind == .nginx && location.hasPrefix("/")
         ? "http://$host" + (port == 80 ? "" : ":\(port)") + location : location
       sendProxyResponse(
-        status, nil, headers + [.init("Location", filling.expandNginxVariables(absolute, port: port))], filling, socket, into: &out)
-    case .notModelled(let what): sendProxyResponse(501, "swarmlab: not modelled: \(what)\n", [], filling, socket, into: &out)
+        status, nil, headers + [.init("Location", filling.expandNginxVariables(absolute, port: port))], filling, socket,
+        into: &out)
+    case .notModelled(let what):
+      sendProxyResponse(501, "swarmlab: not modelled: \(what)\n", [], filling, socket, into: &out)
     case .files(let root, let index, let tries):
       serveProxyFile(String(target.prefix { $0 != "?" }), root, index: index, tries: tries, filling, socket, into: &out)
     case .forward(let upstream):
@@ -160,7 +168,8 @@ extension WebServer {
       proxy?.forwards[number] = ProxyState.ForwardedRequest(
         client: socket, request: passed, route: route, upstream: upstream, awaitedNames: names,
         reader: WebMessageReader(isAnswer: true, answersHead: request.method == "HEAD"))
-      exchanges[socket] = PendingHTTPExchange(request: request, route: WebRoute(nil, "/*", ""), results: [], number: served)
+      exchanges[socket] = PendingHTTPExchange(
+        request: request, route: WebRoute(nil, "/*", ""), results: [], number: served)
       for name in names { out.post(.resolve(DNSLookup(name))) }
       if names.isEmpty { chooseServers(for: number, in: filling.place, at: filling.now, into: &out) }
     }
@@ -176,7 +185,9 @@ extension WebServer {
     }
     let names = tries.map { $0.replacing("$uri", with: path).replacing("//", with: "/") }
     let chosen = String((names.dropLast().first(where: exists) ?? names.last ?? path).prefix { $0 != "?" })
-    if chosen.hasPrefix("=") { return sendProxyResponse(Int(chosen.dropFirst()) ?? 404, nil, [], filling, socket, into: &out) }
+    if chosen.hasPrefix("=") {
+      return sendProxyResponse(Int(chosen.dropFirst()) ?? 404, nil, [], filling, socket, into: &out)
+    }
     let name = chosen == path + "/" ? path : chosen
     let found = index.first { exists((name.hasSuffix("/") ? name : name + "/") + $0) }
     if proxy?.config.kind == .nginx, found == nil, exists(name + "/") {

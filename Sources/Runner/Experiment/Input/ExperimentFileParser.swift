@@ -16,7 +16,9 @@ package struct ExperimentFileParser {
   private static let listKeys: [String] = ["stacks", "probes", "update-to", "scenarios", "labels", "kinds"]
 
   /// Reads an experiment file, and returns one spec for each variant.
-  package static func parseSpecs(in path: String, _ input: ExperimentInputReader) throws(ExperimentError) -> [ExperimentSpec] {
+  package static func parseSpecs(in path: String, _ input: ExperimentInputReader) throws(ExperimentError)
+    -> [ExperimentSpec]
+  {
     let text = try input.readText(path)
     do throws(YAMLFileError) {
       let documents = try YAMLField.parseDocuments(of: text, file: path)

@@ -79,9 +79,13 @@ package struct ExperimentOptions: ParsableArguments {
   }
 
   /// Returns a plan for each variant of the experiment.
-  package func makePlans(_ input: ExperimentInputReader, isReal: Bool = false) throws(ExperimentError) -> [ExperimentPlan] {
+  package func makePlans(_ input: ExperimentInputReader, isReal: Bool = false) throws(ExperimentError)
+    -> [ExperimentPlan]
+  {
     var plans: [ExperimentPlan] = []
-    for var design in try file.map({ path throws(ExperimentError) in try ExperimentFileParser.parseSpecs(in: path, input) }) ?? [
+    for var design in try file.map({ path throws(ExperimentError) in
+      try ExperimentFileParser.parseSpecs(in: path, input)
+    }) ?? [
       ExperimentSpec()
     ] {
       try applyClusterOptions(to: &design)
@@ -93,7 +97,8 @@ package struct ExperimentOptions: ParsableArguments {
   }
 
   private func applyClusterOptions(to design: inout ExperimentSpec) throws(ExperimentError) {
-    design.managers = try Self.validateRange(managers, "--managers", in: ExperimentSpec.managerCounts) ?? design.managers
+    design.managers =
+      try Self.validateRange(managers, "--managers", in: ExperimentSpec.managerCounts) ?? design.managers
     design.workers = try Self.validateRange(workers, "--workers", in: ExperimentSpec.workerCounts) ?? design.workers
     design.cpus = try Self.validateRange(cpus, "--cpus", in: 1...1_024) ?? design.cpus
     if let memory {
@@ -107,7 +112,8 @@ package struct ExperimentOptions: ParsableArguments {
         throw .badInput("--label \(text): write the nodes first, as in 'worker1,worker2:zone=a' or 'worker*:disk=ssd'.")
       }
       design.labels.append(
-        ExperimentSpec.NodeLabel(nodes: String(match.1), key: String(match.2), value: String(match.3), origin: "--label"))
+        ExperimentSpec.NodeLabel(
+          nodes: String(match.1), key: String(match.2), value: String(match.3), origin: "--label"))
     }
   }
 
@@ -125,7 +131,8 @@ package struct ExperimentOptions: ParsableArguments {
     }
     for text in startup {
       let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
-      design.startups[parts.count == 2 ? parts[0] : ""] = try Self.parseDuration(parts.last ?? "", "--startup", least: .zero)
+      design.startups[parts.count == 2 ? parts[0] : ""] = try Self.parseDuration(
+        parts.last ?? "", "--startup", least: .zero)
     }
   }
 
@@ -153,7 +160,9 @@ package struct ExperimentOptions: ParsableArguments {
     throw .badInput("\(flag) \(value): write a number from \(range.lowerBound) to \(range.upperBound).")
   }
 
-  private static func parseDuration(_ text: String?, _ flag: String, least: Duration) throws(ExperimentError) -> Duration? {
+  private static func parseDuration(_ text: String?, _ flag: String, least: Duration) throws(ExperimentError)
+    -> Duration?
+  {
     guard let text else { return nil }
     guard let duration = Duration(parsing: text), (least...ExperimentSpec.maxDuration).contains(duration) else {
       throw .badInput("\(flag) \(text): write a span from \(least) to 1h, such as 30s.")

@@ -60,7 +60,9 @@ package final class ExperimentInputReader {
   /// Reads a YAML file as text, detecting its encoding. Throws if it is not Unicode.
   func readText(_ path: String) throws(ExperimentError) -> String {
     let saved: DecodedTextFile
-    do { saved = DecodedTextFile(try readFile(path)) } catch { throw .badInput("cannot read \(path): \(error.reason).") }
+    do { saved = DecodedTextFile(try readFile(path)) } catch {
+      throw .badInput("cannot read \(path): \(error.reason).")
+    }
     if let line = saved.firstGuessedLine {
       throw .badInput("\(path):\(line): this line is not Unicode; save the file as UTF-8.")
     }

@@ -79,8 +79,9 @@ package struct ClusterPlan: Sendable {
     }
     let given = design.labels.map { "node.labels." + $0.key }
     // Services with one replica first: a label that pins one of them is usually on one node only.
-    for index in services.indices.sorted(by: { (Self.replicaCount(services[$0]), $0) < (Self.replicaCount(services[$1]), $1) })
-    {
+    for index in services.indices.sorted(by: {
+      (Self.replicaCount(services[$0]), $0) < (Self.replicaCount(services[$1]), $1)
+    }) {
       addRequiredLabels(
         for: rules[index], replicas: Self.replicaCount(services[index]), besides: given, among: rules.flatMap { $0 })
     }
@@ -123,8 +124,12 @@ package struct ClusterPlan: Sendable {
 
   /// Adds the node labels that a service's constraints require. A single replica gets one node. Other services get
   /// all eligible nodes, or an equal share of them if the stacks require several values of a label.
-  private mutating func addRequiredLabels(for rules: [PlacementConstraint], replicas: Int, besides given: [String], among all: [PlacementConstraint]) {
-    func isOpen(_ rule: PlacementConstraint) -> Bool { rule.wantsEqual && rule.label != nil && !given.contains(rule.subject) }
+  private mutating func addRequiredLabels(
+    for rules: [PlacementConstraint], replicas: Int, besides given: [String], among all: [PlacementConstraint]
+  ) {
+    func isOpen(_ rule: PlacementConstraint) -> Bool {
+      rule.wantsEqual && rule.label != nil && !given.contains(rule.subject)
+    }
     let wanted = rules.filter(isOpen)
     let fitting = nodes.indices.filter { index in rules.allSatisfy { isOpen($0) || $0.allows(nodes[index]) } }
     let values = wanted.map { rule in Set(all.filter { $0.subject == rule.subject }.map(\.value)).count }.max()

@@ -36,7 +36,8 @@ package struct ExperimentPlan: Sendable {
     var stacks: [(description: StackDescription, folder: String)] = []
     var unset: [String] = []
     for stack in design.stacks + later + [update].compactMap({ $0 }) {
-      stacks.append((try Self.loadStack(stack, in: host, input, unset: &unset), input.absolutePath(stack.files[0] + "/..")))
+      stacks.append(
+        (try Self.loadStack(stack, in: host, input, unset: &unset), input.absolutePath(stack.files[0] + "/..")))
     }
     let all = stacks.flatMap(\.description.services.values)
     let first = SortedMap(stacks.prefix(design.stacks.count).flatMap(\.description.services))
@@ -72,7 +73,8 @@ package struct ExperimentPlan: Sendable {
   }
 
   func makeCLIHost(on engine: any EngineClient) -> ExperimentCLIHost {
-    ExperimentCLIHost(ExperimentInputReader(files), variables: design.variables, substitutes: substitutes, engine: engine)
+    ExperimentCLIHost(
+      ExperimentInputReader(files), variables: design.variables, substitutes: substitutes, engine: engine)
   }
 
   private static func loadStack(

@@ -31,7 +31,9 @@ package struct SimulatedImagePlan: Sendable {
   {
     var files: [PersonaFile] = []
     if let path = design.personas {
-      let names = input.listFolder(path)?.filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }.map { path + "/" + $0 }
+      let names = input.listFolder(path)?.filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }.map {
+        path + "/" + $0
+      }
       if names?.isEmpty == true {
         throw .badInput("\(path): there is no .yml or .yaml file in it to read images from.")
       }

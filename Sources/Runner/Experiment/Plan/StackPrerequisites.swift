@@ -21,7 +21,9 @@ struct StackPrerequisites: Sendable {
   private static let copyLimit: (files: Int, bytes: Int) = (200, 256 << 10)
 
   /// Collects the stacks' prerequisites. `reachesNodes` is false for real nodes, whose files are never changed.
-  init(for stacks: [(description: StackDescription, folder: String)], _ input: ExperimentInputReader, reachesNodes: Bool) {
+  init(
+    for stacks: [(description: StackDescription, folder: String)], _ input: ExperimentInputReader, reachesNodes: Bool
+  ) {
     let descriptions = stacks.map(\.description)
     func external(_ section: KeyPath<StackDescription, SortedMap<String, JSON>>, besides known: [String] = [])
       -> [String]
@@ -78,7 +80,9 @@ struct StackPrerequisites: Sendable {
         }
         // Only files in the stack file's folder are assumed to exist on the nodes too.
         var budget = Self.copyLimit
-        if path.hasPrefix(folder + "/") || path == folder, Self.copyUserFiles(path, from: input, to: &tree, within: &budget) {
+        if path.hasPrefix(folder + "/") || path == folder,
+          Self.copyUserFiles(path, from: input, to: &tree, within: &budget)
+        {
           let part = budget.files < 0 || budget.bytes < 0 ? "part of " : ""
           assumptions.append("bind source \(path) is on every node, a copy of \(part)yours")
           continue
@@ -95,7 +99,8 @@ struct StackPrerequisites: Sendable {
 
   /// Copies a file or folder into `tree`, within the budget. Returns whether anything readable exists at the path.
   private static func copyUserFiles(
-    _ path: String, from input: ExperimentInputReader, to tree: inout FileTree, within budget: inout (files: Int, bytes: Int)
+    _ path: String, from input: ExperimentInputReader, to tree: inout FileTree,
+    within budget: inout (files: Int, bytes: Int)
   ) -> Bool {
     budget.files -= 1
     if let names = input.listFolder(path) {

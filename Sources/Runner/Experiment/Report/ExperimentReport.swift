@@ -156,7 +156,9 @@ package struct ExperimentReport {
   }
 
   var headline: String {
-    let clusters = mergeVariantLines { ["\(formatCount($0.design.managers, "manager")) and \(formatCount($0.design.workers, "worker"))"] }
+    let clusters = mergeVariantLines {
+      ["\(formatCount($0.design.managers, "manager")) and \(formatCount($0.design.workers, "worker"))"]
+    }
     let stacks = mergeVariantLines { $0.design.stacks.flatMap(\.files) }
     return
       "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(formatCount(sections.count, "scenario")), \(formatCount(seeds.count, "seed")) each."
@@ -184,7 +186,9 @@ package struct ExperimentReport {
 extension ExperimentReport.ScenarioSection {
   fileprivate init(_ scenario: FaultScenario, of plan: ExperimentPlan, _ all: [ScenarioResult]) {
     let runs = all.filter { $0.undecided == nil }
-    func rows(_ measures: KeyPath<ScenarioResult, [ScenarioResult.AvailabilityMeasurement]>) -> [ExperimentReport.MeasurementRow] {
+    func rows(_ measures: KeyPath<ScenarioResult, [ScenarioResult.AvailabilityMeasurement]>) -> [ExperimentReport
+      .MeasurementRow]
+    {
       var samples = SortedMap<String, [(seed: UInt64, measure: ScenarioResult.AvailabilityMeasurement)]>()
       for run in runs {
         for measure in run[keyPath: measures] { samples[measure.name, default: []].append((run.seed, measure)) }

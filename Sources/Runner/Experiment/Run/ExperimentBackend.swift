@@ -81,7 +81,9 @@ extension ExperimentBackend {
 
   /// Sends an Engine API request to a node, and returns the JSON response. Throws on a status of 400 or above.
   @discardableResult
-  func callEngineAPI(_ method: String, _ path: String, _ body: JSON? = nil, at host: HostID) throws(ExperimentError) -> JSON {
+  func callEngineAPI(_ method: String, _ path: String, _ body: JSON? = nil, at host: HostID) throws(ExperimentError)
+    -> JSON
+  {
     let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
     let request = EngineRequest(method, "/v1.51" + path, headers: headers, body: Array((body?.text ?? "").utf8))
     let response: EngineResponse

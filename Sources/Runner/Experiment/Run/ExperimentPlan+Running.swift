@@ -5,18 +5,23 @@ extension ExperimentPlan {
   /// otherwise once for each scenario.
   ///
   /// `prepare` returns a formed swarm of the plan's nodes. `done` is called after each scenario.
-  package func runAllScenarios(seed: UInt64, prepare: () throws -> any ExperimentBackend, done: () -> Void) rethrows -> [ScenarioResult] {
+  package func runAllScenarios(seed: UInt64, prepare: () throws -> any ExperimentBackend, done: () -> Void) rethrows
+    -> [ScenarioResult]
+  {
     var results: [ScenarioResult] = []
     while results.count < scenarios.count {
       let testbed = try prepare()
       let steady: SteadyState
       do { steady = try SteadyState(of: self, on: testbed, seed: seed) } catch {
-        return results + scenarios.dropFirst(results.count).map { _ in ScenarioResult(seed: seed, undecided: error.reason) }
+        return results
+          + scenarios.dropFirst(results.count).map { _ in ScenarioResult(seed: seed, undecided: error.reason) }
       }
       let restore = results.count + 1 < scenarios.count ? testbed.makeRestorePoint() : nil
       repeat {
         let run = ScenarioRun(scenarios[results.count], of: self, from: steady, on: testbed, seed: seed)
-        do { results.append(try run.run()) } catch { results.append(ScenarioResult(seed: seed, undecided: error.reason)) }
+        do { results.append(try run.run()) } catch {
+          results.append(ScenarioResult(seed: seed, undecided: error.reason))
+        }
         done()
         restore?()
       } while restore != nil && results.count < scenarios.count

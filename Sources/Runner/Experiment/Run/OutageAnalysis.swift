@@ -74,7 +74,8 @@ struct OutageAnalysis {
 
   var findings: [ExperimentFinding] {
     let rules = [
-      detectSingleReplica, detectColocatedReplicas, detectUnreplacedTasks, detectSlowHealthCheck, detectEmptyVolume, detectTrafficBeforeListening, detectMovedHostPort, detectUpdateProblem,
+      detectSingleReplica, detectColocatedReplicas, detectUnreplacedTasks, detectSlowHealthCheck, detectEmptyVolume,
+      detectTrafficBeforeListening, detectMovedHostPort, detectUpdateProblem,
     ]
     return (after == nil ? [lostQuorum] : []) + result.services.flatMap { service in rules.compactMap { $0(service) } }
   }
@@ -105,7 +106,8 @@ struct OutageAnalysis {
   }
 
   private func detectSingleReplica(_ service: ScenarioResult.AvailabilityMeasurement) -> ExperimentFinding? {
-    guard steady.replicas[service.name] == 1, !service.outages.isEmpty, serviceSpec(of: service)["Mode"]["Global"].isNull
+    guard steady.replicas[service.name] == 1, !service.outages.isEmpty,
+      serviceSpec(of: service)["Mode"]["Global"].isNull
     else { return nil }
     return ExperimentFinding(
       kind: .singleReplica, service: service.name,
@@ -155,7 +157,9 @@ struct OutageAnalysis {
       return noCapacity(pending, shortage.1)
     }
     let constraints = spec["TaskTemplate"]["Placement"]["Constraints"].array?.compactMap(\.string) ?? []
-    if !constraints.isEmpty, pending != nil || !spec["Mode"]["Global"].isNull && after.runningNodeNames(of: name).isEmpty {
+    if !constraints.isEmpty,
+      pending != nil || !spec["Mode"]["Global"].isNull && after.runningNodeNames(of: name).isEmpty
+    {
       return finding(
         .pinned,
         "\(name) is pinned to \(steady.view.runningNodeNames(of: name).joined(separator: ", ")) by `\(constraints.joined(separator: "`, `"))`, and could not move.",
@@ -208,7 +212,9 @@ struct OutageAnalysis {
       let holders = steady.view.services.filter { localVolumeNames($0.value).contains(volume) }.flatMap {
         steady.view.runningNodeNames(of: $0.key)
       }
-      guard let node = after?.runningNodeNames(of: service.name).first(where: { !holders.contains($0) }) else { continue }
+      guard let node = after?.runningNodeNames(of: service.name).first(where: { !holders.contains($0) }) else {
+        continue
+      }
       return ExperimentFinding(
         kind: .emptyVolume, service: service.name,
         evidence:
@@ -264,7 +270,8 @@ struct OutageAnalysis {
           + (state == "paused" ? ", and set `deploy.update_config.failure_action: rollback`." : "."))
     }
     // Two tasks at once must not write to one volume, so stop-first is right for such a service.
-    guard !service.outages.isEmpty, causes.lostNodes.isEmpty, localVolumeNames(steady.view.services[service.name]).isEmpty,
+    guard !service.outages.isEmpty, causes.lostNodes.isEmpty,
+      localVolumeNames(steady.view.services[service.name]).isEmpty,
       serviceSpec(of: service)["UpdateConfig"]["Order"] != "start-first"
     else { return nil }
     return ExperimentFinding(

@@ -52,7 +52,9 @@ final class ScenarioMonitor {
   /// Whether a recovery or an update is in progress.
   var isProgressing: Bool { census.isUpdating || census.services.contains { $0.notListening + $0.awaitingHealth > 0 } }
 
-  func servingReplicaCount(_ service: String) -> Int { names.firstIndex(of: service).map { census.services[$0].serving } ?? 0 }
+  func servingReplicaCount(_ service: String) -> Int {
+    names.firstIndex(of: service).map { census.services[$0].serving } ?? 0
+  }
 
   /// Starts the probes, or moves them away from nodes that a fault is about to hit, as a load balancer would.
   func moveProbesOffNodes(_ victims: Set<HostID>) {
@@ -88,7 +90,8 @@ final class ScenarioMonitor {
     for (index, sender) in senders.enumerated() {
       guard let sender else { continue }
       for (number, outcome) in sender.running.takeLosses() {
-        losses[index].append(LostRequest(time: sender.began + steady.probes[index].interval * Int64(number), outcome: outcome))
+        losses[index].append(
+          LostRequest(time: sender.began + steady.probes[index].interval * Int64(number), outcome: outcome))
         (lastDisruption, lastLoss) = (elapsed, elapsed)
       }
     }

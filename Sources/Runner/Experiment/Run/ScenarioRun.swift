@@ -37,7 +37,8 @@ final class ScenarioRun {
   private static let stablePeriod: Duration = .seconds(15)
 
   init(
-    _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on testbed: any ExperimentBackend, seed: UInt64
+    _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on testbed: any ExperimentBackend,
+    seed: UInt64
   ) {
     self.scenario = scenario
     self.plan = plan
@@ -65,7 +66,9 @@ final class ScenarioRun {
     result.performedSteps = performedSteps
     result.skippedSteps = skippedSteps
     result.hadEffect = hadEffect || testbed.haveFaultsHadEffect
-    let after = observation.census.leader.flatMap { try? SwarmStateSnapshot(on: testbed, at: $0, nodeNames: steady.nodeNames) }
+    let after = observation.census.leader.flatMap {
+      try? SwarmStateSnapshot(on: testbed, at: $0, nodeNames: steady.nodeNames)
+    }
     result.findings =
       OutageAnalysis(
         plan: plan, steady: steady, after: after, result: result, observation: observation, causes: causes,
@@ -102,7 +105,9 @@ final class ScenarioRun {
     if let trigger = step.trigger {
       let since = observation.elapsed
       let limit = window ?? observation.elapsed + Self.longestRecovery
-      try monitorCluster { observation.elapsed > since && isTriggerMet(trigger, since: since) || observation.elapsed >= limit }
+      try monitorCluster {
+        observation.elapsed > since && isTriggerMet(trigger, since: since) || observation.elapsed >= limit
+      }
       if !isTriggerMet(trigger, since: since) {
         throw .cannotTell("\(step.origin ?? ""): what this step waits for did not happen")
       }
@@ -222,7 +227,9 @@ final class ScenarioRun {
     for name in hosts.map({ testbed.firstNodeNames[$0.index] }) {
       let id = steady.nodeNames.first { $0.value == name }?.key ?? name
       recordStep("swarmlab docker node update --availability drain \(name)")
-      try plan.makeCLIHost(on: testbed.makeEngineClient(at: manager)).runDocker(["node", "update", "--availability", "drain", id])
+      try plan.makeCLIHost(on: testbed.makeEngineClient(at: manager)).runDocker([
+        "node", "update", "--availability", "drain", id,
+      ])
       causes.lostNodes.insert(name)
     }
     hadEffect = true

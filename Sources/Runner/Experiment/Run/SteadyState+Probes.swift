@@ -10,14 +10,18 @@ struct ProbeTrial {
 
 extension SteadyState {
   /// Tries the probes before any fault. Returns the usable probes, and a report line for each that is limited or dropped.
-  func findUsableProbes(_ all: [AvailabilityProbe], on testbed: any ExperimentBackend) throws(ExperimentError) -> (probes: [AvailabilityProbe], gaps: [String]) {
+  func findUsableProbes(_ all: [AvailabilityProbe], on testbed: any ExperimentBackend) throws(ExperimentError) -> (
+    probes: [AvailabilityProbe], gaps: [String]
+  ) {
     var trials: [ProbeTrial] = []
     for probe in all { trials.append(try runTrial(of: probe, on: testbed)) }
     return try Self.selectProbes(from: trials)
   }
 
   /// Decides which probes to use, given their trials. Throws if a port fails for a reason that cannot be ignored.
-  static func selectProbes(from trials: [ProbeTrial]) throws(ExperimentError) -> (probes: [AvailabilityProbe], gaps: [String]) {
+  static func selectProbes(from trials: [ProbeTrial]) throws(ExperimentError) -> (
+    probes: [AvailabilityProbe], gaps: [String]
+  ) {
     var probes = trials.filter { $0.loss == nil }.map(\.probe)
     var gaps: [String] = []
     for trial in trials {
@@ -55,7 +59,9 @@ extension SteadyState {
   }
 
   /// Tries a probe once for each replica, with HTTP and, if the port does not speak that, with a bare connection.
-  private func runTrial(of probe: AvailabilityProbe, on testbed: any ExperimentBackend) throws(ExperimentError) -> ProbeTrial {
+  private func runTrial(of probe: AvailabilityProbe, on testbed: any ExperimentBackend) throws(ExperimentError)
+    -> ProbeTrial
+  {
     var probe = probe
     var loss: ProbeOutcome?
     for onlyConnects in probe.onlyConnects.map({ [$0] }) ?? [false, true] {

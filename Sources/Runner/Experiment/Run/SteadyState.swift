@@ -37,7 +37,8 @@ struct SteadyState {
   }
 
   /// Returns the node to which a probe connects: the first that is not in `victims` and, in host mode, runs a task.
-  func entryNode(of probe: AvailabilityProbe, sparing victims: Set<HostID>, on testbed: any ExperimentBackend) -> HostID {
+  func entryNode(of probe: AvailabilityProbe, sparing victims: Set<HostID>, on testbed: any ExperimentBackend) -> HostID
+  {
     let names = testbed.firstNodeNames
     let holders = view.runningNodeNames(of: probe.service)
     let candidates = names.indices.filter { !probe.isHostMode || holders.contains(names[$0]) }.map { HostID($0) }
@@ -45,9 +46,11 @@ struct SteadyState {
   }
 
   /// Adds the planned labels to the nodes. Returns the nodes' names by ID.
-  private static func labelNodes(_ plan: ExperimentPlan, on testbed: any ExperimentBackend) throws(ExperimentError) -> SortedMap<
-    String, String
-  > {
+  private static func labelNodes(_ plan: ExperimentPlan, on testbed: any ExperimentBackend) throws(ExperimentError)
+    -> SortedMap<
+      String, String
+    >
+  {
     var names = SortedMap<String, String>()
     for node in try testbed.callEngineAPI("GET", "/nodes", at: manager).array ?? [] {
       let id = node["ID"].string ?? ""
@@ -75,7 +78,8 @@ struct SteadyState {
         $0["Name"].string ?? $0["Spec"]["Name"].string
       }
       for name in names where existing?.contains(name) != true {
-        try testbed.callEngineAPI("POST", "/\(kind)/create", .object([.init("Name", .string(name)), field]), at: manager)
+        try testbed.callEngineAPI(
+          "POST", "/\(kind)/create", .object([.init("Name", .string(name)), field]), at: manager)
       }
     }
     for stack in plan.design.stacks { try plan.makeCLIHost(on: testbed.makeEngineClient(at: manager)).deploy(stack) }

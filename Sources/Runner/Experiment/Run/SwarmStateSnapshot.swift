@@ -22,7 +22,9 @@ struct SwarmStateSnapshot {
   let tasks: [Task]
 
   /// Fetches the services and tasks from a manager. `nodeNames` maps node IDs to names.
-  init(on testbed: any ExperimentBackend, at manager: HostID, nodeNames: SortedMap<String, String>) throws(ExperimentError) {
+  init(on testbed: any ExperimentBackend, at manager: HostID, nodeNames: SortedMap<String, String>)
+    throws(ExperimentError)
+  {
     let objects = try testbed.callEngineAPI("GET", "/services", at: manager).array ?? []
     services = SortedMap(objects.map { ($0["Spec"]["Name"].string ?? "", $0) })
     let names = SortedMap(services.map { ($0.value["ID"].string ?? "", $0.key) })
@@ -38,7 +40,9 @@ struct SwarmStateSnapshot {
   func tasks(of service: String) -> [Task] { tasks.filter { $0.service == service } }
 
   /// Returns the sorted, distinct names of the nodes that run a service's tasks.
-  func runningNodeNames(of service: String) -> [String] { Set(tasks(of: service).filter(\.isRunning).map(\.node)).sorted() }
+  func runningNodeNames(of service: String) -> [String] {
+    Set(tasks(of: service).filter(\.isRunning).map(\.node)).sorted()
+  }
 
   /// Returns the latest error of a service's tasks, preferring tasks whose desired state is running or ready.
   func lastError(of service: String) -> String? {

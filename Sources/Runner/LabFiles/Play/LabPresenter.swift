@@ -74,7 +74,9 @@ public struct LabPresenter {
 
   private mutating func playStepAndShowOutput() throws {
     let outcome = try performance.playNextStep()
-    if outcome.isRecovered { stage.printLines(["Back on the rehearsed history: what was improvised is undone."], .remark) }
+    if outcome.isRecovered {
+      stage.printLines(["Back on the rehearsed history: what was improvised is undone."], .remark)
+    }
     show(output: outcome.lines)
     if performance.isLive, outcome.difference != nil {
       stage.printLines(["Not as the file has it. \(Self.wayBack)"], .remark)
@@ -184,6 +186,8 @@ public struct LabPresenter {
   private mutating func show(output: [String]) {
     let last = output.lastIndex { $0.hasPrefix("overall progress:") }
     stage.printLines(
-      output.indices.filter { last == nil || $0 == last || !OutputLineNormalizer.isProgressLine(output[$0]) }.map { output[$0] })
+      output.indices.filter { last == nil || $0 == last || !OutputLineNormalizer.isProgressLine(output[$0]) }.map {
+        output[$0]
+      })
   }
 }

@@ -65,7 +65,9 @@ struct MarkdownRenderer {
         rows.append(word)
       }
     }
-    return rows.enumerated().map { ($0.offset == 0 ? bullet : "".padded(to: bullet.count)) + renderStyledText($0.element) }
+    return rows.enumerated().map {
+      ($0.offset == 0 ? bullet : "".padded(to: bullet.count)) + renderStyledText($0.element)
+    }
   }
 
   private func renderTable(_ lines: [String]) -> [String] {

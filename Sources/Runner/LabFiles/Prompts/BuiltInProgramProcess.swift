@@ -53,7 +53,9 @@ final class BuiltInProgramProcess {
       return PromptRootCommand.runCommandLine(
         rest, on: backend, named: [prompts.labName].compactMap { $0 }, for: self, onlyLooking: shell.console.isReadOnly)
     }
-    if place == .laptop, let exec = NodeExecInvocation(words), backend.firstNodeNames.contains(exec.node) { return runOnNode(exec) }
+    if place == .laptop, let exec = NodeExecInvocation(words), backend.firstNodeNames.contains(exec.node) {
+      return runOnNode(exec)
+    }
     // The runner has already charged the start-up time of a command's first program. Each further one pays its own.
     prompts.startedPrograms += 1
     if prompts.startedPrograms > 1 { scheduler.wait(atMost: PromptSessions.startTime) { self.isInterrupted } }
@@ -69,7 +71,8 @@ final class BuiltInProgramProcess {
     case "docker-machine": return Int(MachineCommandLine.run(rest, engine: Self.laptopAddress, in: self))
     case "curl": return Int(CurlCommandLine.run(rest, in: self))
     case "clear": return printMessage("\u{1B}[H\u{1B}[2J")
-    case "hostname" where rest.isEmpty: return printMessage(shell.files.tree.readText("/etc/hostname") ?? place.name + "\n")
+    case "hostname" where rest.isEmpty:
+      return printMessage(shell.files.tree.readText("/etc/hostname") ?? place.name + "\n")
     default:
       // Programs that inspect the node, such as `ip` and `ps`, run inside it, as with `swarmlab exec`.
       let folder = ["-w", command.directory]
@@ -157,7 +160,9 @@ final class BuiltInProgramProcess {
     }
     let first = backend.firstNodeNames
     let copiesToNode = words.contains("cp") && first.contains { node in words.contains { $0.hasPrefix(node + ":") } }
-    guard !copiesToNode, let node = first.first, backend.nodeNames.contains(node) else { return makeEngineClient(of: .laptop) }
+    guard !copiesToNode, let node = first.first, backend.nodeNames.contains(node) else {
+      return makeEngineClient(of: .laptop)
+    }
     return makeEngineClient(of: .node(node))
   }
 

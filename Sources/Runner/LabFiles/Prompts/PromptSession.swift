@@ -67,7 +67,9 @@ package final class PromptSession {
     let copy = PromptSession(at: place, state, among: prompts)
     copy.console.isReadOnly = true
     if place != .laptop { copy.files = files }
-    if let process = shell?.process, process.isFinished, console.size == nil { copy.shell = copy.makeShellDriver(of: process) }
+    if let process = shell?.process, process.isFinished, console.size == nil {
+      copy.shell = copy.makeShellDriver(of: process)
+    }
     return copy
   }
 
@@ -113,7 +115,8 @@ package final class PromptSession {
   private func startShell() -> ShellDriver {
     var settings = place.shellSettings(on: prompts.backend, for: console)
     settings.directory = directory
-    let shell = makeShellDriver(of: ShellProcess(script: stored.variables + stored.functions.joined(separator: "\n"), settings))
+    let shell = makeShellDriver(
+      of: ShellProcess(script: stored.variables + stored.functions.joined(separator: "\n"), settings))
     shell.send(console.size == nil ? .endOfInput : .start)
     if shell.status == nil { shell.kill() }
     return shell

@@ -163,7 +163,9 @@ package final class ShellDriver {
   }
 
   /// Returns whether a program's standard input is the keyboard.
-  func hasKeyboardInput(of id: ExternalProcessID) -> Bool { predictActions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0]) }
+  func hasKeyboardInput(of id: ExternalProcessID) -> Bool {
+    predictActions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0])
+  }
 
   /// A shell script that sets this session's variables in another shell.
   var variables: String {

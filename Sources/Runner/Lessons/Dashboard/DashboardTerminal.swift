@@ -125,7 +125,8 @@ final class DashboardTerminal {
     begun = []
     appendOutput(prompt + script.printable + "\n")
     runExclusively(script, isScripted: true) {
-      _ = session.runner?.runCommand(command, as: script, limit: command.isEndless ? LabRunner.Options().commandTimeout : nil)
+      _ = session.runner?.runCommand(
+        command, as: script, limit: command.isEndless ? LabRunner.Options().commandTimeout : nil)
     }
     return interrupts == 0 || command.isEndless
   }

@@ -79,10 +79,12 @@ package final class DashboardTerminalServer {
         ])
       }
     case "click": queueClickedBlock(Int(request["line"].int ?? 0))
-    case "open": openUploadedLesson(Base64.decode(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
+    case "open":
+      openUploadedLesson(Base64.decode(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
     case "translate": if let other = session.lesson?.translation { switchLesson(other) }
     case "read", "write":
-      let path = FileTree.absolutePath(request["path"].string ?? ".", from: findOrCreateTerminal(id).promptSession.directory)
+      let path = FileTree.absolutePath(
+        request["path"].string ?? ".", from: findOrCreateTerminal(id).promptSession.directory)
       let result =
         request["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, request)
       sendMessage(["is": "reply", "id": request["id"], "result": result])
@@ -144,7 +146,10 @@ package final class DashboardTerminalServer {
         session.items.indices.filter(session.done.contains).map { .int(Int64(session.items[$0].firstLine)) }),
       "scripts": .array(
         lesson.commands.map {
-          [.int(Int64($0.line)), .string(bound.substitutingBoundIDs(LabCommand.removingTestDirective($0.script)).printable)]
+          [
+            .int(Int64($0.line)),
+            .string(bound.substitutingBoundIDs(LabCommand.removingTestDirective($0.script)).printable),
+          ]
         }),
     ])
   }

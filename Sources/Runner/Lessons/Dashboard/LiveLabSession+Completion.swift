@@ -18,7 +18,9 @@ extension LiveLabSession {
     let word = words.removeLast()
     let isRedirection = command.dropLast(word.count).last { $0 != " " }.map("<>".contains) ?? false
     let all =
-      isRedirection ? pathCompletions(word, at: place) : completionCandidates(for: word, after: words.filter { !$0.isEmpty }, at: place)
+      isRedirection
+      ? pathCompletions(word, at: place)
+      : completionCandidates(for: word, after: words.filter { !$0.isEmpty }, at: place)
     return (word, Set(all.filter { $0.hasPrefix(word) }).sorted())
   }
 
@@ -68,7 +70,8 @@ extension LiveLabSession {
     let typed = word.lastIndex(of: "/").map { String(word[...$0]) } ?? ""
     let folder = FileTree.absolutePath(
       (typed.hasPrefix("~/") ? place.home + typed.dropFirst() : typed) + ".", from: prompt.directory)
-    return ((try? prompt.files.tree.listDirectory(folder)) ?? []).filter { !$0.hasPrefix(".") || word != typed }.map { name in
+    return ((try? prompt.files.tree.listDirectory(folder)) ?? []).filter { !$0.hasPrefix(".") || word != typed }.map {
+      name in
       let quoted = name.map { $0.isLetter || $0.isNumber || "._-+=:,@".contains($0) ? "\($0)" : "\\\($0)" }.joined()
       return typed + quoted + (prompt.files.tree.isDirectory(FileTree.absolutePath(name, from: folder)) ? "/" : "")
     }

@@ -16,12 +16,16 @@ extension LiveLabSession {
     let tree = syncedFiles(at: place).tree
     do {
       if tree.isDirectory(path) {
-        let names = try tree.listDirectory(path).map { $0 + (tree.isDirectory(FileTree.absolutePath($0, from: path)) ? "/" : "") }
+        let names = try tree.listDirectory(path).map {
+          $0 + (tree.isDirectory(FileTree.absolutePath($0, from: path)) ? "/" : "")
+        }
         return ["path": .string(path), "names": .strings(names)]
       }
       let bytes = tree.exists(path) ? try tree.read(path) : []
       if bytes.count > Self.largestFile { return Self.fileTooLargeReply(path) }
-      return ["path": .string(path), "bytes": .string(Base64.encode(bytes)), "version": Self.contentHash(of: path, in: tree)]
+      return [
+        "path": .string(path), "bytes": .string(Base64.encode(bytes)), "version": Self.contentHash(of: path, in: tree),
+      ]
     } catch { return ["error": .string("\(path): \(error.message)")] }
   }
 

@@ -37,7 +37,8 @@ package struct Lesson: Equatable, Sendable {
 
   /// Loads the built-in lesson with this file name, or returns nil if there is none.
   package init?(builtIn name: String) {
-    guard BuiltInLabs.lessons.contains(name), let document = try? LabDocument(DecodedTextFile(BuiltInLabs.bytes(of: name)))
+    guard BuiltInLabs.lessons.contains(name),
+      let document = try? LabDocument(DecodedTextFile(BuiltInLabs.bytes(of: name)))
     else { return nil }
     self.init(document, at: name)
   }

@@ -29,7 +29,9 @@ extension LiveLabSession {
       case .command(let command): failedCommands += try runFastForwarded(command, by: runner, tell)
       case .file(let file):
         tell("\(file.place.name): \(file.path)")
-        if let failure = runner.writeFile(file) { throw makeErrorWithResetHint("Line \(file.line) cannot be written: \(failure).") }
+        if let failure = runner.writeFile(file) {
+          throw makeErrorWithResetHint("Line \(file.line) cannot be written: \(failure).")
+        }
       case .check(let check): try solveExercise(check, by: runner, tell)
       case .solution, .wrong: continue
       }
@@ -74,7 +76,8 @@ extension LiveLabSession {
   func matchingNextCommand(typedAs script: String, at place: LabLocation) -> LabCommand? {
     func words(_ script: String) -> [Substring] { script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" } }
     for case .command(let command) in items.dropFirst(position) {
-      return command.place == place && words(bound.substitutingBoundIDs(command.script)) == words(script) ? command : nil
+      return command.place == place && words(bound.substitutingBoundIDs(command.script)) == words(script)
+        ? command : nil
     }
     return nil
   }
@@ -135,5 +138,7 @@ extension LiveLabSession {
 
   private static let wayOut = "`swarmlab lab goto --fresh …` makes the lab anew; what was done in it is lost."
 
-  private func makeErrorWithResetHint(_ reason: String) -> LabError { .refused("\(reason)\n\(LiveLabSession.wayOut)".printable) }
+  private func makeErrorWithResetHint(_ reason: String) -> LabError {
+    .refused("\(reason)\n\(LiveLabSession.wayOut)".printable)
+  }
 }

@@ -104,7 +104,8 @@ package final class LiveLabSession: ProgressStore {
   package func recordItemRun(_ item: LabItem, _ step: LabCommandResult?) {
     guard case .command(let command) = item, let step else { return saveProgress(item) }
     let binds = command.expected.contains { !OutputMatcher.generatedIDs(in: $0).isEmpty }
-    saveProgress(command.acceptsExit(with: step.status) ? item : nil, printed: binds ? Array(step.actual.prefix(500)) : [])
+    saveProgress(
+      command.acceptsExit(with: step.status) ? item : nil, printed: binds ? Array(step.actual.prefix(500)) : [])
   }
 
   /// Reloads the progress file if another session has changed it.

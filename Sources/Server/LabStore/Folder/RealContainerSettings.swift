@@ -39,7 +39,8 @@ public struct RealContainerSettings: Sendable, Equatable {
     guard let host = json["engine"].string, let owner = json["owner"].string else { return nil }
     func stringArray(_ key: String) -> [String] { json[key].array?.compactMap(\.string) ?? [] }
     self.init(
-      host: host, choice: RealContainerSelector(patterns: stringArray("images")), shared: stringArray("shared"), owner: owner)
+      host: host, choice: RealContainerSelector(patterns: stringArray("images")), shared: stringArray("shared"),
+      owner: owner)
   }
 
   /// Writes the `real` object of `lab.json`.

@@ -102,7 +102,9 @@ package final class BlobStore {
   }
 
   /// Returns whether this array, identified by its memory address, is a known blob.
-  package func isKnownBlob(_ bytes: [UInt8]) -> Bool { bytes.withUnsafeBytes { $0.baseAddress }.flatMap { known[$0] } != nil }
+  package func isKnownBlob(_ bytes: [UInt8]) -> Bool {
+    bytes.withUnsafeBytes { $0.baseAddress }.flatMap { known[$0] } != nil
+  }
 
   /// Clears the set of used digests.
   func resetUsage() {

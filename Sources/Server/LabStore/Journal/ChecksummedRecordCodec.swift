@@ -87,7 +87,9 @@ struct ChecksummedRecordCodec {
       }
     }
     let start = offset + ChecksummedRecordCodec.headSize
-    guard start <= bytes.count, Int(length) <= min(bytes.count - start, ChecksummedRecordCodec.repairLimit) else { return nil }
+    guard start <= bytes.count, Int(length) <= min(bytes.count - start, ChecksummedRecordCodec.repairLimit) else {
+      return nil
+    }
     let end = start + Int(length)
     var content = Array(bytes[start..<end])
     if (UInt32(truncatingIfNeeded: FNV.hash(content)) ^ check).nonzeroBitCount == 1 { return (content, end) }

@@ -168,7 +168,8 @@ package final class Journal {
 
   /// Returns whether any record from an offset on is damaged, even by one bit. Bodies are not checked.
   static func hasDamage(_ path: String, from start: Int) -> Bool {
-    guard let bytes = try? Files.read(path), let first = try? LabFormat.validateHeaderLine(bytes, is: "journal", path) else {
+    guard let bytes = try? Files.read(path), let first = try? LabFormat.validateHeaderLine(bytes, is: "journal", path)
+    else {
       return false
     }
     var frames = ChecksummedRecordCodec(bytes, from: min(max(first, start), bytes.count))
@@ -279,7 +280,8 @@ extension Journal {
     archive.field(&stored)
   }
 
-  private static func decodeRecord(_ bytes: [UInt8], bodies: BlobStore, path: String) throws(LabError) -> JournalRecord {
+  private static func decodeRecord(_ bytes: [UInt8], bodies: BlobStore, path: String) throws(LabError) -> JournalRecord
+  {
     var archive = Archive(reading: bytes)
     var record = JournalRecord(instant: .zero, replayHash: 0, input: .fault([]))
     archive.field(&record.instant)

@@ -70,7 +70,8 @@ public struct JournalReplayResult: Sendable {
   /// Replays the inputs since the lab's last start in a new world. `path` is a lab's folder or a file in it.
   ///
   /// Throws if the replay diverges from the hashes in the journal.
-  public static func replay(_ path: String, report: @escaping (String) -> Void) throws(LabError) -> JournalReplayResult {
+  public static func replay(_ path: String, report: @escaping (String) -> Void) throws(LabError) -> JournalReplayResult
+  {
     let folder = try RecordedHistory.findLabFolder(of: path)
     let plan = try LabPlan.read(folder + "/lab.json")
     let past = try RecordedHistory(folder, plan)

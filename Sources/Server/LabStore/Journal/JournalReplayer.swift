@@ -30,8 +30,9 @@ package struct JournalReplayer {
   /// Called after each batch of events.
   var watch: () -> Void = {}
 
-  package init(world: ServedSimulation, build: String, report: @escaping (String) -> Void, watch: @escaping () -> Void = {})
-  {
+  package init(
+    world: ServedSimulation, build: String, report: @escaping (String) -> Void, watch: @escaping () -> Void = {}
+  ) {
     self.world = world
     self.build = build
     self.report = report
@@ -80,7 +81,8 @@ package struct JournalReplayer {
 
   private func divergenceError(_ index: Int, _ count: Int) -> LabError {
     let other =
-      build == BuildInfo.identity ? "" : " It was written by another build (\(build); this one is \(BuildInfo.identity))."
+      build == BuildInfo.identity
+      ? "" : " It was written by another build (\(build); this one is \(BuildInfo.identity))."
     return .refused(
       "the journal cannot be replayed: the history parts from it before input \(index + 1) of \(count).\(other) "
         + "The lab itself is not touched by that: `swarmlab up` starts it.")

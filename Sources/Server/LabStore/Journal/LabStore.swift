@@ -38,7 +38,8 @@ package final class LabStore {
   private var waiting: [(synced: Bool, resume: (LabError?) -> Void)] = []
 
   package init(
-    world: ServedSimulation, journal: Journal, state: StateFile, serverState: ServerState, startBodies: Set<[UInt8]> = []
+    world: ServedSimulation, journal: Journal, state: StateFile, serverState: ServerState,
+    startBodies: Set<[UInt8]> = []
   ) {
     self.world = world
     self.journal = journal
@@ -143,7 +144,8 @@ package final class LabStore {
     let isWhole = parts.isEmpty && (hasFailed || state.needsCompaction)
     parts.append(
       PendingWrite(
-        isWhole: isWhole, serverState: serverState, pieces: isWhole ? world.encodeFullState() : world.encodeStateChanges()))
+        isWhole: isWhole, serverState: serverState,
+        pieces: isWhole ? world.encodeFullState() : world.encodeStateChanges()))
   }
 
   private func writePendingState(synced: Bool) throws(LabError) {

@@ -74,7 +74,9 @@ private struct RecordReader {
   /// Corrects a damaged blob, or makes a substitute for it.
   ///
   /// Content can be padded to its length, which is the last field before it. Damaged fields are never decoded.
-  private mutating func repairOrReplaceBlob(_ digest: [UInt8], _ code: ErrorCorrectingChecksum, after pieces: [[UInt8]]) -> [UInt8] {
+  private mutating func repairOrReplaceBlob(_ digest: [UInt8], _ code: ErrorCorrectingChecksum, after pieces: [[UInt8]])
+    -> [UInt8]
+  {
     let path = Files.absolutePath(bodies.blobPath(digest))
     let found = (try? Files.read(path)) ?? []
     for case let repaired? in [code.repairing(found), try? Files.read(path + BlobStore.copySuffix)]

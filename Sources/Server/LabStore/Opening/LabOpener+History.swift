@@ -7,7 +7,8 @@ import World
 extension LabOpener {
   /// Completes a copy (`LabFolder.beginCopy`) with a history that ran in process.
   /// The new lab's server replays the history and starts paused at `end`.
-  package func importHistory(_ history: [TraceRecorder.RecordedInput], end: Instant, traceHash: UInt64) throws(LabError) {
+  package func importHistory(_ history: [TraceRecorder.RecordedInput], end: Instant, traceHash: UInt64) throws(LabError)
+  {
     let lab = try open()
     func advance(to instant: Instant) {
       _ = lab.world.run(until: instant, atMost: .max)

@@ -99,7 +99,8 @@ package struct LabOpener {
     let journal = try Journal(creating: folder.journalPath, bodies: bodies, header)
     var serverState = ServerState()
     serverState.speed = plan.speed
-    return OpenedLab(world: world, store: makeLabStore(world, journal, StateFile(folder.disksPath, bodies: blobs), serverState))
+    return OpenedLab(
+      world: world, store: makeLabStore(world, journal, StateFile(folder.disksPath, bodies: blobs), serverState))
   }
 
   // MARK: From the history
@@ -133,7 +134,8 @@ package struct LabOpener {
     let journal = try Journal(resuming: folder.journalPath, bodies: past.bodies, at: past.journal.end)
     return OpenedLab(
       world: past.world,
-      store: makeLabStore(past.world, journal, StateFile(folder.disksPath, bodies: blobs), serverState, past.startBodies),
+      store: makeLabStore(
+        past.world, journal, StateFile(folder.disksPath, bodies: blobs), serverState, past.startBodies),
       lastRequest: outcome.lastRequest, orphans: outcome.open)
   }
 

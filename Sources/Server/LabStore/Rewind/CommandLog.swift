@@ -58,11 +58,14 @@ package struct CommandLog {
     if request.path.hasSuffix("/_ping") { ping = (agent, nextNumber()) }
     guard request.mayChangeLab else { return nil }
     if ping?.agent != agent, !isFromBuildKit { ping = nil }
-    let group = request.header(EngineRequest.commandHeader).map(CommandGroupingKey.header) ?? ping.map { .ping(number: $0.number) }
+    let group =
+      request.header(EngineRequest.commandHeader).map(CommandGroupingKey.header)
+      ?? ping.map { .ping(number: $0.number) }
     if group != nil, commands.last?.group == group {
       commands[commands.count - 1].changeCount += 1
     } else {
-      addCommand(isFromBuildKit ? "a BuildKit request" : "\(request.method) \(request.path)", at: position, group: group)
+      addCommand(
+        isFromBuildKit ? "a BuildKit request" : "\(request.method) \(request.path)", at: position, group: group)
     }
     let command = commands[commands.count - 1].number
     return PendingChange(command: command, instant: position.instant, isPrune: request.path.hasSuffix("/prune"))

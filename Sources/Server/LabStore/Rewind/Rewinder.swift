@@ -97,7 +97,9 @@ package final class Rewinder {
   }
 
   /// Records an effective fault before it is applied.
-  package func record(fault arguments: [String]) { log.addCommand("chaos " + arguments.joined(separator: " "), at: position) }
+  package func record(fault arguments: [String]) {
+    log.addCommand("chaos " + arguments.joined(separator: " "), at: position)
+  }
 
   /// Records another kind of change before it is made. Repeats of a summary within 100 ms count as one command.
   package func record(change summary: String) {

@@ -27,7 +27,9 @@ extension SavedLab {
     var entries = ["disks": state.file]
     for (digest, bytes) in state.blobs { entries["blobs/" + hexText(digest)] = bytes }
     if Files.exists(folder.progressPath) { entries["desk"] = try rewinder.progressFileContent(at: snapshot.now) }
-    if Files.exists(folder.lessonPath) { entries["book"] = removingDirectoryPath(lesson: try Files.read(folder.lessonPath)) }
+    if Files.exists(folder.lessonPath) {
+      entries["book"] = removingDirectoryPath(lesson: try Files.read(folder.lessonPath))
+    }
 
     var storedNames: [String] = []
     if !serverState.hasGap {

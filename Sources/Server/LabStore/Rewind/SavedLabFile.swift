@@ -72,7 +72,9 @@ package enum SavedLabFile {
         throw damagedFileError(source, "it is cut short or altered, for its checksum does not match")
       }
     }
-    guard let archive = try? TarArchive(reading: bytes) else { throw damagedFileError(source, "it is cut short or altered") }
+    guard let archive = try? TarArchive(reading: bytes) else {
+      throw damagedFileError(source, "it is cut short or altered")
+    }
     if storedFormat == 1, lines.last.flatMap({ Int($0) }) != archive.items.count {
       throw damagedFileError(source, "it is cut short or altered")
     }
@@ -137,7 +139,9 @@ package enum SavedLabFile {
 
   // MARK: The checksum
 
-  private static func encodeManifest(digest: String) -> [UInt8] { Array("\(heading)\(format)\nsha256 \(digest)\n".utf8) }
+  private static func encodeManifest(digest: String) -> [UInt8] {
+    Array("\(heading)\(format)\nsha256 \(digest)\n".utf8)
+  }
 
   private static func computeChecksum(of bytes: [UInt8]) -> String {
     var hash = SHA256()

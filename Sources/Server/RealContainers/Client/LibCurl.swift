@@ -83,7 +83,9 @@ struct LibCurl: Sendable {
       let listener = Unmanaged<CallbackBox>.fromOpaque(listener).takeUnretainedValue()
       return listener.receive(Array(UnsafeRawBufferPointer(start: bytes, count: count))) ? count : 0
     }
-    for option in [Option.headFunction, .bodyFunction] { setOption(handle, option, unsafeBitCast(callback, to: Int.self)) }
+    for option in [Option.headFunction, .bodyFunction] {
+      setOption(handle, option, unsafeBitCast(callback, to: Int.self))
+    }
     setOption(handle, .headData, Int(bitPattern: Unmanaged.passUnretained(headListener).toOpaque()))
     setOption(handle, .bodyData, Int(bitPattern: Unmanaged.passUnretained(bodyListener).toOpaque()))
     setOption(handle, .headers, headers)

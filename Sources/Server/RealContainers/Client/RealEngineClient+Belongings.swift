@@ -17,7 +17,9 @@ extension RealEngineClient {
     return "filters=" + RequestDateRewriter.percentEncoded(filters.text)
   }
 
-  func listLabContainers() async throws -> [JSON] { try await requestJSON("GET", "/containers/json?all=1&" + filter).array ?? [] }
+  func listLabContainers() async throws -> [JSON] {
+    try await requestJSON("GET", "/containers/json?all=1&" + filter).array ?? []
+  }
   func listLabImages() async throws -> [JSON] { try await requestJSON("GET", "/images/json?" + filter).array ?? [] }
   func listLabVolumes() async throws -> [String] {
     try await requestJSON("GET", "/volumes?" + filter)["Volumes"].array?.compactMap { $0["Name"].string } ?? []
@@ -57,7 +59,9 @@ extension RealEngineClient {
     try runBlocking {
       // Retry on conflicts: requests from a killed server may still be in progress.
       for _ in 0..<20 {
-        do { return try await removeLabResourcesOnce() } catch let failure as RealEngineError where failure.status == 409 {
+        do { return try await removeLabResourcesOnce() } catch let failure as RealEngineError
+          where failure.status == 409
+        {
           await sleepFor(milliseconds: 500)
         }
       }

@@ -14,7 +14,8 @@ extension RealEngineClient {
   /// Returns the tags of an image on the real engine, without the tags that any lab added for its own use.
   static func userVisibleTags(of image: JSON) -> [String] {
     let all = tags(of: image)
-    return all.filter { name in !name.hasPrefix(tagPrefix) && !all.contains { $0.hasSuffix(":" + markerTag(of: name)) } }
+    return all.filter { name in !name.hasPrefix(tagPrefix) && !all.contains { $0.hasSuffix(":" + markerTag(of: name)) }
+    }
   }
 
   /// Adds a lab-owned tag to an image so that it is not deleted. Does nothing if the engine has no such image.
@@ -48,7 +49,9 @@ extension RealEngineClient {
     }
   }
 
-  func listAllImages() async throws -> [JSON] { try await requestJSON("GET", "/images/json", timeoutSeconds: 10).array ?? [] }
+  func listAllImages() async throws -> [JSON] {
+    try await requestJSON("GET", "/images/json", timeoutSeconds: 10).array ?? []
+  }
 
   private static func markerTag(of alias: String) -> String { "alias-" + SHA256.hexDigest(alias).prefix(16) }
 

@@ -30,7 +30,9 @@ public struct RealEngineClient: Sendable {
 
   /// Sends a request and returns the JSON response. Throws on an error status.
   @discardableResult
-  func requestJSON(_ method: String, _ target: String, _ body: JSON = .null, timeoutSeconds: Int = 120) async throws -> JSON {
+  func requestJSON(_ method: String, _ target: String, _ body: JSON = .null, timeoutSeconds: Int = 120) async throws
+    -> JSON
+  {
     let answer = try await send(EngineRequest(method, target, json: body), timeoutSeconds: timeoutSeconds)
     return (try? JSON.parse(answer)) ?? .null
   }
@@ -38,7 +40,8 @@ public struct RealEngineClient: Sendable {
   /// Sends a request, and returns nil if the response is 404.
   @discardableResult
   func requestIgnoringNotFound(_ method: String, _ target: String) async throws -> JSON? {
-    do { return try await requestJSON(method, target) } catch let failure as RealEngineError where failure.status == 404 {
+    do { return try await requestJSON(method, target) } catch let failure as RealEngineError where failure.status == 404
+    {
       return nil
     }
   }
@@ -69,7 +72,8 @@ public struct RealEngineClient: Sendable {
   }
 
   /// Sends an upgrade request and returns the hijacked connection.
-  @RealActor func openUpgradedConnection(_ request: EngineRequest, to kind: String = "tcp", on loop: any EventLoop) async throws
+  @RealActor func openUpgradedConnection(_ request: EngineRequest, to kind: String = "tcp", on loop: any EventLoop)
+    async throws
     -> DuplexStream
   {
     let socket = try await runOnNewThread { try LibCurl.shared.get().connect(to: settings.host) }

@@ -70,7 +70,9 @@ import World
     connections[socket] = connection
     router?.handleNetworkEvent(.connected(socket))
     while let bytes = await connection.read() {
-      while connections[socket] != nil, container.node.isCut || router?.unacknowledgedByteCount(of: socket) ?? 0 > 1 << 20 {
+      while connections[socket] != nil,
+        container.node.isCut || router?.unacknowledgedByteCount(of: socket) ?? 0 > 1 << 20
+      {
         await sleepFor(milliseconds: 10)
       }
       router?.handleNetworkEvent(.received(socket, bytes))

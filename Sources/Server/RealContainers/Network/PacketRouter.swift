@@ -101,7 +101,8 @@ final class PacketRouter {
     case .echoed(let number, let address, _, _):
       guard let ping = pings.removeValue(forKey: number) else { return }
       toPlug(
-        .packet, IPv4Packet(kind: .icmp, source: address, target: ping.source, body: [0, 0, 0, 0] + ping.body[4...]).bytes)
+        .packet,
+        IPv4Packet(kind: .icmp, source: address, target: ping.source, body: [0, 0, 0, 0] + ping.body[4...]).bytes)
     case .failed(let socket, let failure): reportConnectFailure(socket, failure)
     case .connected(let socket), .received(let socket, _), .finished(let socket), .reset(let socket):
       guard let ends = connections[socket]?.ends else { return }
@@ -137,12 +138,15 @@ final class PacketRouter {
   /// Reports a failed connection: a TCP reset if it was refused, otherwise an ICMP port or host unreachable.
   private func reportConnectFailure(_ socket: SocketNumber, _ failure: ConnectFailure) {
     guard let connection = connections[socket], case let ends = connection.ends else { return }
-    if failure == .refused, ends.kind == .tcp { return updateTCPEndpoint(socket) { $0.handleNetworkEvent(.failed(socket, failure)) } }
+    if failure == .refused, ends.kind == .tcp {
+      return updateTCPEndpoint(socket) { $0.handleNetworkEvent(.failed(socket, failure)) }
+    }
     removeConnection(socket)
     if failure == .timedOut { return }
     let head: [UInt8] = [3, failure == .refused ? 3 : 1, 0, 0, 0, 0, 0, 0]
     toPlug(
-      .packet, IPv4Packet(kind: .icmp, source: ends.far.ip, target: ends.near.ip, body: head + connection.opening).bytes)
+      .packet, IPv4Packet(kind: .icmp, source: ends.far.ip, target: ends.near.ip, body: head + connection.opening).bytes
+    )
   }
 
   // MARK: Connections

@@ -57,7 +57,9 @@ public struct SidecarProgram {
         let bytes = Array(buffer[..<max(0, count)])
         switch wait.fd {
         case 0:
-          for frame in frames.decode(bytes) { plug.handleFrame(frame.bytes, as: SidecarFrameKind(rawValue: frame.kind)) }
+          for frame in frames.decode(bytes) {
+            plug.handleFrame(frame.bytes, as: SidecarFrameKind(rawValue: frame.kind))
+          }
         case plug.names: writeFrame(.name, nativeBytes(asker) + bytes)
         default: writeFrame(.packet, bytes)
         }
@@ -88,7 +90,8 @@ public struct SidecarProgram {
     }
     for (address, subnet) in wanted where devices[address.raw] == nil { try createTUNDevice(address, in: subnet) }
     // An `rtentry` for a default route that is up and has no gateway. The device name follows at byte 88.
-    let route = zeroPadded(zeroPadded([], to: 8) + (0..<3).flatMap { _ in encodeSocketAddress(0) } + nativeBytes(UInt16(1)), to: 88)
+    let route = zeroPadded(
+      zeroPadded([], to: 8) + (0..<3).flatMap { _ in encodeSocketAddress(0) } + nativeBytes(UInt16(1)), to: 88)
     _ = try? performIoctl(.removeRoute, route)
     if request["leadsOut"] == true, let last = wanted.last, let name = devices[last.address.raw]?.name {
       _ = try name.withUnsafeBytes { try performIoctl(.addRoute, route + nativeBytes($0.baseAddress)) }
@@ -103,7 +106,8 @@ public struct SidecarProgram {
   private mutating func createTUNDevice(_ address: IPv4Address, in subnet: IPv4Subnet) throws {
     let file = open(SidecarProgram.device, O_RDWR)
     let barePackets: UInt16 = 0x1001
-    let name = Array(try performIoctl(.attach, zeroPadded(Array("eth%d".utf8), to: 16) + nativeBytes(barePackets), on: file)[..<16])
+    let name = Array(
+      try performIoctl(.attach, zeroPadded(Array("eth%d".utf8), to: 16) + nativeBytes(barePackets), on: file)[..<16])
     devices[address.raw] = (file, name)
     try performIoctl(.address, name + encodeSocketAddress(address.raw))
     try performIoctl(.mask, name + encodeSocketAddress(~UInt32(subnet.count - 1)))
@@ -128,13 +132,17 @@ private func writeFrame(_ kind: SidecarFrameKind, _ bytes: [UInt8]) {
 }
 
 private func nativeBytes<Value>(_ value: Value) -> [UInt8] { withUnsafeBytes(of: value) { Array($0) } }
-private func zeroPadded(_ bytes: [UInt8], to size: Int) -> [UInt8] { bytes + repeatElement(0, count: size - bytes.count) }
-
-private func encodeSocketAddress(_ address: UInt32, port: UInt16 = 0) -> [UInt8] {
-  zeroPadded(nativeBytes(UInt16(AF_INET)) + port.bigEndianBytes + address.bigEndianBytes, to: SidecarFrameKind.askerSize)
+private func zeroPadded(_ bytes: [UInt8], to size: Int) -> [UInt8] {
+  bytes + repeatElement(0, count: size - bytes.count)
 }
 
-private func withSocketAddress<Value>(_ bytes: [UInt8], _ body: (UnsafePointer<sockaddr>, socklen_t) -> Value) -> Value {
+private func encodeSocketAddress(_ address: UInt32, port: UInt16 = 0) -> [UInt8] {
+  zeroPadded(
+    nativeBytes(UInt16(AF_INET)) + port.bigEndianBytes + address.bigEndianBytes, to: SidecarFrameKind.askerSize)
+}
+
+private func withSocketAddress<Value>(_ bytes: [UInt8], _ body: (UnsafePointer<sockaddr>, socklen_t) -> Value) -> Value
+{
   var address = bytes.withUnsafeBytes { $0.loadUnaligned(as: sockaddr.self) }
   return body(&address, socklen_t(SidecarFrameKind.askerSize))
 }

@@ -137,7 +137,8 @@ struct TCPEndpoint {
   }
 
   private mutating func enqueueSegment(_ flags: TCPSegment.Flags, at number: UInt32? = nil, _ data: [UInt8] = []) {
-    segments.append(TCPSegment(flags: flags, number: number ?? first &+ UInt32(sent), acknowledged: expected, data: data))
+    segments.append(
+      TCPSegment(flags: flags, number: number ?? first &+ UInt32(sent), acknowledged: expected, data: data))
   }
 
   private mutating func endConnection(_ action: NetAction) {

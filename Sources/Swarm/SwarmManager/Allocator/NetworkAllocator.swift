@@ -50,7 +50,8 @@ struct NetworkAllocator: Sendable {
     if !driver.isEmpty && driver != "overlay" { throw .driverNotFound(driver) }
     let (ipam, pools) = try allocatePools(network)
     do {
-      let text = network.driverState?.options?[VXLANIDAllocator.option] ?? network.spec.driver?.options?[VXLANIDAllocator.option]
+      let text =
+        network.driverState?.options?[VXLANIDAllocator.option] ?? network.spec.driver?.options?[VXLANIDAllocator.option]
       entry.vxlans = try vxlans.allocate(ipam.configs.count, preferring: text)
     } catch {
       releasePools(pools, ipam.configs)

@@ -224,7 +224,8 @@ public struct CAServer: LeaderComponent {
     answered = []
   }
 
-  private mutating func storeRequest(_ request: IssueRequest, _ tx: inout Transaction, rng: inout SeededRNG) -> NodeID? {
+  private mutating func storeRequest(_ request: IssueRequest, _ tx: inout Transaction, rng: inout SeededRNG) -> NodeID?
+  {
     if let id = request.renewing {
       guard var node = tx.store.nodes[id]?.value else {
         let text = "node \(id) not found when attempting to renew certificate"

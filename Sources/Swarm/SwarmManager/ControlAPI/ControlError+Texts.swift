@@ -7,7 +7,9 @@ import SwarmModel
 
 extension ControlError {
   private static func invalidArgumentError(_ text: String) -> ControlError { ControlError(.invalidArgument, text) }
-  private static func failedPreconditionError(_ text: String) -> ControlError { ControlError(.failedPrecondition, text) }
+  private static func failedPreconditionError(_ text: String) -> ControlError {
+    ControlError(.failedPrecondition, text)
+  }
   private static func unimplementedError(_ text: String) -> ControlError { ControlError(.unimplemented, text) }
 
   // MARK: Names
@@ -48,7 +50,9 @@ extension ControlError {
       "node \(id) is a cluster manager and is a member of the raft cluster. It must be demoted to worker before removal"
     )
   }
-  static func nodeNotDown(_ id: NodeID) -> ControlError { failedPreconditionError("node \(id) is not down and can't be removed") }
+  static func nodeNotDown(_ id: NodeID) -> ControlError {
+    failedPreconditionError("node \(id) is not down and can't be removed")
+  }
   static let noClusterObject = ControlError(.internal, "could not fetch cluster object")
 
   // MARK: Services
@@ -130,7 +134,9 @@ extension ControlError {
     "label \(Network.predefinedLabel) is for internally created predefined networks and cannot be applied by users")
   static let ingressDriver = unimplementedError("only overlay driver is currently supported for ingress network")
   static let driverWithoutName = invalidArgumentError("driver name: if driver is specified name is required")
-  static func pluginLookupFailed(_ name: String) -> ControlError { invalidArgumentError("error during lookup of plugin \(name)") }
+  static func pluginLookupFailed(_ name: String) -> ControlError {
+    invalidArgumentError("error during lookup of plugin \(name)")
+  }
   static func invalidIPAMConfig(_ text: String) -> ControlError { invalidArgumentError("ipam configuration: \(text)") }
   static func ingressPresent(_ id: NetworkID) -> ControlError {
     ControlError(.alreadyExists, "ingress network (\(id)) is already present")
@@ -170,7 +176,8 @@ extension ControlError {
   }
   static func inUse(_ kind: String, _ name: String, by services: [String]) -> ControlError {
     let noun = services.count == 1 ? "service" : "services"
-    return invalidArgumentError("\(kind) '\(name)' is in use by the following \(noun): \(services.joined(separator: ", "))")
+    return invalidArgumentError(
+      "\(kind) '\(name)' is in use by the following \(noun): \(services.joined(separator: ", "))")
   }
 
   // MARK: Cluster

@@ -45,7 +45,8 @@ public struct ServiceFilter: Sendable, Equatable {
 
   func includes(_ service: Service) -> Bool {
     let spec = service.spec.value
-    return matchesAnyPrefix(service.id.description, prefixes: idPrefixes) && matchesAnyPrefix(spec.name, prefixes: namePrefixes)
+    return matchesAnyPrefix(service.id.description, prefixes: idPrefixes)
+      && matchesAnyPrefix(spec.name, prefixes: namePrefixes)
       && containsLabels(spec.annotations.labels, labels) && (modes.isEmpty || modes.contains(spec.mode.word))
       && (runtimes.isEmpty || runtimes.contains(spec.task.runtime.filterName))
   }

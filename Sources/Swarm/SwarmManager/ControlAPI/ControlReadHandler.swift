@@ -15,7 +15,8 @@ struct ControlReadHandler {
     switch request {
     case .getNode(let text): return .node(makeNodeReport(try lookup.findNode(text)))
     case .listNodes(let filter):
-      return .nodes(candidateObjects(store.nodes, filter.idPrefixes).filter { filter.includes($0.value) }.map(makeNodeReport))
+      return .nodes(
+        candidateObjects(store.nodes, filter.idPrefixes).filter { filter.includes($0.value) }.map(makeNodeReport))
     case .getService(let text, let insertDefaults):
       let service = try lookup.findService(text)
       return .service(insertDefaults ? Shared(service.value.withDefaults) : service)

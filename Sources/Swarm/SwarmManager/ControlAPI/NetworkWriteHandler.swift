@@ -47,13 +47,17 @@ enum NetworkWriteHandler {
     guard let subnet = NetworkPrefix(config.subnet) else { throw .invalidIPAMConfig("invalid subnet \(config.subnet)") }
     if !config.range.isEmpty {
       let address = config.range.split(separator: "/").first.flatMap { NetworkAddress(String($0)) }
-      guard let address, NetworkPrefix(config.range) != nil else { throw .invalidIPAMConfig("invalid range \(config.range)") }
+      guard let address, NetworkPrefix(config.range) != nil else {
+        throw .invalidIPAMConfig("invalid range \(config.range)")
+      }
       if !subnet.contains(address) {
         throw .invalidIPAMConfig("subnet \(config.subnet) does not contain range \(config.range)")
       }
     }
     if !config.gateway.isEmpty {
-      guard let address = NetworkAddress(config.gateway) else { throw .invalidIPAMConfig("invalid gateway \(config.gateway)") }
+      guard let address = NetworkAddress(config.gateway) else {
+        throw .invalidIPAMConfig("invalid gateway \(config.gateway)")
+      }
       if !subnet.contains(address) {
         throw .invalidIPAMConfig("subnet \(config.subnet) does not contain gateway \(config.gateway)")
       }

@@ -6,7 +6,8 @@ import SwarmStore
 /// Rejects service specs that Docker would accept but that exceed the simulator's `InputLimits`.
 enum ServiceLimitValidator {
   /// Throws if the spec exceeds a limit. For an update, `replaced` is the existing service.
-  static func validate(_ spec: ServiceSpec, replacing replaced: Service?, in store: Store, taskLimit: Int) throws(APIError)
+  static func validate(_ spec: ServiceSpec, replacing replaced: Service?, in store: Store, taskLimit: Int)
+    throws(APIError)
   {
     func requireCount(_ count: Int, atMost limit: Int, _ what: String) throws(APIError) {
       if count > limit { throw APIError(.invalidParameter, "too many \(what): a lab's limit is \(limit)") }
@@ -15,7 +16,9 @@ enum ServiceLimitValidator {
     try requireCount(spec.task.placement?.preferences.count ?? 0, atMost: InputLimits.nesting, "placement preferences")
     if let replaced, replicaCount(of: spec) <= replicaCount(of: replaced.spec.value) { return }
     // A service from before this limit gets no tasks if it is beyond it, and so does not count.
-    let others = store.services.lazy.filter { $0.key != replaced?.id }.map { replicaCount(of: $0.value.value.spec.value) }
+    let others = store.services.lazy.filter { $0.key != replaced?.id }.map {
+      replicaCount(of: $0.value.value.spec.value)
+    }
     let total = others.filter { $0 <= InputLimits.tasks }.reduce(0, +).saturatingAdd(replicaCount(of: spec))
     try requireCount(total, atMost: taskLimit, "replicas in all services together")
   }

@@ -111,7 +111,8 @@ public struct Dispatcher: LeaderComponent {
   }
 
   private mutating func registerAgent(
-    _ node: NodeID, addr: String, _ description: NodeDescription, resuming: SessionID?, ref: ManagerCallID, in store: Store,
+    _ node: NodeID, addr: String, _ description: NodeDescription, resuming: SessionID?, ref: ManagerCallID,
+    in store: Store,
     at now: Instant, rng: inout SeededRNG
   ) {
     guard let object = store.nodes[node] else {
@@ -142,7 +143,8 @@ public struct Dispatcher: LeaderComponent {
     sessions[node] = Session(id: session, addr: addr, stream: ref)
     let next = jitteredPeriod(&rng)
     heartbeats.set(node, to: now + next * Dispatcher.graceMultiplier)
-    batch.addRegistration(NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: session), at: now)
+    batch.addRegistration(
+      NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: session), at: now)
   }
 
   private mutating func validateSession(_ node: NodeID, _ session: SessionID, _ ref: ManagerCallID) -> Bool {

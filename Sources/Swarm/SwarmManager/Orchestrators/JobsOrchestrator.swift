@@ -84,7 +84,9 @@ public struct JobsOrchestrator: LeaderComponent {
   }
 
   /// Handles the restart delays that have expired.
-  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) { restarts.handleDeadline(at: now) }
+  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
+    restarts.handleDeadline(at: now)
+  }
 
   /// Starts tasks and reconciles jobs until the transaction is full.
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {

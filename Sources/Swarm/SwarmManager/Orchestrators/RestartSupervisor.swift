@@ -53,7 +53,8 @@ struct RestartSupervisor: Sendable {
       cluster: tx.store.cluster?.value, at: tx.now, rng: &rng)
     replacement.desiredState = .ready
     tx.put(replacement, by: .orchestrator)
-    recordRestart(replacement, in: SlotKey(service: serviceID, slot: replacement.slot, node: replacement.nodeID), at: tx.now)
+    recordRestart(
+      replacement, in: SlotKey(service: serviceID, slot: replacement.slot, node: replacement.nodeID), at: tx.now)
 
     let node = old.nodeID.flatMap { tx.store.nodes[$0]?.value }
     let isDrained = node?.spec.availability == .drain

@@ -43,7 +43,9 @@ enum TaskRecovery {
     restarts.delayStart(of: task, after: min(delay, max(left, .zero)), waitingFor: nil, at: now)
   }
 
-  private static func rebuildRestartHistory(_ slot: SlotTasks, in place: SlotKey, at now: Instant, restarts: inout RestartSupervisor) {
+  private static func rebuildRestartHistory(
+    _ slot: SlotTasks, in place: SlotKey, at now: Instant, restarts: inout RestartSupervisor
+  ) {
     let newest = slot.compactMap(\.value.specVersion).max() ?? 0
     let current = slot.filter { $0.value.specVersion == newest }.sorted {
       ($0.value.meta.createdAt, $0.value.id) < ($1.value.meta.createdAt, $1.value.id)

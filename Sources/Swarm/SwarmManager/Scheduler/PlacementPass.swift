@@ -105,7 +105,8 @@ struct PlacementPass {
     let load = nodes.loads[position]
     var failures = 0
     if load.hasFailures {
-      failures = nodes.infos[position].failures.recentFailureCount(group.service, specVersion: group.specVersion, at: now)
+      failures = nodes.infos[position].failures.recentFailureCount(
+        group.service, specVersion: group.specVersion, at: now)
     }
     return NodeCandidate.computeRank(failures: failures, ofService: held[position], all: load.active)
   }

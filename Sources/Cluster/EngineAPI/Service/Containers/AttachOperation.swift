@@ -83,7 +83,9 @@ struct AttachOperation: EngineOperation {
     case .notice(.output(container, let stream, let bytes)):
       if stream == .output ? options.stdout : options.stderr { sendOutput(bytes, stream, &context) }
     case .input(let bytes):
-      guard let events = socket?.decodeEvents(bytes) else { return forwardInput(bytes, to: container, &context, on: &node) }
+      guard let events = socket?.decodeEvents(bytes) else {
+        return forwardInput(bytes, to: container, &context, on: &node)
+      }
       for event in events {
         switch event {
         case .bytes(let bytes): forwardInput(bytes, to: container, &context, on: &node)
@@ -103,7 +105,11 @@ struct AttachOperation: EngineOperation {
   }
 
   private func sendOutput(_ bytes: [UInt8], _ stream: OutputStream, _ context: inout OperationContext) {
-    if let socket { context.sendBody(DatedBytes(socket.encodeDataFrame(bytes))) } else { context.sendBody(framing.encodeFrame(bytes, stream)) }
+    if let socket {
+      context.sendBody(DatedBytes(socket.encodeDataFrame(bytes)))
+    } else {
+      context.sendBody(framing.encodeFrame(bytes, stream))
+    }
   }
 
   private func closeConnection(_ context: inout OperationContext) {

@@ -71,7 +71,9 @@ extension ContainerCreateRequest {
         .invalidParameter, "logger: max-buffer-size option is only supported with 'mode=non-blocking'")
     }
     for option in host.securityOptions ?? [] {
-      if let message = ContainerCreateRequest.validationError(ofSecurityOption: option) { throw APIError(.system, message) }
+      if let message = ContainerCreateRequest.validationError(ofSecurityOption: option) {
+        throw APIError(.system, message)
+      }
     }
     if let (name, _) = storage.first {
       throw APIError(

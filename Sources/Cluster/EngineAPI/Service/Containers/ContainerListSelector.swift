@@ -26,7 +26,8 @@ struct ContainerListSelector {
       switch GoNumberParser.parseInt(text) {
       case .success(let code): codes.append(Int32(truncatingIfNeeded: code))
       case .failure(let failure):
-        throw APIError(.invalidParameter, "invalid filter 'exited=\(text)': \(failure.goErrorMessage(of: "Atoi", text))")
+        throw APIError(
+          .invalidParameter, "invalid filter 'exited=\(text)': \(failure.goErrorMessage(of: "Atoi", text))")
       }
     }
     exitCodes = codes
@@ -50,7 +51,8 @@ struct ContainerListSelector {
         case .failure(let found): failure = found
         }
         throw APIError(
-          .system, "error while looking up for \(name) \(text): \(failure.goErrorMessage(of: "ParseUint", String(end)))")
+          .system, "error while looking up for \(name) \(text): \(failure.goErrorMessage(of: "ParseUint", String(end)))"
+        )
       }
     }
   }

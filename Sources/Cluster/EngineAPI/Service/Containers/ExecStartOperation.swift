@@ -80,7 +80,8 @@ struct ExecStartOperation: EngineOperation {
       // The only output of a detached exec is the reason why it could not start.
       context.respond(.errorResponse(APIError(.invalidParameter, String(decoding: bytes.dropLast(2), as: UTF8.self))))
     case .notice(.execOutput(exec, let stream, let bytes)): context.sendBody(framing.encodeFrame(bytes, stream))
-    case .notice(.execEnded(exec, _)): if isDetached { context.respond(.emptyResponse()) } else { context.finishStream() }
+    case .notice(.execEnded(exec, _)):
+      if isDetached { context.respond(.emptyResponse()) } else { context.finishStream() }
     default: break
     }
   }

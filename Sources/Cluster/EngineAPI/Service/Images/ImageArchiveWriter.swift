@@ -32,7 +32,8 @@ struct ImageArchiveWriter {
       let place = entries.firstIndex { $0.image.id == image.id } ?? entries.count
       if place == entries.count {
         let base = engine.withLayerContents(image)
-        entries.append(Entry(image: base, document: base.document?.value ?? ImageConfigCodec.encodeDocument(of: base), names: []))
+        entries.append(
+          Entry(image: base, document: base.document?.value ?? ImageConfigCodec.encodeDocument(of: base), names: []))
       }
       entries[place].names += ImageArchiveWriter.savedReferences(name, image, engine).filter {
         !entries[place].names.contains($0)

@@ -60,7 +60,9 @@ public struct ImageCommitRequest: Sendable {
     let settings = change.config.fillingUnsetValues(from: own)
     let isRunning = known.state.status == .running && pauses
     if isRunning {
-      try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.pauseContainer(key, at: now, into: &out) }
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
+        try engine.pauseContainer(key, at: now, into: &out)
+      }
     }
     let made = try node.callEngine(at: now) { engine, out throws(EngineError) in
       let layer = try engine.makeLayer(of: key, at: now)
@@ -80,7 +82,8 @@ public struct ImageCommitRequest: Sendable {
       return image.id
     }
     if isRunning {
-      try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.unpauseContainer(key, at: now, into: &out)
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
+        try engine.unpauseContainer(key, at: now, into: &out)
       }
     }
     return .jsonResponse(201) { $0.object { $0.field("Id", "sha256:\(made)") } }

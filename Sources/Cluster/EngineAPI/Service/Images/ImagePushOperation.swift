@@ -44,7 +44,9 @@ struct ImagePushOperation: EngineOperation {
     reference = next
     let now = context.now
     let login = login
-    let digest = (try? node.engine.findImage(next.familiar)).map { ImageArchiveWriter.manifestDigest(of: $0, on: node.engine) }
+    let digest = (try? node.engine.findImage(next.familiar)).map {
+      ImageArchiveWriter.manifestDigest(of: $0, on: node.engine)
+    }
     do throws(EngineError) {
       let begun = try node.changeEngine(at: now) { engine, _ throws(EngineError) in
         try engine.beginPush(next, digest: digest ?? "", login: login, at: now)

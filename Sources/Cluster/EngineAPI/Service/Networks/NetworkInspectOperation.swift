@@ -75,7 +75,9 @@ struct NetworkInspectOperation: EngineOperation {
     }
   }
 
-  private mutating func respondWithNetwork(_ context: inout OperationContext, on node: SwarmNode, tasks: [Shared<SwarmTask>]) {
+  private mutating func respondWithNetwork(
+    _ context: inout OperationContext, on node: SwarmNode, tasks: [Shared<SwarmTask>]
+  ) {
     guard var view else { return }
     view.addPeers(nodes ?? [], on: node)
     if isVerbose { view.addServices(tasks, nodes: nodes ?? [], on: node) }

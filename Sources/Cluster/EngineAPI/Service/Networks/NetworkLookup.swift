@@ -68,7 +68,9 @@ public struct NetworkLookup {
 
 extension EngineAnswer {
   /// Returns a JSON response with one network.
-  public static func networkResponse(_ network: NetworkView) -> EngineAnswer { .jsonResponse { $0.writeNetwork(network) } }
+  public static func networkResponse(_ network: NetworkView) -> EngineAnswer {
+    .jsonResponse { $0.writeNetwork(network) }
+  }
 
   /// Returns a JSON response with a list of networks.
   public static func networkListResponse(_ networks: [NetworkView]) -> EngineAnswer {

@@ -38,7 +38,8 @@ struct NetworkPruneOperation: EngineOperation {
       isListed = true
       candidates = completion.networks.reversed().filter { candidate in
         let spec = candidate.value.spec
-        return !spec.isIngress && matchesUntilFilter(candidate.value.meta.createdAt) && matchesLabelFilters(spec.annotations.labels)
+        return !spec.isIngress && matchesUntilFilter(candidate.value.meta.createdAt)
+          && matchesLabelFilters(spec.annotations.labels)
       }
     } else if let tried = candidates.popLast(), case .success = completion.controlResult {
       // The swarm refuses to remove a network that is in use.

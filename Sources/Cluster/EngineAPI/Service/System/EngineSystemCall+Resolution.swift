@@ -12,7 +12,8 @@ extension EngineSystemCall {
     switch self {
     case .events(let query): return .operation(EventsOperation(query))
     case .diskUsage(let kinds): return .answer(.diskUsageResponse(kinds, node.engine, at: now, for: version))
-    case .login(let user, let password, let server): return .operation(RegistryLoginOperation(user, password, at: server))
+    case .login(let user, let password, let server):
+      return .operation(RegistryLoginOperation(user, password, at: server))
     case .showFiles(let path, let archive):
       guard node.engine.config.hostsMachines, let archive = TarArchive(archive) else {
         throw APIError(.notFound, "page not found")

@@ -31,7 +31,9 @@ struct RegistryLoginOperation: EngineOperation {
   }
 
   mutating func handleEvent(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
-    if case .notice(.registryReplied(let id, let reply)) = event, id == call { context.respond(loginResponse(to: reply)) }
+    if case .notice(.registryReplied(let id, let reply)) = event, id == call {
+      context.respond(loginResponse(to: reply))
+    }
   }
 
   private func loginResponse(to reply: RegistryReply) -> EngineAnswer {

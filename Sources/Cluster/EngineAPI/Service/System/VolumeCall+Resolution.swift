@@ -35,7 +35,8 @@ extension VolumeCall {
         throw APIError(.unavailable, "volume update only valid for cluster volumes, but swarm is unavailable")
       }
       return .operation(
-        ClusterVolumeOperation(.update(term, version: try URLQuery.parseObjectVersion(version, of: "swarm object"), availability)))
+        ClusterVolumeOperation(
+          .update(term, version: try URLQuery.parseObjectVersion(version, of: "swarm object"), availability)))
     case .remove(let name, let force, let knowsSwarm):
       let asksSwarm = knowsSwarm && node.swarmStatus == .manager
       if asksSwarm && !force && !node.engine.has(volume: name) {
@@ -75,7 +76,11 @@ extension VolumeCall {
     for usage in node.engine.diskUsage.volumes where usage.users == 0 {
       let volume = usage.volume
       let labels = usage.volume.labels ?? [:]
-      if !all && !volume.isAnonymous || !filters.matchesLabels("label", labels) || !filters.passesNegatedLabelFilter(labels) { continue }
+      if !all && !volume.isAnonymous || !filters.matchesLabels("label", labels)
+        || !filters.passesNegatedLabelFilter(labels)
+      {
+        continue
+      }
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeVolume(volume.name, at: now, into: &out)
       }

@@ -194,7 +194,8 @@ struct ClassicBuildOperation: EngineOperation {
   // MARK: Stages
 
   private mutating func beginStage(
-    _ name: String, _ stage: String?, _ platform: String?, _ step: ClassicBuildPlan.Step, _ context: inout OperationContext,
+    _ name: String, _ stage: String?, _ platform: String?, _ step: ClassicBuildPlan.Step,
+    _ context: inout OperationContext,
     on node: inout SwarmNode
   ) throws(BuildError) {
     var globals = ImageConfigEditor(ImageConfig())
@@ -258,7 +259,8 @@ struct ClassicBuildOperation: EngineOperation {
   private var pulled: [String] = []
 
   private mutating func declareArguments(
-    _ pairs: [DockerfileInstruction.NameValuePair], _ instruction: DockerfileInstruction, _ context: inout OperationContext, on node: inout SwarmNode
+    _ pairs: [DockerfileInstruction.NameValuePair], _ instruction: DockerfileInstruction,
+    _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
     var noted: [String] = []
     for pair in pairs {
@@ -324,7 +326,8 @@ struct ClassicBuildOperation: EngineOperation {
     let config = change.config
     let author = change.author
     let base = node.engine.withLayerContents(image ?? Image.scratch(at: now))
-    let made = base.makeChildImage(layer, config: config, step: words, author: author, by: EngineBuildInfo.version, at: now)
+    let made = base.makeChildImage(
+      layer, config: config, step: words, author: author, by: EngineBuildInfo.version, at: now)
     let sealed = made.withComputedID()
     node.updateEngine(at: now) { engine, out in
       engine.storeImage(sealed)

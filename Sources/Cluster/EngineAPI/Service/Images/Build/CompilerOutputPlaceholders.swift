@@ -15,7 +15,9 @@ struct CompilerOutputPlaceholders {
       return
     }
     let commands = image.history.map(\.createdBy)
-    func historyRunsAnyTool(_ tools: [String]) -> Bool { commands.contains { command in tools.contains(where: command.includes) } }
+    func historyRunsAnyTool(_ tools: [String]) -> Bool {
+      commands.contains { command in tools.contains(where: command.includes) }
+    }
     isFolder = historyRunsAnyTool(["npm run", "npm build", "yarn", "pnpm", "npx ", "dotnet publish", "dotnet build"])
     let compilers = [
       "go build", "go install", "cargo build", "gcc ", "g++ ", "make", "mvn ", "mvnw", "gradle", "javac ", "rustc ",
@@ -29,7 +31,8 @@ struct CompilerOutputPlaceholders {
       let wanted = PathPattern(FileTree.normalizedPath("/" + source))
       let path = FileTree.normalizedPath("/" + source.replacing("*", with: "app"))
       let folder = String(path.dropLast(path.split(separator: "/").last?.count ?? 0))
-      let isThere = files.exists(path) || ((try? files.listDirectory(folder)) ?? []).contains { wanted.matches(folder + $0) }
+      let isThere =
+        files.exists(path) || ((try? files.listDirectory(folder)) ?? []).contains { wanted.matches(folder + $0) }
       if isThere { continue }
       let name = String(path.split(separator: "/").last ?? "")
       let isOneFile = !isFolder || name.contains(".")

@@ -31,7 +31,8 @@ extension EngineAnswer {
   static func pruneBuildCache(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    let until = try filters.parseUntil(at: now) ?? now - (filters["unused-for"].first.flatMap { Duration(go: $0) } ?? .zero)
+    let until =
+      try filters.parseUntil(at: now) ?? now - (filters["unused-for"].first.flatMap { Duration(go: $0) } ?? .zero)
     let expired = node.engine.buildCache.records.filter { key, record in
       let facts = [("id", BuildCache.recordID(of: key)), ("type", record.type), ("description", record.description)]
       return record.lastUsed <= until && facts.allSatisfy { name, value in filters[name].allSatisfy(value.includes) }

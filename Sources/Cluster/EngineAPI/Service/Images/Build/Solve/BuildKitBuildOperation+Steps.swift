@@ -17,7 +17,8 @@ extension BuildKitBuildOperation {
       let before = stage.files
       var copy = try BuildKitCopyStep(
         instruction, paths, to: target, owner: owner, isAddition: isAddition, stage.change, before)
-      let source = try sources.sourceFiles(of: try graph.resolveSource(from: from, in: number), with: copy.paths, node.engine)
+      let source = try sources.sourceFiles(
+        of: try graph.resolveSource(from: from, in: number), with: copy.paths, node.engine)
       try copy.copyFiles(from: source, at: context.now)
       let key = stage.cacheKey(after: copy.cacheKeyInputs)
       if reuseCachedLayer(key, copy.history, &context, on: &node) { return }
@@ -32,7 +33,9 @@ extension BuildKitBuildOperation {
       }
     default:
       let history: String
-      do throws(ImageConfigEditor.InstructionError) { history = try stage.change.applyInstruction(instruction) ?? "" } catch {
+      do throws(ImageConfigEditor.InstructionError) {
+        history = try stage.change.applyInstruction(instruction) ?? ""
+      } catch {
         throw BuildKitError(error.message)
       }
       if case .expose = instruction.kind {
@@ -69,7 +72,8 @@ extension BuildKitBuildOperation {
       let mount = try RunMount(try stage.change.expandForBuildKit(of: text, instruction))
       var files = FileTree()
       if mount.kind == .bind {
-        files = try sources.sourceFiles(of: try graph.resolveSource(from: mount.from, in: number), with: [mount.source], node.engine)
+        files = try sources.sourceFiles(
+          of: try graph.resolveSource(from: mount.from, in: number), with: [mount.source], node.engine)
       } else if mount.kind == .cache, let record = node.engine.buildCache.records[mount.cacheKey],
         case .folder(let kept) = record.content, !ignoresCache || record.created > begunAt
       {
@@ -103,7 +107,8 @@ extension BuildKitBuildOperation {
     _ key: String, _ history: String, _ context: inout OperationContext, on node: inout SwarmNode
   ) -> Bool {
     let now = context.now
-    guard !ignoresCache, let record = node.changeEngine(at: now, { engine, _ in engine.buildCache.useRecord(key, at: now) }),
+    guard !ignoresCache,
+      let record = node.changeEngine(at: now, { engine, _ in engine.buildCache.useRecord(key, at: now) }),
       case .layer(let layer) = record.content
     else { return false }
     stage.addLayer(layer, key: key, history, madeAt: record.created)

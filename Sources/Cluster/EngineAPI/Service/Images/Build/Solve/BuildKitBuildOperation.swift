@@ -57,7 +57,9 @@ struct BuildKitBuildOperation: EngineOperation {
     guard let order = BuildKitRequest(body) else {
       throw APIError(.invalidParameter, "the body is not a valid build request: use POST /build or /grpc")
     }
-    do throws(BuildKitError) { graph = try BuildStageGraph(order) } catch { throw APIError(.invalidParameter, error.message) }
+    do throws(BuildKitError) { graph = try BuildStageGraph(order) } catch {
+      throw APIError(.invalidParameter, error.message)
+    }
     self.order = order
     sources = try BuildKitSources(order.folders)
     arguments = graph.arguments
@@ -81,7 +83,9 @@ struct BuildKitBuildOperation: EngineOperation {
 
   mutating func handleEvent(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
     guard case .notice(let notice) = event else { return }
-    if sources.handlePullNotice(notice) || running?.handleEngineNotice(notice, &context) == true { processWorkQueue(&context, on: &node) }
+    if sources.handlePullNotice(notice) || running?.handleEngineNotice(notice, &context) == true {
+      processWorkQueue(&context, on: &node)
+    }
   }
 
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
@@ -164,7 +168,9 @@ struct BuildKitBuildOperation: EngineOperation {
     if isUnreportedImage(plan.base) { beginPullProgressStep(plan.base, as: title, &context, engine) }
   }
 
-  private mutating func initializeStageFromBase(_ context: inout OperationContext, on node: inout SwarmNode) throws(BuildKitError) {
+  private mutating func initializeStageFromBase(_ context: inout OperationContext, on node: inout SwarmNode)
+    throws(BuildKitError)
+  {
     stage = try sources.makeStage(graph.stages[number].base, node.engine)
     // A stage inherits the build arguments of its base stage.
     arguments.beginStage()
@@ -176,7 +182,9 @@ struct BuildKitBuildOperation: EngineOperation {
     if !triggers.isEmpty, order.isPartial { return endBuild(.needsWholeContext, &context, on: &node) }
     for text in triggers.reversed() {
       let instruction: DockerfileInstruction
-      do throws(DockerfileError) { instruction = try DockerfileInstruction(text) } catch { throw BuildKitError(error.reason) }
+      do throws(DockerfileError) { instruction = try DockerfileInstruction(text) } catch {
+        throw BuildKitError(error.reason)
+      }
       if instruction.changesFiles { count.total += 1 }
       prependWorkItem(.step(instruction, isTrigger: true))
     }
@@ -233,7 +241,8 @@ struct BuildKitBuildOperation: EngineOperation {
   }
 
   /// Stores the built image in the engine and returns its ID.
-  private mutating func exportImage(_ context: inout OperationContext, on node: inout SwarmNode) throws(BuildKitError) -> String
+  private mutating func exportImage(_ context: inout OperationContext, on node: inout SwarmNode) throws(BuildKitError)
+    -> String
   {
     for (key, value) in order.optionsWithPrefix("label") { _ = stage.change.setLabel(key, value) }
     let image = stage.image

@@ -31,7 +31,9 @@ struct BuildKitCopyStep {
     target = change.absolutePath(place) + (saysDirectory ? "/" : "")
     keepsParents = instruction.flagValues(of: "parents") == ["true"]
     for path in written { paths.append(try change.expandForBuildKit(of: path, instruction)) }
-    for document in instruction.documents { documents.append((document.name, try change.expandedContent(of: document))) }
+    for document in instruction.documents {
+      documents.append((document.name, try change.expandedContent(of: document)))
+    }
     let words = paths + documents.map { "<<" + $0.name } + [place]
     history = "\(isAddition ? "ADD" : "COPY") \(words.joined(separator: " ")) # buildkit"
     cacheKeyInputs = [change.progressTitle(of: instruction), target]

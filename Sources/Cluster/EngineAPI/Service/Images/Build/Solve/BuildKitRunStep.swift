@@ -35,10 +35,13 @@ struct BuildKitRunStep: Sendable {
   private static let outputLimitBytes = 2 << 20
 
   init(
-    _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction, on stage: BuildKitStage, _ arguments: BuildArguments,
+    _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction, on stage: BuildKitStage,
+    _ arguments: BuildArguments,
     at now: Instant
   ) {
-    func environmentEntries(_ pairs: [DockerfileInstruction.NameValuePair]) -> [String] { pairs.map { "\($0.name)=\($0.value ?? "")" } }
+    func environmentEntries(_ pairs: [DockerfileInstruction.NameValuePair]) -> [String] {
+      pairs.map { "\($0.name)=\($0.value ?? "")" }
+    }
     let launch = stage.change.runStepCommandLine(command, of: instruction)
     let config = stage.change.config
     let given = stage.change.arguments.filter { pair in !config.env.contains { $0.hasPrefix(pair.name + "=") } }
@@ -59,7 +62,8 @@ struct BuildKitRunStep: Sendable {
   var key: String { stage.cacheKey(after: cacheKeyInputs) }
 
   /// Mounts files or a secret into the command's file system.
-  mutating func addMount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(BuildKitError) {
+  mutating func addMount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(BuildKitError)
+  {
     var copy = BuildFileCopier(from: source, isFromContext: false, isAddition: false, owner: nil)
     copy.keepsOwners = true
     var origin = mount.kind == .bind ? FileTree.normalizedPath("/" + mount.source) : "/"
@@ -153,7 +157,9 @@ struct BuildKitRunStep: Sendable {
   /// Removes the step's container and temporary image.
   func cleanUp(at now: Instant, on node: inout SwarmNode) {
     node.updateEngine(at: now) { engine, out in
-      if let container { try? engine.removeContainer(.id(container), force: true, withVolumes: true, at: now, into: &out) }
+      if let container {
+        try? engine.removeContainer(.id(container), force: true, withVolumes: true, at: now, into: &out)
+      }
       if let image { _ = try? engine.removeImage(image.description, at: now, into: &out) }
     }
   }

@@ -39,11 +39,14 @@ struct BuildKitSources: Sendable {
   /// Returns whether an image is still being pulled. Throws if the pull has failed.
   func isPulling(_ reference: ImageReference) throws(BuildKitError) -> Bool {
     guard let reason = pullErrors[reference.familiar] else { return pulls.contains(reference.familiar) }
-    throw BuildKitError("\(reference.familiar): failed to resolve source metadata for \(reference.canonical): \(reason)")
+    throw BuildKitError(
+      "\(reference.familiar): failed to resolve source metadata for \(reference.canonical): \(reason)")
   }
 
   /// Returns the state of an image's pull, if one is in progress.
-  func activePull(of reference: ImageReference, _ engine: Engine) -> ActiveImagePull? { pulls[reference.familiar].flatMap(engine.activePull) }
+  func activePull(of reference: ImageReference, _ engine: Engine) -> ActiveImagePull? {
+    pulls[reference.familiar].flatMap(engine.activePull)
+  }
 
   func cancelPulls(at now: Instant, on node: inout SwarmNode) {
     for pull in pulls.values { node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) } }
@@ -58,7 +61,9 @@ struct BuildKitSources: Sendable {
       throw BuildKitError(
         "only an ONBUILD instruction names stage \(number), so it was not built: name it in the Dockerfile")
     case .image(let reference):
-      if let image = try? engine.findImage(reference.familiar) { return BuildKitStage(on: engine.withLayerContents(image)) }
+      if let image = try? engine.findImage(reference.familiar) {
+        return BuildKitStage(on: engine.withLayerContents(image))
+      }
       throw BuildKitError("No such image: \(reference.familiar)")
     case .result(let id):
       if case .image(let image)? = engine.buildCache.records[id]?.content { return BuildKitStage(on: image) }
@@ -72,7 +77,9 @@ struct BuildKitSources: Sendable {
   }
 
   /// Returns the files of a source. `paths` are those that the step will read, which may need placeholders.
-  func sourceFiles(of source: BuildStageGraph.Source, with paths: [String], _ engine: Engine) throws(BuildKitError) -> FileTree {
+  func sourceFiles(of source: BuildStageGraph.Source, with paths: [String], _ engine: Engine) throws(BuildKitError)
+    -> FileTree
+  {
     if case .folder(let name) = source { return folders[name] ?? FileTree() }
     return try makeStage(source, engine).filesWithPlaceholders(with: paths)
   }

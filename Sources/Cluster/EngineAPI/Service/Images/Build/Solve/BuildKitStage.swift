@@ -34,8 +34,9 @@ struct BuildKitStage: Sendable {
   /// Returns the stage's files, with placeholder compiler outputs at `paths`.
   func filesWithPlaceholders(with paths: [String]) -> FileTree {
     var files = files
-    CompilerOutputPlaceholders(of: layers == base.layers && !base.isLocallyCreated && !hasRun ? base : image)?.addPlaceholders(
-      paths, to: &files, at: changedAt)
+    CompilerOutputPlaceholders(of: layers == base.layers && !base.isLocallyCreated && !hasRun ? base : image)?
+      .addPlaceholders(
+        paths, to: &files, at: changedAt)
     return files
   }
 

@@ -34,7 +34,9 @@ struct HistoryReportCommand: ParsableCommand {
   }
 
   func run() throws {
-    let history = try TimelineReplay(from ?? lab.existingLabFolder().path, reaching: reach.map(Instant.init(nanoseconds:))) {
+    let history = try TimelineReplay(
+      from ?? lab.existingLabFolder().path, reaching: reach.map(Instant.init(nanoseconds:))
+    ) {
       Terminal.showProgress($0)
     }
     Terminal.showProgress("")

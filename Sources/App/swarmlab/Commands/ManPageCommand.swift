@@ -22,7 +22,8 @@ struct ManPageCommand: ParsableCommand {
 
   private var roffLines: [String] {
     let head = [
-      ".TH SWARMLAB 1 \"\" \"swarmlab \(BuildInfo.version)\"", ".SH NAME", #"swarmlab \- a Docker Swarm cluster simulator"#,
+      ".TH SWARMLAB 1 \"\" \"swarmlab \(BuildInfo.version)\"", ".SH NAME",
+      #"swarmlab \- a Docker Swarm cluster simulator"#,
       ".SH SYNOPSIS", ".B swarmlab", ".I command", "[options]", ".SH COMMANDS",
     ]
     let body = collectHelpSections().flatMap { [".SS \($0.title)", ".nf", escapeForRoff($0.help), ".fi"] }

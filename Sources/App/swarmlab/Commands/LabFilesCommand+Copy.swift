@@ -14,7 +14,8 @@ extension LabFilesCommand {
     @Argument(help: "The new file, or a folder for it.") var destination: String = "."
 
     func run() throws {
-      guard let names = source == "all" ? BuiltInLabs.names : BuiltInLabs.resolveFileName(of: source).map({ [$0] }) else {
+      guard let names = source == "all" ? BuiltInLabs.names : BuiltInLabs.resolveFileName(of: source).map({ [$0] })
+      else {
         throw LabError.refused("no built-in lab is called \(source). `\(Terminal.program) lab ls` lists them.")
       }
       let isFolder = names.count > 1 || destination.hasSuffix("/") || Files.isFolder(destination)

@@ -11,7 +11,9 @@ package struct PromptRootCommand: ParsableCommand {
     abstract:
       "Act on this lab. `experiment` and `chaos storm` work here too. Run the other commands in your own terminal.",
     discussion: ChaosCommand.faultTable,
-    subcommands: [ChaosCommand.self, ClockCommand.self, ExplainCommand.self, LoadTestCommand.self, VirtualTimeWaitCommand.self])
+    subcommands: [
+      ChaosCommand.self, ClockCommand.self, ExplainCommand.self, LoadTestCommand.self, VirtualTimeWaitCommand.self,
+    ])
 
   package init() {}
 

@@ -48,7 +48,9 @@ struct ServeLabCommand: ParsableCommand {
       }
     } catch {
       // Once the server is ready, the descriptor is closed, and its number may belong to another file.
-      if !isReady { ServeLabCommand.reportToLauncher("failed \("\(error)".split(separator: "\n").joined(separator: " "))") }
+      if !isReady {
+        ServeLabCommand.reportToLauncher("failed \("\(error)".split(separator: "\n").joined(separator: " "))")
+      }
       Terminal.writeError("swarmlab: \(error)")
       throw ExitCode(1)
     }

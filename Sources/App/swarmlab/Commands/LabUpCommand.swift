@@ -137,18 +137,23 @@ struct LabUpCommand: ParsableCommand {
     defer { withExtendedLifetime(hold) {} }
     if isNew && seed == nil && lessonFile == nil && saved == nil { Terminal.writeError("seed \(plan.seed)") }
     do {
-      do throws(RealEngineError) { try plan.realEngine?.checkCompatibility() } catch { throw LabError.refused("\(error).") }
+      do throws(RealEngineError) { try plan.realEngine?.checkCompatibility() } catch {
+        throw LabError.refused("\(error).")
+      }
       try lessonFile?.save(in: folder)
       try saved?.unpack(into: folder, original: original)
       if foreground {
         let process = ServerProcess(
-          try folder.enterAsWorkingDirectory(), report: { Terminal.writeError($0) }, remark: { Terminal.writeError($0) })
+          try folder.enterAsWorkingDirectory(), report: { Terminal.writeError($0) }, remark: { Terminal.writeError($0) }
+        )
         try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: true) { opened(plan, isNew) }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
           hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.writeError($0) })
         Terminal.showProgress("")
-        if isNew, let file { try ComposeNonNodeServices(file: file, services: nonNodeServiceNames(in: file)).start(beside: folder) }
+        if isNew, let file {
+          try ComposeNonNodeServices(file: file, services: nonNodeServiceNames(in: file)).start(beside: folder)
+        }
         opened(plan, isNew)
         if !isNew { _ = try addRequestedNodes(folder) }
       }
@@ -165,7 +170,8 @@ struct LabUpCommand: ParsableCommand {
   private func addRequestedNodes(_ folder: LabFolder) throws -> Bool {
     let plan = try folder.readPlan()
     if plan.isBare || managers == nil && workers == nil { return false }
-    let added = try LabNodeAdder(folder).addMissingNodes(managers: managers ?? plan.managers, workers: workers ?? plan.workers)
+    let added = try LabNodeAdder(folder).addMissingNodes(
+      managers: managers ?? plan.managers, workers: workers ?? plan.workers)
     if added.isEmpty { return false }
     Terminal.printLine("Lab \(plan.name) has grown: \(added.joined(separator: ", ")).")
     return true
@@ -194,7 +200,8 @@ struct LabUpCommand: ParsableCommand {
       try existing
       ?? makeLabPlan(
         folder, for: lessonFile, block: folder.folders.findFreeLoopbackBlock(),
-        seed: seed ?? lessonFile.map { LabFileLoader.transcriptSeed(of: $0.document) } ?? UInt64.random(in: 1...999_999_999))
+        seed: seed ?? lessonFile.map { LabFileLoader.transcriptSeed(of: $0.document) }
+          ?? UInt64.random(in: 1...999_999_999))
     guard let hold = try folder.acquireLock(under: lock) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
     }
@@ -268,7 +275,8 @@ struct LabUpCommand: ParsableCommand {
     }
     return LabPlan(
       name: folder.name, seed: seed, nodes: nodes, managers: managerCount, speed: speed ?? 1, block: block,
-      catalog: try lessonFile.map { try images.loadPersonaCatalog(of: $0.document, in: $0.path) } ?? images.loadPersonaCatalog(),
+      catalog: try lessonFile.map { try images.loadPersonaCatalog(of: $0.document, in: $0.path) }
+        ?? images.loadPersonaCatalog(),
       real: try real.makeRealEngineSettings(for: folder))
   }
 
@@ -310,7 +318,8 @@ struct LabUpCommand: ParsableCommand {
     if !isNew, let now = try? folder.readPlan(), now.block != plan.block {
       Terminal.writeError(
         "its loopback addresses have changed, since another program has the old ones: tcp://\(plan.loopbackAddress(of: 0)):2375 "
-          + "is now tcp://\(now.loopbackAddress(of: 0)):2375. `\(Terminal.program) ports\(lab.nameArgument)` shows all.")
+          + "is now tcp://\(now.loopbackAddress(of: 0)):2375. `\(Terminal.program) ports\(lab.nameArgument)` shows all."
+      )
     }
     let sockets = folder.sockets
     var rows = [["NODE", "ADDRESS", "DOCKER_HOST"]]

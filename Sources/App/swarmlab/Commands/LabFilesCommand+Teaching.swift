@@ -14,7 +14,7 @@ extension LabFilesCommand {
   struct CheckExercisesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "check", abstract: "Check which exercises of a lab file are solved in a running lab.",
-      usage: "swarmlab lab check [--name <lab> | --backend <file>] [<file>] [<exercise> ...]",
+      usage: "swarmlab lab check [<options>] [<file>] [<exercise> ...]",
       discussion: "Example:\n  swarmlab lab check")
     @OptionGroup var lab: RunningLabOption
     @OptionGroup var backend: BackendOptions
@@ -45,7 +45,8 @@ extension LabFilesCommand {
       let folder = try RunningLabOption.labFolder(lab.name)
       let file = words.first.flatMap { isLabFileArgument($0, for: folder) ? $0 : nil }
       let lesson = try RunningLabOption.loadLesson(file, of: folder)
-      let checks = try Self.selectChecks(words.dropFirst(file == nil ? 0 : 1), of: lesson.document, file: file ?? lesson.path)
+      let checks = try Self.selectChecks(
+        words.dropFirst(file == nil ? 0 : 1), of: lesson.document, file: file ?? lesson.path)
       let session = try LiveLabSession(folder, lesson: lesson)
       session.observeWaits(with: PausedClockNotice.makeWaitObserver(of: folder))
       guard let code = session.runner.map({ Self.runChecks(checks, with: $0) }), !code.isSuccess else { return }
@@ -84,7 +85,8 @@ extension LabFilesCommand {
     private func isLabFileArgument(_ word: String, for folder: LabFolder) -> Bool {
       guard let known = Lesson(of: folder) else { return true }
       if known.document.checks.contains(where: { $0.name == word }) { return false }
-      return Files.exists(word) || word.contains("/") || word.hasSuffix(".md") || BuiltInLabs.resolveFileName(of: word) != nil
+      return Files.exists(word) || word.contains("/") || word.hasSuffix(".md")
+        || BuiltInLabs.resolveFileName(of: word) != nil
     }
   }
 

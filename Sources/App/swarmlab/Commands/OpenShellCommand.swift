@@ -55,7 +55,9 @@ private struct ShellEnvironment {
     let start = try ShellLaunchSettings(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)
     try ShellPathLinks.createLinks(in: folder)
     for (name, value) in variables + start.variables { setenv(name, value, 1) }
-    for name in ShellLaunchSettings.conflictingVariables + ["SWARMLAB_CALLED_AS", ShellEnvCommand.savedVariable] { unsetenv(name) }
+    for name in ShellLaunchSettings.conflictingVariables + ["SWARMLAB_CALLED_AS", ShellEnvCommand.savedVariable] {
+      unsetenv(name)
+    }
     Terminal.writeError("docker is that of \(node) in lab \(lab) now; `exit` leads back.")
     var words: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
     words.append(nil)

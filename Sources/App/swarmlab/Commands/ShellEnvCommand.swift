@@ -10,6 +10,7 @@ import SimBase
 struct ShellEnvCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "env", abstract: "Print the shell commands that point docker at a node.",
+    usage: "swarmlab env [<options>] [<node>]",
     discussion: """
       With --proxy, programs such as curl also reach the nodes by their lab addresses and names, such as \
       http://worker1:8080. Their other HTTP requests then fail, except to the hosts in no_proxy.
@@ -76,8 +77,12 @@ struct ShellEnvCommand: ParsableCommand {
       return clears && Terminal.environmentVariable("SWARMLAB_LAB") == nil ? [dialect.unsetStatement(changed)] : []
     }
     // The semicolons are for `eval $(…)` without quotes, which joins the lines.
-    let restored = saved.compactMap { field in field.value.string.map { dialect.exportStatement(field.key, to: $0) + ";" } }
-    return restored + [dialect.unsetStatement(saved.filter(\.value.isNull).map(\.key) + [ShellEnvCommand.savedVariable])]
+    let restored = saved.compactMap { field in
+      field.value.string.map { dialect.exportStatement(field.key, to: $0) + ";" }
+    }
+    return restored + [
+      dialect.unsetStatement(saved.filter(\.value.isNull).map(\.key) + [ShellEnvCommand.savedVariable])
+    ]
   }
 
   private func proxyExportStatements(of folder: LabFolder) throws -> [String] {
@@ -87,6 +92,9 @@ struct ShellEnvCommand: ParsableCommand {
           + "ports\(lab.nameArgument)` shows where published ports answer without one.")
     }
     // Requests to the user's own local programs must bypass the lab's proxy.
-    return [dialect.exportStatement("http_proxy", to: "http://\(address)"), dialect.exportStatement("no_proxy", to: "localhost,127.0.0.1")]
+    return [
+      dialect.exportStatement("http_proxy", to: "http://\(address)"),
+      dialect.exportStatement("no_proxy", to: "localhost,127.0.0.1"),
+    ]
   }
 }

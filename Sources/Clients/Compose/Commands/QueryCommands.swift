@@ -10,8 +10,10 @@ enum ComposeTopCommand {
     use: "top [SERVICES...]", short: "Display the running processes",
     run: { (call: ComposeInvocation) throws(CLIError) in
       let name = try call.projectName().lowercased()
-      let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: name, oneOffs: .with, hasStopped: false))
-        .filter { call.arguments.isEmpty || call.arguments.contains($0.service) }.sorted { $0.name < $1.name }
+      let replicas = try call.engine.listComposeContainers(
+        ComposeContainerQuery(project: name, oneOffs: .with, hasStopped: false)
+      )
+      .filter { call.arguments.isEmpty || call.arguments.contains($0.service) }.sorted { $0.name < $1.name }
       var titles = ["SERVICE", "#"]
       var rows: [[String: String]] = []
       for replica in replicas {

@@ -10,6 +10,7 @@ struct ChaosStormCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "storm",
     abstract: "Test the simulator with random faults and requests.",
+    usage: "swarmlab chaos storm [<options>]",
     discussion: """
       Each storm runs on a new in-process swarm, whose invariants are checked at every change. Then all faults are healed, \
       and the swarm must converge to its desired state. A failing storm is written to storm-SEED.lab.md.

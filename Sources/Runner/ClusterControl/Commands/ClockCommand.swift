@@ -8,7 +8,10 @@ package struct ClockCommand: ParsableCommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "clock", abstract: "Show, pause, speed up, advance or rewind a lab's virtual time.",
     discussion: "Examples:\n  swarmlab clock advance 5m\n  swarmlab clock rewind 30s",
-    subcommands: [ClockStatusCommand.self, ClockPauseCommand.self, ClockResumeCommand.self, ClockSpeedCommand.self, ClockAdvanceCommand.self, ClockStepCommand.self, ClockRewindCommand.self],
+    subcommands: [
+      ClockStatusCommand.self, ClockPauseCommand.self, ClockResumeCommand.self, ClockSpeedCommand.self,
+      ClockAdvanceCommand.self, ClockStepCommand.self, ClockRewindCommand.self,
+    ],
     defaultSubcommand: ClockStatusCommand.self)
 
   package init() {}
@@ -90,6 +93,7 @@ package struct ClockCommand: ParsableCommand {
   struct ClockRewindCommand: ClusterControlSubcommand {
     static let configuration: CommandConfiguration = .init(
       commandName: "rewind", abstract: "Go back in time, by default to before the last command that changed the lab.",
+      usage: "swarmlab clock rewind [<duration>] [<options>]",
       discussion: "Open connections are closed. The history reaches back to the lab's last start.")
 
     @OptionGroup var lab: LabNameOption
@@ -113,7 +117,8 @@ package struct ClockCommand: ParsableCommand {
       let undone = result.firstUndone.map { " The first change that is undone: \($0.printable)." } ?? ""
       let warning = result.warning.map { "Warning: \($0.printable)\n" } ?? ""
       return "\(undo ? "Returned" : "Rewound") from \(result.origin) s.\(undone)\n" + warning
-        + "`swarmlab clock rewind\(lab.nameArgument) --undo` goes back there.\n" + ClockCommand.statusText(of: result.clock)
+        + "`swarmlab clock rewind\(lab.nameArgument) --undo` goes back there.\n"
+        + ClockCommand.statusText(of: result.clock)
     }
   }
 

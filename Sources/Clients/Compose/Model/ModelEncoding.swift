@@ -64,7 +64,9 @@ struct CanonicalComposeEncoder {
   }
 
   /// Returns a mapping of `fields`, which are in byte order as JSON needs, reordering them for YAML.
-  private func makeOrderedMapping(_ fields: [JSON.Field]) -> JSON { isJSON ? .object(fields) : YAMLWriter.sortedMapping(fields) }
+  private func makeOrderedMapping(_ fields: [JSON.Field]) -> JSON {
+    isJSON ? .object(fields) : YAMLWriter.sortedMapping(fields)
+  }
 
   private func canonicalBasicValue(_ kind: String, _ value: JSON) throws(CLIError) -> JSON {
     func jsonArray(_ all: [String]) -> JSON { .array(all.map { .string($0) }) }
@@ -101,7 +103,8 @@ struct CanonicalComposeEncoder {
     case "test":
       if let text = value.string { return ["CMD-SHELL", .string(text)] }
       return value
-    case "map", "options": return makeOrderedMapping(ComposeValueNormalizer.toStringMap(value).map { .init($0.key, .string($0.value)) })
+    case "map", "options":
+      return makeOrderedMapping(ComposeValueNormalizer.toStringMap(value).map { .init($0.key, .string($0.value)) })
     case "environment":
       return makeOrderedMapping(
         (ComposeValueNormalizer.toObject(value).fields ?? []).sorted { $0.key < $1.key }.map {
@@ -134,7 +137,9 @@ struct CanonicalComposeEncoder {
         ? String(address.dropFirst().dropLast()) : address
     }
     if let fields = value.fields {
-      return fields.flatMap { field in ComposeValueNormalizer.toStringList(field.value).map { "\(field.key)=\(strippingBrackets($0))" } }
+      return fields.flatMap { field in
+        ComposeValueNormalizer.toStringList(field.value).map { "\(field.key)=\(strippingBrackets($0))" }
+      }
     }
     var result: [String] = []
     for text in value.texts {

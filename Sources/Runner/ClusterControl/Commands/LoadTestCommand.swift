@@ -4,6 +4,7 @@ import World
 package struct LoadTestCommand: ClusterControlSubcommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "load", abstract: "Send requests at a fixed rate, and count the responses by status and task.",
+    usage: "swarmlab load <url> [<options>]",
     discussion: """
       Run it during an update or a fault to count the lost requests. The requests are evenly spaced in virtual time, and \
       each uses a new connection.

@@ -14,12 +14,16 @@ struct LabFilesCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lab", abstract: "Run, test and present lab files: Markdown tutorials that are also tests.",
     discussion: "Example:\n  swarmlab lab ls\n  swarmlab lab run 101",
-    subcommands: [RunLabFileCommand.self, TestLabFileCommand.self, PlayLabFileCommand.self, CheckExercisesCommand.self, GoToStepCommand.self, BlessOutputsCommand.self, ListLabFilesCommand.self, CopyLabFileCommand.self])
+    subcommands: [
+      RunLabFileCommand.self, TestLabFileCommand.self, PlayLabFileCommand.self, CheckExercisesCommand.self,
+      GoToStepCommand.self, BlessOutputsCommand.self, ListLabFilesCommand.self, CopyLabFileCommand.self,
+    ])
 
   /// Runs lab files, and prints where the output differs from the expected one.
   struct RunLabFileCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "run", abstract: "Run lab files, and compare the actual with the expected output.",
+      usage: "swarmlab lab run <file> ... [<options>]",
       discussion: "Example:\n  swarmlab lab run mine.lab.md --verbose")
     @OptionGroup var options: LabRunOptions
     @OptionGroup var backend: BackendOptions
@@ -78,7 +82,8 @@ struct LabFilesCommand: ParsableCommand {
         let trial = try LabTestResult.testLab(
           document, file: file, seeds: [own] + others, options: try options.settings
         ) { seed in
-          try real?.prepareBackend(for: document, seed: seed) ?? LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: catalog)
+          try real?.prepareBackend(for: document, seed: seed)
+            ?? LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: catalog)
         }
         if options.files.count > 1 { Terminal.printLine("\(file): \(document.title)") }
         if !Interrupt.isRaised { Terminal.write(trial.text) }
@@ -158,7 +163,8 @@ struct LabRunOptions: ParsableArguments {
     let settings = try settings
     let backend =
       try real?.prepareBackend(for: document, seed: seed)
-      ?? LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: images.loadPersonaCatalog(of: document, in: file))
+      ?? LabFileLoader.makeSimulatedBackend(
+        document, seed: seed, catalog: images.loadPersonaCatalog(of: document, in: file))
     return LabRunner(document, file: file, on: backend, options: settings)
   }
 
@@ -207,7 +213,9 @@ enum LabFileLoader {
   static func transcriptSeed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
 
   /// Creates a simulated cluster for a lab file.
-  static func makeSimulatedBackend(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog) throws -> any ClusterBackend {
+  static func makeSimulatedBackend(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog) throws
+    -> any ClusterBackend
+  {
     do throws(SwarmSetupError) {
       return try InProcessBackend(document, seed: seed, catalog: catalog)
     } catch {

@@ -36,7 +36,9 @@ struct BuiltInDockerCommand: ParsableCommand {
   }
 
   /// Runs the built-in docker CLI. This is reached only if `splitCommandLine` did not recognise the command line.
-  func run() throws { throw BuiltInDocker.run(arguments, at: try BuiltInDockerCommand.resolveDockerHost(of: lab.name, for: arguments)) }
+  func run() throws {
+    throw BuiltInDocker.run(arguments, at: try BuiltInDockerCommand.resolveDockerHost(of: lab.name, for: arguments))
+  }
 
   /// Chooses the engine: `$DOCKER_HOST` if it points into a lab and no lab is named; else the laptop, inside `swarmlab shell`;
   /// else the first node, which is a manager if any is. A lab that began without nodes has only its laptop.

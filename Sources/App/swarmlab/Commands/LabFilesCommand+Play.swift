@@ -15,6 +15,7 @@ extension LabFilesCommand {
     static let configuration = CommandConfiguration(
       commandName: "play",
       abstract: "Present a lab file step by step: any key types the next command, and Enter runs it.",
+      usage: "swarmlab lab play <file> ... [<options>]",
       discussion: LabPresenter.legend.joined(separator: "\n")
         + "\n\nWithout a terminal it reads lines. An empty line runs the next command, and any other line runs as a command of your own.\n\nExample:\n  swarmlab lab play 101 --from 2"
     )
@@ -72,7 +73,8 @@ extension LabFilesCommand {
       if let name { PausedClockNotice.printIfPaused(try RunningLabOption.labFolder(name)) }
       let performance = try LabPlayback(live: session?.runner) {
         LabRunner(
-          document, file: file, on: try LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: catalog), options: settings
+          document, file: file, on: try LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: catalog),
+          options: settings
         )
       }
       performance.rewindLive = session?.goBack(toLine:)

@@ -14,7 +14,8 @@ package struct ChaosCommand: ParsableCommand {
     CommandConfiguration(
       commandName: "chaos",
       abstract: "Inject, list and heal faults.",
-      discussion: faultTable + "\n\n" + examples, subcommands: [InjectFaultCommand.self, ListFaultsCommand.self] + more,
+      discussion: faultTable + "\n\n" + examples,
+      subcommands: [InjectFaultCommand.self, ListFaultsCommand.self] + more,
       defaultSubcommand: InjectFaultCommand.self)
   }
 
