@@ -85,7 +85,7 @@ import Workloads
       ])
     try rig.engine.removeContainer(.id(id), withVolumes: true, at: rig.now, into: &rig.out)
     #expect(rig.engine.volumes.map(\.name) == ["vvv"])
-    #expect(rig.engine.pruneVolumes(all: true, at: rig.now, into: &rig.out) == ["vvv"])
+    try rig.engine.removeVolume("vvv", at: rig.now, into: &rig.out)
     #expect(throws: EngineError.noSuchVolume("vvv")) { try rig.engine.findVolume("vvv") }
   }
 }

@@ -106,15 +106,4 @@ import Workloads
       ])
     #expect(rig.engine.images.isEmpty)
   }
-
-  @Test("prune removes dangling images, and with `all` every image without containers") func prune() throws {
-    var rig = Rig()
-    try rig.create("nginx")
-    try rig.pull("redis")
-    #expect(rig.engine.pruneImages(all: false, at: rig.now, into: &rig.out).removals.isEmpty)
-    let pruned = rig.engine.pruneImages(all: true, at: rig.now, into: &rig.out)
-    #expect(pruned.removals.contains(.untagged("redis:latest")))
-    #expect(pruned.reclaimed > 100_000_000)
-    #expect(rig.engine.images.count == 1)
-  }
 }

@@ -107,7 +107,7 @@ import Testing
     #expect(worker.engine.containers.count == 1)
     worker.assign([.removeTask(Worker.id(2)), .removeTask(Worker.id(9))])
     worker.run(for: .seconds(20))
-    #expect(worker.engine.containers.isEmpty && worker.agent.taskCount == 0)
+    #expect(worker.engine.containers.isEmpty && (1...3).allSatisfy { worker.state($0) == nil })
   }
 
   @Test("an unassigned task sends no more status updates, not even its exit") func unassigned() {

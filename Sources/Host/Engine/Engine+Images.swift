@@ -116,21 +116,6 @@ extension Engine {
     return removals
   }
 
-  /// Removes dangling images or, with `all`, every image that no container uses.
-  public mutating func pruneImages(
-    all: Bool, at now: Instant, into out: inout Outbox<EngineNotice>
-  ) -> (removals: [ImageRemoval], reclaimed: UInt64) {
-    var removals: [ImageRemoval] = []
-    var reclaimed: UInt64 = 0
-    for image in images where containerCount(of: image.id) == 0 {
-      let names = tagsAndDigests(of: image.id)
-      if !all && !(names.tags.isEmpty && names.digests.isEmpty) { continue }
-      removals += deleteImage(image, keepsParents: false, at: now, into: &out)
-      reclaimed += image.size
-    }
-    return (removals, reclaimed)
-  }
-
   private func parseImageReference(_ text: String) throws(EngineError) -> ImageReference {
     do { return try ImageReference(text) } catch { throw .invalidReference(error) }
   }

@@ -73,17 +73,6 @@ extension Engine {
     recordEvent(EngineEvent(.volume, "destroy", actor: name, attributes: [("driver", driver)], at: now), into: &out)
   }
 
-  /// Removes volumes that no container uses: anonymous ones, or all.
-  ///
-  /// - Returns: the sorted names of the removed volumes.
-  public mutating func pruneVolumes(all: Bool, at now: Instant, into out: inout Outbox<EngineNotice>) -> [String] {
-    var removed: [String] = []
-    for volume in disk.volumes.values where all || volume.isAnonymous {
-      if (try? removeVolume(volume.name, at: now, into: &out)) != nil { removed.append(volume.name) }
-    }
-    return removed
-  }
-
   /// Emits a `mount` or `unmount` event for each of a container's volumes.
   ///
   /// Source: moby/moby `daemon/container/container_unix.go` (`UnmountVolumes`), `daemon/volumes_unix.go`

@@ -60,9 +60,6 @@ public struct Agent: Sendable {
     }
   }
 
-  /// The number of tasks that the agent tracks.
-  public var taskCount: Int { tasks.count }
-
   /// Returns a task's container on this node, or nil if it has none.
   public func container(of task: TaskID) -> ContainerID? { tasks[task]?.container }
 

@@ -25,9 +25,6 @@ struct UpdateSupervisor: Sendable {
   var nextDeadline: Instant? { deadlines.first?.instant }
   /// Whether an update has something to write.
   var wantsToWrite: Bool { !writers.isEmpty }
-  /// Whether an update of this service is under way.
-  func isUpdating(_ service: ServiceID) -> Bool { updates.contains(service) }
-
   /// Starts, continues or completes the update of a service that has just been reconciled.
   mutating func updateService(_ service: Shared<Service>, slots: [SlotTasks], in tx: inout Transaction) {
     let id = service.value.id
