@@ -6,7 +6,7 @@ import Workloads
 /// An agent's part in `service logs`: reads the logs of matching tasks from the engine and publishes them.
 ///
 /// Source: moby/swarmkit `agent/worker.go` (`Subscribe`); moby/moby `daemon/cluster/executor/container/controller.go`
-/// (`Logs`).
+/// (`ComposeLogsCommand`).
 struct LogPublisher: Sendable {
   private struct Follower: Sendable {
     var subscription: UInt64

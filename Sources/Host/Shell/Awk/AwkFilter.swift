@@ -3,7 +3,7 @@ import SimBase
 /// The `awk` applet.
 ///
 /// The program is parsed into a tree (`AwkParser`), compiled to instructions (`AwkCompiler`) and run by an interpreter
-/// that can pause after any instruction (`AwkMachine`). Arrays are iterated in key order, numbers before strings; real
+/// that can pause after any instruction (`AwkInterpreter`). Arrays are iterated in key order, numbers before strings; real
 /// implementations leave the order unspecified.
 ///
 /// **Differs from Docker:** `getline`, pipes and `system` are not supported; use the shell to run other commands.
