@@ -105,7 +105,7 @@ import Testing
   }
 
   @Test("the rehearsal reports in advance which outputs will differ") func rehearsal() throws {
-    #expect(try show("").written.hasPrefix("Rehearsed: all goes as the file says."))
+    #expect(try show("").written.hasPrefix("Rehearsed: every step matches the file."))
     let stale = try show("", of: Self.lab.replacing("n=1", with: "n=2"))
     #expect(stale.written.hasPrefix("a.lab.md:4: laptop$ echo n=$N\n  - n=2\n  + n=1\nRehearsed: 1 of"))
   }

@@ -108,18 +108,18 @@ struct PersonaFileTests {
         "image: A/B",
         "web.yml:1: `image`: 'A/B': invalid reference format: repository name (B) must be lowercase."
       ),
-      ("image: a\nexpose: [no]", "web.yml:2: `expose[0]`: 'no' is no port; write 8080 or 53/udp."),
-      ("image: a\nage: soon", "web.yml:2: `age`: 'soon' is no span of time; write 200ms, 5s, 2h45m or 21d."),
-      ("image: a\nsize: big", "web.yml:2: `size`: 'big' is no size; write 48MB, 1.5GiB or 4096."),
+      ("image: a\nexpose: [no]", "web.yml:2: `expose[0]`: 'no' is not a port; write 8080 or 53/udp."),
+      ("image: a\nage: soon", "web.yml:2: `age`: 'soon' is not a duration; write 200ms, 5s, 2h45m or 21d."),
+      ("image: a\nsize: big", "web.yml:2: `size`: 'big' is not a size; write 48MB, 1.5GiB or 4096."),
       ("image: a\ntools: all", "web.yml:2: `tools`: 'all' is none of none, busybox, debian."),
-      ("image: a\nstop-signal: SIGX", "web.yml:2: `stop-signal`: 'SIGX' is no signal; write SIGTERM or 15."),
+      ("image: a\nstop-signal: SIGX", "web.yml:2: `stop-signal`: 'SIGX' is not a signal; write SIGTERM or 15."),
       (
         "image: a\ncommand: [x]\ndoes: {loop: [say a], exit: 1}",
         "web.yml:3: `does`: it cannot both `loop` for ever and `exit`."
       ),
       (
         "image: a\ncommand: [x]\ndoes:\n  start: [shout a]",
-        "web.yml:4: `does.start[0]`: 'shout' is no step; write `say TEXT`, `complain TEXT` or `wait 5s`."
+        "web.yml:4: `does.start[0]`: 'shout' is not a step; write `say TEXT`, `complain TEXT` or `wait 5s`."
       ),
       ("image: a\ndoes: {exit: 1}", "web.yml:2: `does`: it has no `entrypoint` and no `command`, so nothing runs."),
       (

@@ -176,7 +176,7 @@ struct ServiceFileTests {
       ),
       (
         "80: {paths: {'/{who}': 'hi {you}'}}",
-        "`serves.80.paths./{who}`: there is no {you} here; known here are {who}; braces that are to stay need a blank: { you }."
+        "`serves.80.paths./{who}`: there is no {you} here; known here are {who}; literal braces need a space: { you }."
       ),
       (
         "80: {paths: {/: '{hedaer:Host}'}}",
@@ -197,16 +197,16 @@ struct ServiceFileTests {
       ("80: {paths: {'/{a}': x, '/{b}': y}}", "`serves.80.paths./{b}`: another path fits the same requests already."),
       (
         "80: {paths: {'/{a}.json': x}}",
-        "`serves.80.paths./{a}.json`: '{a}.json' is no part of a path; {NAME} stands alone between two '/'."
+        "`serves.80.paths./{a}.json`: '{a}.json' is not a path segment; {NAME} stands alone between two '/'."
       ),
       (
         "80: {paths: {/: {calls: {n: INCRR hits}}}}",
-        "`serves.80.paths./.calls.n`: 'INCRR' is no command; write `GET http://quotes:8080/`, one of redis such as `INCR hits`, or `COUNT votes`."
+        "`serves.80.paths./.calls.n`: 'INCRR' is not a command; write `GET http://quotes:8080/`, one of redis such as `INCR hits`, or `COUNT votes`."
       ),
-      ("80: {paths: {/: {calls: {n: INCR}}}}", "`serves.80.paths./.calls.n`: INCR takes another number of words."),
+      ("80: {paths: {/: {calls: {n: INCR}}}}", "`serves.80.paths./.calls.n`: INCR has the wrong number of arguments."),
       (
         "80: {paths: {/: {calls: {q: GET quotes/api}}}}",
-        "`serves.80.paths./.calls.q`: 'quotes/api' is no address; write it as in `http://quotes:8080/api`."
+        "`serves.80.paths./.calls.q`: 'quotes/api' is not an address; write it as in `http://quotes:8080/api`."
       ),
       (
         "80: {paths: {/: {failure: x}}}",
@@ -228,7 +228,7 @@ struct ServiceFileTests {
       ("takes: {a: LPOP x, b: LPOP y}", "`works.takes`: it takes its jobs by one call, as `{job: BLPOP votes 30}`."),
       (
         "{takes: {job: LPOP x}, says: 'got {form:x}'}",
-        "`works.says`: there is no {form:x} here; known here are {job}; braces that are to stay need a blank: { form:x }."
+        "`works.says`: there is no {form:x} here; known here are {job}; literal braces need a space: { form:x }."
       ),
     ])
   func workerFailures(text: String, message: String) {

@@ -29,7 +29,7 @@ import YAML
     "an error in the backend file is reported with its line number",
     arguments: [
       ("", "x.yml: it names no engine"), ("node:\n  a: b", "no such key; there are nodes"),
-      ("nodes:\n  a: b.example", "x.yml:2: `nodes.a`: 'b.example' is no Docker host"),
+      ("nodes:\n  a: b.example", "x.yml:2: `nodes.a`: 'b.example' is not a Docker host"),
       ("nodes:\n  a;b: unix:///a", "a node's name has letters"), ("nodes:\n  a:\n", "give one of `host`"),
       ("nodes:\n  a: {host: 'unix:///a', context: b}", "give one of `host`"),
       ("nodes:\n  a: {host: 'unix:///a', tls: b}", "only a tcp:// host"),

@@ -68,7 +68,7 @@ import Testing
     }
     let lines = try lab.onLoop { _ in log.lines }
     #expect(
-      lines.count == 1 && lines[0].includes("a bug of swarmlab's") && lines[0].includes("it gives no addresses"))
+      lines.count == 1 && lines[0].includes("a bug in swarmlab") && lines[0].includes("it gives no addresses"))
   }
 
   private final class Log: @unchecked Sendable { var lines: [String] = [] }

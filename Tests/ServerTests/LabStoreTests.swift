@@ -72,7 +72,7 @@ import Testing
     try Files.remove(blocked)
     try Files.write([], to: blocked)
     let answer = try lab.client().send(EngineRequest("POST", "/echo", body: body))
-    #expect(answer.status == 500 && answer.text.includes("nothing was changed, for it could not be kept"))
+    #expect(answer.status == 500 && answer.text.includes("nothing was changed, because it could not be stored"))
     #expect(try lab.client().send(EngineRequest("GET", "/_ping")).status == 200)
     try Files.remove(blocked)
     #expect(try lab.client().send(EngineRequest("POST", "/echo", body: body)).body == body)

@@ -165,7 +165,7 @@ private struct Pair {
     #expect(throws: EngineUnreachableError(reason: "http: server gave HTTP response to HTTPS client")) {
       try endpoint.client().send(EngineRequest("GET", "/_ping"))
     }
-    #expect(log.lines == ["port 2376 answers nobody: failed to retrieve context tls info: ca.pem seems invalid"])
+    #expect(log.lines == ["port 2376 is not available: failed to retrieve context tls info: ca.pem seems invalid"])
   }
 }
 

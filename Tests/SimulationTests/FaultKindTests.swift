@@ -204,7 +204,7 @@ import World
     #expect(try chaos("heal all", &lab) == .needless("there is no such fault to end"))
     try chaos("partition worker1 | manager1", &lab)
     #expect(try chaos("unblock worker1 manager1", &lab).isMoot)
-    #expect(try chaos("partition worker1 | manager1", &lab) == .moot("that is so already"))
+    #expect(try chaos("partition worker1 | manager1", &lab) == .moot("that is already the case"))
   }
 
   @Test("a leader that was cut off for a minute is Ready again as late as a real one: after 23 to 64 s")

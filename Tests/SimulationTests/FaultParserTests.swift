@@ -52,9 +52,9 @@ import Testing
       ("kill web", "there is no node web: the lab has manager1, worker1, worker2"), ("cut x*", "matches x*"),
       ("cut leader", "no node is leader now"), ("cut few(all)", "one, random, majority"),
       ("partition worker1 | all", "worker1 is on both sides"), ("block-port worker1 many", "takes NODES PORT"),
-      ("cut worker1 --for ever", "--for takes a span"), ("restart worker1 --for 3s", "does not last"),
+      ("cut worker1 --for ever", "--for takes a duration"), ("restart worker1 --for 3s", "one-time event"),
       ("slow worker1", "takes NODES DURATION"), ("slow worker1 fast", "takes NODES DURATION"),
-      ("heal f7", "no fault f7 lasts now"), ("partition all", "quote it"), ("lossy worker1 100", "takes NODES PERCENT"),
+      ("heal f7", "no fault f7 is active"), ("partition all", "quote it"), ("lossy worker1 100", "takes NODES PERCENT"),
       ("block worker1", "takes NODES NODES"),
       ("block worker1 web", "there is no node web"),
     ])

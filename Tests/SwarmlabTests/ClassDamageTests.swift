@@ -58,9 +58,9 @@ import Testing
       of: """
         start; cp $C/class.json backup; enter Ada; work; stop
         rm $C/class.json $C/class.json.copy; start || grep -o 'damaged or missing' said
-        cp backup $C/class.json; start; grep -o 'given to nobody' said; enter Bob; whose
+        cp backup $C/class.json; start; grep -o 'stay unassigned' said; enter Bob; whose
         """)
-    #expect(found == ["damaged or missing", "given to nobody", "fresh"])
+    #expect(found == ["damaged or missing", "stay unassigned", "fresh"])
   }
 
   @Test("a format 1 class record with an altered number is rejected") func format1() throws {
@@ -87,12 +87,12 @@ import Testing
         start; enter Ada; work; stop; start; told .; work; stop
         halve $L/disks; halve $L/journal; start; told disks; stop
         echo cut >$L/desk; start; told desk; stop
-        rm -r $L; start; grep -c '^Ada: ' said >&2; told 'begins anew'
+        rm -r $L; start; grep -c '^Ada: ' said >&2; told 'starts again'
         visit lesson -d '{}' >&2; told .; stop
         halve $L.results; rm $L.results.copy; start; told 'results are lost'
         swarmlab class status --csv | grep -c ',lost,'
         """)
-    #expect(found == ["nothing", "disks", "desk", "begins anew", "nothing", "results are lost", "1"])
+    #expect(found == ["nothing", "disks", "desk", "starts again", "nothing", "results are lost", "1"])
   }
 
   @Test("a student's key does not open another lab that has replaced that student's sockets or folder") func strangers()

@@ -103,9 +103,9 @@ import Testing
     let found = try lines(
       """
       dd if=/dev/null of=film bs=1048576 seek=3000 2>/dev/null
-      fails swarmlab up --name b --from film | grep -o 'no saved lab'; fails swarmlab save film | grep -o 'add --force'
+      fails swarmlab up --name b --from film | grep -o 'not a saved lab'; fails swarmlab save film | grep -o 'add --force'
       """)
-    #expect(found == ["no saved lab", "add --force"])
+    #expect(found == ["not a saved lab", "add --force"])
   }
 
   @Test("a lab is saved although its server can write nothing", .enabled(if: canLimitFiles))

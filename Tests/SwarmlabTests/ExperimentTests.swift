@@ -208,7 +208,7 @@ import Testing
       ("", "--fault 'drain node-of(s_web.1)' --max-lost 0", 0, "no threshold was broken"),
       ("", "--fault 'kill nobody'", 2, "there is no node nobody"),
       ("", "--fault 'block-port worker1 9' --for 10s", 2, "hit nothing"),
-      ("", "--fault 'smash worker1'", 64, "that is no fault"),
+      ("", "--fault 'smash worker1'", 64, "that is not a fault"),
       ("", "--label 'node9:a=b'", 64, "no node is called 'node9'"),
       (
         "      resources: {reservations: {memory: 64G}}\n", "", 2,

@@ -119,7 +119,7 @@ import Testing
       found == [
         "In a copy of the lab, neither waiting 180 s nor a known command has helped.", #""command":null}"#,
         "Service ok has 1 of 1 tasks running.", "Nothing needs doing.", "It needs no help",
-        "swarmlab: 'nothing' is no service, task or node of this lab. Services: ok and web; nodes: manager1, worker1 and worker2.",
+        "swarmlab: 'nothing' is not a service, task or node of this lab. Services: ok and web; nodes: manager1, worker1 and worker2.",
         "1",
       ])
   }

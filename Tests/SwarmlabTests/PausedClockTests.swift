@@ -3,7 +3,7 @@ import Testing
 
 @Suite struct PausedClockTests {
   private static let notice: String =
-    "swarmlab: the clock of lab b is paused, and whatever takes time waits for it. `swarmlab clock resume --name b` resumes it."
+    "swarmlab: the clock of lab b is paused, and anything that takes time waits for it. `swarmlab clock resume --name b` resumes it."
 
   /// Runs a script beside the running lab `b`. `resume` runs the command that the notice in the file `said` names.
   private func run(_ script: String) throws -> Command.Result {

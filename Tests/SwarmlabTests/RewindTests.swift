@@ -57,10 +57,10 @@ import Testing
       quiet swarmlab fork b --at "$(awk '/virtual/ {print $3}' 1m)"; hash --name b | cmp - 1m
       quiet swarmlab clock rewind 2h; hash | cmp - 1m
       quiet swarmlab clock advance 2h; hash | cmp - 2h
-      fails swarmlab clock rewind 1d | grep -o 'history reaches back'; fails swarmlab fork c --at 1d | grep -o 'not come yet'
+      fails swarmlab clock rewind 1d | grep -o 'history reaches back'; fails swarmlab fork c --at 1d | grep -o 'in the future'
       swarmlab ls | wc -l
       """)
-    #expect(found == ["history reaches back", "not come yet", "3"])
+    #expect(found == ["history reaches back", "in the future", "3"])
   }
 
   @Test("a rewind also applies to added machines and to nodes' files") func machines() throws {
@@ -127,7 +127,7 @@ import Testing
       manifest() { printf 'swarmlab save %s\\n%s\\n' $1 $(echo $names | wc -w) >swarmlab-save; }
       pack() { manifest ${format:-1}; tar -cf ../bad "$@" $names; }
       head -c 3000 ../good >../bad; refuse 'cut short'
-      : >../bad; refuse 'no saved lab'
+      : >../bad; refuse 'not a saved lab'
       format=99 pack; refuse 'newer swarmlab'
       sed -i 's|"worker1"|"../worker1"|' lab.json; pack; refuse 'missing or wrong'
       sed -i 's|"block"|"real":{"engine":"unix:///nowhere","owner":"x"},&|' lab.json; pack; refuse 'real containers'
@@ -137,7 +137,7 @@ import Testing
       """)
     #expect(
       found == [
-        "cut short", "no saved lab", "newer swarmlab", "missing or wrong", "real containers", "it holds",
+        "cut short", "not a saved lab", "newer swarmlab", "missing or wrong", "real containers", "it holds",
         "nothing was changed", "lab",
       ])
   }

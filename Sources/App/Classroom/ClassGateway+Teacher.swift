@@ -82,7 +82,7 @@ extension ClassGateway {
       lab.openConnection(\.page).flatMap { $0.fetch(request) }.flatMapThrowing { answer in
         let body = try JSON.parse(answer.body)
         if answer.status >= 400 { throw ClassRequestError(answer.status, body["message"].string ?? "refused") }
-        if body["moot"] == true { throw ClassRequestError(409, body["reason"].string ?? "that is so already") }
+        if body["moot"] == true { throw ClassRequestError(409, body["reason"].string ?? "that is already the case") }
       }.nonisolated()
     }
   }

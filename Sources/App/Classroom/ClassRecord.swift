@@ -66,7 +66,7 @@ package struct ClassRecord: Sendable {
   package init(reading folder: ClassFolder) throws(LabError) {
     let stored = try folder.recordFile.read().content ?? .null
     let damage = LabError.refused(
-      "\(folder.recordFile.path) is damaged or missing, and no copy can take its place, so nobody's link is known. Put it "
+      "\(folder.recordFile.path) is damaged or missing, and no copy can take its place, so the students' links are lost. Put it "
         + "back from a backup, or begin another class with `swarmlab class up --name OTHER`. The students' labs and "
         + "results stay in \(folder.labs.state).")
     func parseAccessKey(_ value: JSON) throws(LabError) -> String {

@@ -20,7 +20,7 @@ package struct ClassReport: Sendable {
     let ofStudents = rows.flatMap { student, results in results.problems.map { "\(student.name): \($0)".printable } }
     let unknown = folder.storedNumbers.subtracting(record.students.map(\.number)).sorted().map(folder.labFolder(of:))
     let ownerless = unknown.filter(\.hasContent).map {
-      "\($0.absolutePath) is the lab of a student whom class.json does not name. It and its results are given to nobody."
+      "\($0.absolutePath) is the lab of a student whom class.json does not name. It and its results stay unassigned."
     }
     let damagedPath = (try? folder.recordFile.read())?.damagedPath
     let ofRecord = damagedPath.map { ["\($0) is damaged or missing; the next start of the class repairs it."] } ?? []

@@ -16,7 +16,7 @@ struct StudentLabRepair {
   /// The student's current lesson, according to the class's records.
   let lesson: ClassLesson
 
-  static let missingLabNotice: String = "The lab's files were missing, so it begins anew."
+  static let missingLabNotice: String = "The lab's files were missing, so it starts again."
 
   /// Returns whether the folder contains a fully created lab that can be resumed.
   static func hasLab(in folder: LabFolder) -> Bool {

@@ -81,7 +81,7 @@ final class PausedClockNotice {
     // The terminal may be in raw mode, where a line feed alone keeps the column.
     let carriageReturn = isatty(2) == 1 ? "\r" : ""
     Terminal.writeError(
-      "swarmlab: the clock of lab \(folder.name) is paused, and whatever takes time waits for it. "
+      "swarmlab: the clock of lab \(folder.name) is paused, and anything that takes time waits for it. "
         + "`\(resumeCommand(for: folder))` resumes it.\(carriageReturn)")
   }
 }

@@ -60,6 +60,6 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
   public var description: String {
     "seed \(seed): \(managers) managers, \(workers) workers, \(only.map { "\($0.count) of " } ?? "")\(steps) steps up to "
       + "\(longestPause) apart, \(requestShare) % requests, \(healShare) % of the rest mends, "
-      + "\(startsFirst ? "start" : "stop")-first, \(isWide ? "all kinds of weather" : "nodes and cables alone")"
+      + "\(startsFirst ? "start" : "stop")-first, \(isWide ? "all kinds of faults" : "node and link faults only")"
   }
 }

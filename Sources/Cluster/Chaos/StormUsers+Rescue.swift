@@ -106,7 +106,7 @@ extension StormUsers {
       let isLeftOver = node.role == .worker && !lab.world[host].isManager && members.contains { $0.node == node.id }
       let name = lab.world[host].hostname
       if exceedsRescueDelay(trackCondition("\(name) is lost", isSo: isLost, lab.now)) {
-        rescues.append("\(name), which knows no manager any more, leaves and joins again")
+        rescues.append("\(name), which no longer knows a manager, leaves and joins again")
       } else if exceedsRescueDelay(trackCondition("\(name) is left over", isSo: isLeftOver, lab.now)) {
         rescues.append("\(name), a worker that is a member of Raft, leaves and joins again")
       } else {

@@ -131,7 +131,7 @@ struct StormUsers: Sendable {
     pending.append(PendingRequest(request: request, what: "\(method) \(path)", intent: intent))
   }
 
-  /// Requests the creation of a service, reduced to what the cluster can run, and returns the reduced service.
+  /// Requests a new service and returns it. Replicas and constraints that the cluster cannot satisfy are dropped first.
   @discardableResult
   mutating func requestServiceCreation(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService
   {

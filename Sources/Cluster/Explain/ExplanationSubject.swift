@@ -44,7 +44,7 @@ enum ExplanationSubject {
       let nodes = world.machines.map(world.name)
       throw UnknownSubjectError(
         message:
-          "'\(name)' is no service, task or node of this lab. \(known); nodes: \(nodes.isEmpty ? "none" : nodes.englishList)."
+          "'\(name)' is not a service, task or node of this lab. \(known); nodes: \(nodes.isEmpty ? "none" : nodes.englishList)."
       )
     }
     self = found

@@ -31,7 +31,7 @@ public enum ConvergenceChecker {
   private static func raftSummary(of host: HostID, in world: World) -> String? {
     let node = world[host]
     guard let status = node.raftStatus else {
-      return node.certificateRole == .manager ? "\(node.hostname) has a manager's certificate and is no member" : nil
+      return node.certificateRole == .manager ? "\(node.hostname) has a manager's certificate but is not a member" : nil
     }
     let peers = node.raftMembers.map { "\($0.addr)\($0.isReachable ? "" : " (not reached)")" }
     return "\(node.hostname) is a \(status.role) in term \(status.term) at \(status.lastIndex) with \(peers)"

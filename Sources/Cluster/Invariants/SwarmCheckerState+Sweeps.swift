@@ -45,7 +45,8 @@ extension SwarmCheckerState {
     return max(Int(clamping: limit), 1)
   }
 
-  /// Returns whether the reaper should have checked a slot and could have deleted a task there.
+  /// Returns whether the task reaper must have trimmed a slot's history: the slot got a new task under the current
+  /// leader and history limit, and at most one of its tasks has not ended.
   private func shouldHaveBeenReaped(_ place: ServiceSlot) -> Bool {
     let tasks = store.tasks(of: place.service).lazy.map(\.value).filter { ServiceSlot(of: $0) == place }
     guard let newest = tasks.map(\.meta.createdAt).max(), newest > max(leadingSince, limitSince) else {

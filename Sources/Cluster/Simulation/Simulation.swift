@@ -259,7 +259,7 @@ public struct Simulation: Sendable {
     pendingWrites[id] = PendingWrite(request, in: cluster, store)
   }
 
-  /// Passes a write that a successful response acknowledges to the invariant checker.
+  /// If the response reports a successful write, has the invariant checker verify that the write was committed.
   private mutating func verifyAcknowledgement(_ output: EngineResponsePart) {
     guard output.isLast, let pending = pendingWrites.removeValue(output.request) else { return }
     guard case .answer(_, let response, let bytes) = output, response.status < 300 else { return }

@@ -111,7 +111,7 @@ extension GoValue {
   public var elements: [GoValue] {
     get { if case .slice(_, let elements?) = self { elements } else { [] } }
     set {
-      guard case .slice(let type, _) = self else { preconditionFailure("\(typeName) is no list") }
+      guard case .slice(let type, _) = self else { preconditionFailure("\(typeName) is not a list") }
       self = .slice(type, newValue)
     }
   }

@@ -88,9 +88,9 @@ public struct DecodedTextFile: Sendable, Equatable {
 /// The character encoding of a text file.
 public enum TextEncoding: Sendable, Equatable {
   case utf8
-  /// What Windows calls Unicode, and what PowerShell's `>` writes.
+  /// UTF-16 in either byte order. Windows calls it Unicode, and PowerShell's `>` writes it.
   case utf16(isBigEndian: Bool)
-  /// One byte a character, with those that Windows has added (code page 1252).
+  /// Latin-1 with the additions of Windows code page 1252: one byte for each character.
   case latin1
 
   /// Whether the encoding is UTF-16 of either byte order.

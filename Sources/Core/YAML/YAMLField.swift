@@ -74,7 +74,7 @@ package struct YAMLField {
   /// Parses part of this value as a duration, reporting errors at this value's location.
   package func parseDuration(_ text: String) throws(YAMLFileError) -> Duration {
     guard let duration = Duration(parsing: text), duration >= .zero else {
-      throw validationError("'\(text)' is no span of time; write 200ms, 5s, 2h45m or 21d.")
+      throw validationError("'\(text)' is not a duration; write 200ms, 5s, 2h45m or 21d.")
     }
     return duration
   }
@@ -85,7 +85,7 @@ package struct YAMLField {
     let digits = text.prefix { $0.isNumber || $0 == "." }
     let unit = text.dropFirst(digits.count).drop { $0 == " " }
     guard let count = Double(digits), let scale = YAMLField.units[String(unit)], count * scale < 1e15 else {
-      throw validationError("'\(text)' is no size; write 48MB, 1.5GiB or 4096.")
+      throw validationError("'\(text)' is not a size; write 48MB, 1.5GiB or 4096.")
     }
     return UInt64(count * scale)
   }

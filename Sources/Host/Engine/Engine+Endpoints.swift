@@ -122,7 +122,7 @@ extension Engine {
     return free
   }
 
-  /// Returns the lowest free offset in a network's IPv6 subnet; 0 if there is no subnet or a free address was
+  /// Returns the lowest free offset in a network's IPv6 subnet; 0 if there is not a subnet or a free address was
   /// requested.
   private func freeIPv6Offset(on record: NetworkRecord, asked: String) throws(EngineError) -> UInt16 {
     guard let (subnet, gateway) = record.ipv6Config else { return 0 }

@@ -162,7 +162,7 @@ extension Engine {
     }
   }
 
-  /// The reply that an engine outside a lab uses for every registry call; nil in a lab.
+  /// The fixed result of every registry request on an engine that has no lab network to send it over; nil in a lab.
   var replyWithoutCall: RegistryReply? { config.isConnectedToLab ? nil : .elsewhere }
 
   // MARK: The registry's side

@@ -94,7 +94,7 @@ extension Engine {
     startWorkers(of: number, isReloading: true, at: now, into: &out)
   }
 
-  /// Makes an unknown program's generic server listen on the target ports that its swarm service publishes.
+  /// Makes the stand-in server of an unknown image listen on the target ports that its swarm service publishes.
   mutating func listenOnTargetPorts(_ ports: [MeshPort], of number: ContainerNumber) {
     if ports.isEmpty || !lookUpPersona(of: number).usesGenericServer { return }
     memory.running.update(number) { run in

@@ -114,7 +114,7 @@ struct PersonaParser {
     persona.config.labels.sort { $0.key < $1.key }
     if let signal = fields["stop-signal"] {
       let name = try signal.stringValue()
-      if Signal(name) == nil { throw signal.validationError("'\(name)' is no signal; write SIGTERM or 15.") }
+      if Signal(name) == nil { throw signal.validationError("'\(name)' is not a signal; write SIGTERM or 15.") }
       persona.config.stopSignal = name
     }
     if let health = fields["health"] { persona.config.healthCheck = try parseHealthCheck(health) }
@@ -147,7 +147,7 @@ struct PersonaParser {
 
   private func parsePort(_ text: String, at field: YAMLField) throws(YAMLFileError) -> ContainerPort {
     if let port = ContainerPort(text), port.number > 0 { return port }
-    throw field.validationError("'\(text)' is no port; write 8080 or 53/udp.")
+    throw field.validationError("'\(text)' is not a port; write 8080 or 53/udp.")
   }
 
   // MARK: Tools and files

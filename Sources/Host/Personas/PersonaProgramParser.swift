@@ -35,7 +35,7 @@ struct PersonaProgramParser {
       case "say": steps.append(.print(rest))
       case "complain": steps.append(.writeError(rest))
       case "wait": steps.append(.pause(try step.parseDuration(rest)))
-      default: throw step.validationError("'\(verb)' is no step; write `say TEXT`, `complain TEXT` or `wait 5s`.")
+      default: throw step.validationError("'\(verb)' is not a step; write `say TEXT`, `complain TEXT` or `wait 5s`.")
       }
     }
     return steps

@@ -74,7 +74,7 @@ struct WebRouteParser {
     {
       return String(name)
     }
-    throw value.validationError("'\(part)' is no part of a path; {NAME} stands alone between two '/'.")
+    throw value.validationError("'\(part)' is not a path segment; {NAME} stands alone between two '/'.")
   }
 
   // MARK: Responses

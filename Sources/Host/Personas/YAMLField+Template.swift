@@ -16,6 +16,6 @@ extension YAMLField {
     if let meant = slip.suggestion { throw validationError("there is no {\(slip.word)}; write {\(meant)}.") }
     let names = scope.names.isEmpty ? "" : "known here are {\(scope.names.joined(separator: "}, {"))}; "
     throw validationError(
-      "there is no {\(slip.word)} here; \(names)braces that are to stay need a blank: { \(slip.word) }.")
+      "there is no {\(slip.word)} here; \(names)literal braces need a space: { \(slip.word) }.")
   }
 }

@@ -23,10 +23,10 @@ extension ServiceCall {
       case .empty: "expected a call, such as `GET http://quotes:8080/`, `INCR hits` or `COUNT votes`."
       case .openQuote: "a quote is not closed."
       case .unknownCommand(let word):
-        "'\(word)' is no command; write `GET http://quotes:8080/`, one of redis such as `INCR hits`, or `COUNT votes`."
+        "'\(word)' is not a command; write `GET http://quotes:8080/`, one of redis such as `INCR hits`, or `COUNT votes`."
       case .wrongCount("GET"): "GET takes a URL (`GET http://quotes:8080/`) or a Redis key (`GET hits`)."
-      case .wrongCount(let word): "\(word) takes another number of words."
-      case .address(let text): "'\(text)' is no address; write it as in `http://quotes:8080/api`."
+      case .wrongCount(let word): "\(word) has the wrong number of arguments."
+      case .address(let text): "'\(text)' is not an address; write it as in `http://quotes:8080/api`."
       }
     }
   }

@@ -33,7 +33,9 @@ package struct TLSListener: Sendable {
   /// Creates the TLS handler for the front of a new connection's pipeline.
   private func makeTLSHandler(log: (String) -> Void) -> TLSHandler {
     let shared = context.value ?? Result { () throws(TLSError) in try TLSContext(.server, credentials()) }
-    if context.value == nil, case .failure(let failure) = shared { log("port 2376 answers nobody: \(failure.reason)") }
+    if context.value == nil, case .failure(let failure) = shared {
+      log("port 2376 is not available: \(failure.reason)")
+    }
     context.value = shared
     return TLSHandler(shared.flatMap { context in Result { () throws(TLSError) in try TLSSession(context) } })
   }

@@ -32,7 +32,7 @@ package struct ChaosStormOptions: ParsableArguments {
       throw ValidationError(
         "--managers \(managers) --workers \(workers): a storm takes 1 to 9 managers and at most 100 workers.")
     }
-    if count == 0 { throw ValidationError("--count 0: write how many storms, 1 or more.") }
+    if count == 0 { throw ValidationError("--count 0: write the number of storms, 1 or more.") }
     if count > .max - seed { throw ValidationError("--seed \(seed) --count \(count): seeds end below \(UInt64.max).") }
     if let only, steps == nil {
       throw ValidationError("--only \(only): write the numbers of steps, up to 1000, with commas: 3,7,12.")
@@ -70,7 +70,7 @@ package struct ChaosStormOptions: ParsableArguments {
         try keep(report)
       } else if !report.hadEffect {
         idle += 1
-        say("cannot tell: nothing was broken, or nobody wrote anything")
+        say("inconclusive: no fault was injected, or nothing was written")
       }
     }
     if failed > 0 { return 1 }

@@ -107,12 +107,12 @@ struct LabParser {
         document.nodes = inner.isEmpty ? try parseNodes(value, line: number) : try parseNodes(inner, line: number)
       case "images":
         guard value == "strict" || value == "lenient" else {
-          throw LabFileError(line: number, "images is strict or lenient: \(value)")
+          throw LabFileError(line: number, "images must be strict or lenient, not \(value)")
         }
         document.hasStrictImages = value == "strict"
       case "exercises":
         guard value == "independent" || value == "cumulative" else {
-          throw LabFileError(line: number, "exercises is independent or cumulative: \(value)")
+          throw LabFileError(line: number, "exercises must be independent or cumulative, not \(value)")
         }
         document.hasIndependentExercises = value == "independent"
       case "personas": document.personas = removingQuotes(value)
@@ -163,7 +163,7 @@ struct LabParser {
     if value.hasPrefix("{") && value.hasSuffix("}") {
       return try parseNodes(inner.map { parseKeyValue($0) ?? ($0, "") }, line: line)
     }
-    throw LabFileError(line: line, "nodes is a number, a list of names, or managers and workers: \(value)")
+    throw LabFileError(line: line, "nodes must be a number, a list of names, or managers and workers, not \(value)")
   }
 
   private func parseNodes(_ entries: [(key: String, value: String)], line: Int) throws(LabFileError) -> LabNodes {
@@ -217,10 +217,10 @@ struct LabParser {
     case "console": document.items += parseCommands(in: range).map(LabItem.command)
     case "note": document.notes.append(PresenterNote(line: first + 1, lines: inside))
     case "file":
-      if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a file fence needs a path: ```file PATH") }
+      if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a file block needs a path: ```file PATH") }
       document.items.append(.file(parseFileBlock(fence.argument, inside, line: first + 1)))
     case "check", "solution", "wrong":
-      if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a \(fence.kind) fence needs a name") }
+      if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a \(fence.kind) block needs a name") }
       if fence.kind == "check" {
         document.items.append(.check(try parseCheck(fence.argument, range, line: first + 1)))
         break
@@ -265,9 +265,10 @@ struct LabParser {
       start = index + 1
     }
     if let rest = parseCommands(in: start..<range.upperBound).first {
-      throw LabFileError(line: rest.line, "this goal lacks its sentence: a line `else: …` after what it must print")
+      throw LabFileError(
+        line: rest.line, "this goal has no failure message: add a line `else: …` after what it must print")
     }
-    if goals.isEmpty { throw LabFileError(line: line, "the check \(name) asks nothing") }
+    if goals.isEmpty { throw LabFileError(line: line, "the check \(name) has no commands") }
     return LabCheck(line: line, name: name, goals: goals)
   }
 

@@ -58,7 +58,7 @@ extension ControlClient {
       code = piece["code"].int ?? code
     }
     guard let code else {
-      throw .refused("\(words.first ?? "the command") was cut short: the lab has stopped answering.")
+      throw .refused("\(words.first ?? "the command") was interrupted: the lab has stopped answering.")
     }
     return isSaved ? Int(code) : 1
   }

@@ -104,7 +104,7 @@ package struct BackendFile {
     }
     guard let engine = try? EngineAddress(context?.host ?? text) else {
       throw field.validationError(
-        "'\(context?.host ?? text)' is no Docker host; write unix:///PATH, tcp://HOST:PORT or ssh://USER@HOST.")
+        "'\(context?.host ?? text)' is not a Docker host; write unix:///PATH, tcp://HOST:PORT or ssh://USER@HOST.")
     }
     var node = Node(name: name, engine: engine, verifiesTLS: context?.verifiesTLS ?? true)
     if let folder = context?.tlsFolder { node.credentials = try loadTLSCredentials(in: folder, field) }

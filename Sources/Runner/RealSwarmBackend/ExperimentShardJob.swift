@@ -30,7 +30,7 @@ package final class ExperimentShardJob {
       try engine.connect()
     } catch { throw .undecided("--on \(context): the engine cannot be reached: \(error.reason).") }
     if !engine.wasManager {
-      throw .undecided("--on \(context): that engine is no swarm manager; name a context of one.")
+      throw .undecided("--on \(context): that engine is not a swarm manager; name a manager's context.")
     }
   }
 

@@ -110,7 +110,7 @@ final class FaultInjector {
       if fault != .kill { all = try of(fault.rawValue, host, ["container": container.description]) }
     case .registry(let name, let failure):
       guard name.utf8.allSatisfy({ "abcdefghijklmnopqrstuvwxyz0123456789.:-".utf8.contains($0) }) else {
-        throw .malformed("'\(name)' is no registry's address: write it as registry.example.com:5000")
+        throw .malformed("'\(name)' is not a registry address: write it as registry.example.com:5000")
       }
       for index in backend.members.indices { all += try of(failure.rawValue, HostID(index), ["registry": name]) }
     case .freeze(let host): all = try of("freeze", host)

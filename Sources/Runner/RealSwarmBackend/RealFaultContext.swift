@@ -53,7 +53,7 @@ final class RealFaultContext: FaultContext {
     guard let manager = view?.manager, let services = try? manager.sendJSONRequest("GET", "/services"),
       let tasks = try? manager.sendJSONRequest("GET", "/tasks")
     else {
-      throw FaultParser.ParseError(reason: "nobody leads the swarm, so that nobody knows where \(name) runs")
+      throw FaultParser.ParseError(reason: "the swarm has no leader, so the nodes of \(name) are unknown")
     }
     guard let service = services.array?.first(where: { $0["Spec"]["Name"].string == name }) else { return nil }
     return (tasks.array ?? []).compactMap { task -> TaskTarget? in

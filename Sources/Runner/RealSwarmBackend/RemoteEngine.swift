@@ -27,7 +27,9 @@ final class RemoteEngine {
   func connect() throws(EngineUnreachableError) {
     apiVersion = try sendJSONRequest("GET", "/version")["ApiVersion"].string.flatMap { APIVersion($0) }
     firstInfo = try sendJSONRequest("GET", "/info")
-    if firstInfo["Swarm"].isNull { throw EngineUnreachableError(reason: "what answers there is no Docker engine") }
+    if firstInfo["Swarm"].isNull {
+      throw EngineUnreachableError(reason: "the server at that address is not a Docker engine")
+    }
   }
 
   /// Starts a request, lowering its API version if the engine is older.

@@ -52,7 +52,7 @@ public final class BuildKitServer {
       || path.hasPrefix("containers/" + builders) && path.hasSuffix("/exec")
     {
       return .refuse(
-        "a lab cannot run BuildKit in a container, as the docker-container driver wants: build with the engine's own, by "
+        "a lab cannot run BuildKit in a container, as the docker-container driver needs: build with the engine's own, by "
           + "`docker buildx use default` or `--builder default`")
     }
     if path == "build", query.contains("remote=client-session") || query.contains("remote=upload-request") {

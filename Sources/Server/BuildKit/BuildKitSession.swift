@@ -65,7 +65,7 @@ final class BuildKitSession {
       do throws(TarArchive.ReadError) {
         (archive, plain) = try TarArchive.unpack(bytes, limit: InputLimits.buildContextBytes)
       } catch {
-        return fail(BuildKitError("the context is no archive that a lab reads: \(error.message)"))
+        return fail(BuildKitError("the context is not an archive that a lab can read: \(error.message)"))
       }
       receivedBytes += plain.count
       if checkSize(receivedBytes) { resume(archive) }

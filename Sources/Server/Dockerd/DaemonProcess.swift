@@ -93,7 +93,7 @@ public enum DaemonProcess {
     }
     var facts = stat()
     if stat(path, &facts) == 0 && facts.st_mode & S_IFMT != S_IFREG {
-      throw .refused("failed to start daemon: the pidfile \(path) is no plain file. Name another, or none.")
+      throw .refused("failed to start daemon: the pidfile \(path) is not a regular file. Name another, or none.")
     }
     try Files.makeFolder(Files.parentFolder(of: path))
     try Files.write(Array("\(getpid())".utf8), to: path, synced: false)

@@ -27,7 +27,7 @@ extension LabServer: HTTPService {
       // A rewind may have taken the machine away under an open connection.
       if node >= machines.count { return connection.closeImmediately() }
       if let failure {
-        return connection.sendErrorAndClose(500, "nothing was changed, for it could not be kept: \(failure)")
+        return connection.sendErrorAndClose(500, "nothing was changed, because it could not be stored: \(failure)")
       }
       let change = rewinder?.record(request)
       if connection.endpoint.pages == nil, !plan.isConfined { syncLaptopFiles(before: request, on: node) }

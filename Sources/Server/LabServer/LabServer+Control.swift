@@ -242,7 +242,7 @@ extension LabServer: DashboardHost {
 
   private func advanceClock(_ duration: String?, _ connection: HTTPConnection) {
     guard let duration = duration.flatMap(Duration.init(parsing:)), duration >= .zero else {
-      return sendErrorResponse(connection, 400, "an advance takes a span of time: 30s, 5m, 2h45m, 3d")
+      return sendErrorResponse(connection, 400, "an advance takes a duration: 30s, 5m, 2h45m, 3d")
     }
     if world.now() + duration > .zero + InputLimits.virtualTime {
       return sendErrorResponse(connection, 400, ClockLimits.tooFar)
@@ -273,7 +273,7 @@ extension LabServer: DashboardHost {
 
   private func handleWaitRequest(_ duration: String?, _ connection: HTTPConnection) {
     guard let duration = duration.flatMap(Duration.init(parsing:)), duration >= .zero else {
-      return sendErrorResponse(connection, 400, "a wait takes a span of time: 500ms, 5s, 2m")
+      return sendErrorResponse(connection, 400, "a wait takes a duration: 500ms, 5s, 2m")
     }
     if pace.isPaused {
       return sendErrorResponse(connection, 409, ClockLimits.waitWhilePaused)

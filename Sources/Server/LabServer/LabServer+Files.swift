@@ -26,7 +26,7 @@ extension LabServer {
 
   private func applyFileChanges(_ node: Int, by body: [UInt8], _ connection: HTTPConnection) {
     guard let changes = FileChanges(archived: body) else {
-      return sendErrorResponse(connection, 400, "these are no changes of files")
+      return sendErrorResponse(connection, 400, "the body is not a list of file changes")
     }
     rewinder?.record(change: "a change of files on \(machines[node].name)")
     applyInputImmediately(.files(node: node, changes))

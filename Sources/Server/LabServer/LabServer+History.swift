@@ -112,7 +112,7 @@ extension LabServer {
   private static func parseDuration(_ value: JSON) throws(LabError) -> Duration? {
     if value == .null { return nil }
     guard let duration = value.string.flatMap(Duration.init(parsing:)), duration >= .zero else {
-      throw .malformed("\(value.text) is no span of time: write \"500ms\", \"30s\" or \"5m\"")
+      throw .malformed("\(value.text) is not a duration: write \"500ms\", \"30s\" or \"5m\"")
     }
     return duration
   }

@@ -389,7 +389,7 @@ package final class LabServer {
     for text in world.invariantViolations() where !bugs.contains(text) {
       bugs.append(text)
       logBug(
-        "a bug of swarmlab's: an invariant does not hold: \(text). Please report "
+        "a bug in swarmlab: an invariant does not hold: \(text). Please report "
           + "it with the lab's folder; what the lab does from here on may not be what Docker does.")
     }
   }
@@ -475,7 +475,7 @@ extension LabServer {
     guard case .request(let id, _, _) = input, changes.contains(id), let reply = replies[id] else { return false }
     if let change = pendingChanges[id] { rewinder?.withdrawChange(change) }
     unregisterRequest(id)
-    reply.refuse(500, "nothing was changed, for it could not be kept: \(failure)")
+    reply.refuse(500, "nothing was changed, because it could not be stored: \(failure)")
     return true
   }
 

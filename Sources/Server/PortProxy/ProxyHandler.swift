@@ -55,7 +55,7 @@ final class ProxyHandler: ChannelInboundHandler {
     }
     let port = LabPort(node: node, number: request.port)
     let refusal = ProxyRequest.RefusalError(
-      status: 502, words: "nobody answers on port \(request.port) of \(lab.machines[node].name)")
+      status: 502, words: "nothing answers on port \(request.port) of \(lab.machines[node].name)")
     if request.isConnect {
       // The lab does not report established connections, so refuse ports known to be closed and assume the rest work.
       if !(lab.ports?.isOpen(port) ?? true) { throw refusal }

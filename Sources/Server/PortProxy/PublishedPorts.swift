@@ -164,7 +164,7 @@ package final class PublishedPorts {
       let listener = Listener("\(address):\(socket.number)")
       listeners[spot] = listener
       if let failure {
-        logOnce(spot, "answers on \(listener.place): \(address):\(spot.number) cannot be had (\(failure))")
+        logOnce(spot, "answers on \(listener.place): \(address):\(spot.number) is not available (\(failure))")
       }
       startForwarding(socket, spot, listener)
     } catch {

@@ -29,7 +29,7 @@ extension ClassServerProcess {
   /// Creates a classroom server, loading the lessons and the TLS certificate that its stored settings name.
   init(_ folder: ClassFolder, _ record: ClassRecord) throws {
     if let lost = record.lessonPaths.first(where: { $0.hasPrefix("/") && !Files.exists($0) }) {
-      throw LabError.refused("the class's lesson \(lost) is gone. Put it back, or name the lessons anew with --lab.")
+      throw LabError.refused("the class's lesson \(lost) is gone. Put it back, or name the lessons again with --lab.")
     }
     var lessons = try record.lessonPaths.map(LabFileLoader.readLesson)
     for lesson in lessons {

@@ -29,9 +29,11 @@ extension LabFilesCommand {
 
     func validate() throws {
       if from != nil || name != nil, options.files.count > 1 {
-        throw ValidationError("--from and --name are about one lab: give one file.")
+        throw ValidationError("--from and --name apply to one lab: give one file.")
       }
-      if name != nil, options.seed != nil { throw ValidationError("A running lab has its seed: give --seed to `up`.") }
+      if name != nil, options.seed != nil {
+        throw ValidationError("A running lab already has a seed: give --seed to `up`.")
+      }
     }
 
     func run() throws {

@@ -109,7 +109,8 @@ struct LabFilesCommand: ParsableCommand {
       var skipped = false
       for file in options.files {
         if BuiltInLabs.fallbackFileName(for: file) != nil {
-          throw LabError.refused("\(file) is built in. `\(Terminal.program) lab copy \(file)` writes a copy to bless.")
+          throw LabError.refused(
+            "\(file) is built in. `\(Terminal.program) lab copy \(file)` writes a copy that can be updated.")
         }
         let runner = try options.makeRunner(of: file, on: real)
         let report = runner.runToEnd()

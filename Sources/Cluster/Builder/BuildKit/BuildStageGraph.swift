@@ -49,7 +49,8 @@ public struct BuildStageGraph: Sendable {
   public private(set) var paths = SortedMap<String, [String]>()
   /// The names of the secrets that are mounted.
   public private(set) var secrets: [String] = []
-  /// Whether step titles include the stage name. BuildKit counts every mount or `--from` source as a stage.
+  /// Whether step titles include the stage name, as they do in a build with several stages. For this purpose BuildKit
+  /// counts every mount or `--from` source as a stage.
   public private(set) var showsNames = false
   private let contexts: SortedMap<String, String>
 

@@ -81,7 +81,7 @@ extension World: FaultContext {
 
   public func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [TaskTarget]? {
     guard let store = leaders.first.flatMap({ self[$0].store }) else {
-      throw FaultParser.ParseError(reason: "nobody leads the swarm, so that nobody knows where \(name) runs")
+      throw FaultParser.ParseError(reason: "the swarm has no leader, so the nodes of \(name) are unknown")
     }
     guard let service = store.service(named: name) else { return nil }
     let byID = SortedMap(hosts.compactMap { host in self[host].nodeID.map { ($0, host) } })

@@ -17,14 +17,14 @@ public enum FaultOutcome: Sendable, Equatable {
     if faults.contains(where: { Self.wouldChange(cluster, $0) }) {
       self = .effective
     } else if let obstacle = lasting.first(where: { active in faults.contains { Self.preventsRemedy(active.fault, $0) }
-      })
-    {
+    }) {
       let words = FaultParser.commandText(for: obstacle.fault, in: cluster)
       self = .moot("the cause is \(obstacle.id), `\(words)`, which `chaos heal \(obstacle.id)` ends")
     } else if case .restart? = faults.first {
       self = .needless("nothing there is down. To reboot a node: `chaos stop NODE --for 5s`")
     } else {
-      self = faults.allSatisfy(\.isRemedy) ? .needless("there is no such fault to end") : .moot("that is so already")
+      self =
+        faults.allSatisfy(\.isRemedy) ? .needless("there is no such fault to end") : .moot("that is already the case")
     }
   }
 

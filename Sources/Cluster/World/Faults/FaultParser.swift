@@ -40,7 +40,7 @@ public enum FaultParser {
       throw ParseError(reason: "there is no fault '\(word)': \(list)", isUsage: true)
     }
     if duration != nil && !verb.lasts {
-      throw ParseError(reason: "chaos \(word) does not last, so it takes no --for", isUsage: true)
+      throw ParseError(reason: "chaos \(word) is a one-time event, so it takes no --for", isUsage: true)
     }
     var targets = FaultTargetResolver(world, forRemedy: verb.isRemedy)
     return try parseFaults(verb, typedAs: word, words, &targets, in: world).map { fault in
@@ -184,7 +184,7 @@ public enum FaultParser {
     if let gone = others.first(where: { $0.hasPrefix("f") && UInt32($0.dropFirst()) != nil }),
       world.host(named: gone) == nil
     {
-      throw ParseError(reason: "no fault \(gone) lasts now: `chaos ls` lists those that do")
+      throw ParseError(reason: "no fault \(gone) is active: `chaos ls` lists the active faults")
     }
     if !others.isEmpty || words.isEmpty {
       let hosts = try resolveNodes(others, FaultVerb.heal.word, &targets)
@@ -214,7 +214,7 @@ public enum FaultParser {
     var text = String(rest.remove(at: index).dropFirst("--for=".count))
     if text.isEmpty && index < rest.count { text = rest.remove(at: index) }
     guard let duration = Duration(parsing: text), duration > .zero else {
-      throw ParseError(reason: "--for takes a span of time: 500ms, 30s, 2m, 1d", isUsage: true)
+      throw ParseError(reason: "--for takes a duration: 500ms, 30s, 2m, 1d", isUsage: true)
     }
     return (rest, duration)
   }

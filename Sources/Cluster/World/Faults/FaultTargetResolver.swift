@@ -92,7 +92,7 @@ struct FaultTargetResolver {
     if let host = cluster.host(named: word) { return [host] }
     if (try? runningTasks(word))?.isEmpty == false {
       throw FaultParser.ParseError(
-        reason: "\(word) is no node: write node-of(\(word)), or `kill-task \(word)` for the task")
+        reason: "\(word) is not a node: write node-of(\(word)), or `kill-task \(word)` for the task")
     }
     let names = all.map { cluster.hostname(of: $0) }
     throw FaultParser.ParseError(
@@ -113,7 +113,7 @@ struct FaultTargetResolver {
     case "random":
       guard let comma = inner.firstIndex(of: ",") else {
         throw FaultParser.ParseError(
-          reason: "random takes a count or a share and nodes: random(2,workers), random(30%,all)")
+          reason: "random takes a count or a percentage and nodes: random(2,workers), random(30%,all)")
       }
       let set = try evaluateSelector(String(inner[inner.index(after: comma)...]).trimmed())
       return pickRandom(try parseCount(String(inner[..<comma]).trimmed(), of: set.count), of: set)
@@ -121,7 +121,8 @@ struct FaultTargetResolver {
       let hosts = try runningTasks(inner).map(\.task.host)
       return cluster.machines.filter(hosts.contains)
     default:
-      throw FaultParser.ParseError(reason: "\(function)(…) means no nodes: one, random, majority, minority, node-of")
+      throw FaultParser.ParseError(
+        reason: "\(function)(…) is not a node selector. The selectors are one, random, majority, minority, node-of")
     }
   }
 
@@ -131,7 +132,7 @@ struct FaultTargetResolver {
       return share == 0 ? 0 : max(1, whole * share / 100)
     }
     if let count = Int(text), count >= 0 { return min(count, whole) }
-    throw FaultParser.ParseError(reason: "\(text) is no count and no share: write 2 or 30%")
+    throw FaultParser.ParseError(reason: "\(text) is not a count or a percentage: write 2 or 30%")
   }
 
   private mutating func pickRandom(_ count: Int, of set: [HostID]) -> [HostID] {

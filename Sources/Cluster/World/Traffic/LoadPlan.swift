@@ -75,7 +75,8 @@ public struct LoadPlan: Sendable, Equatable {
     }
     try parseURL(url)
     if requests > LoadPlan.maxRequests {
-      throw ArgumentError(reason: "that would be \(requests) requests; at most \(LoadPlan.maxRequests) go at a time")
+      throw ArgumentError(
+        reason: "that would be \(requests) requests; at most \(LoadPlan.maxRequests) are allowed in one run")
     }
   }
 
@@ -87,7 +88,7 @@ public struct LoadPlan: Sendable, Equatable {
 
   private static func parseDuration(_ text: String, _ flag: String) throws(ArgumentError) -> Duration {
     guard let duration = Duration(parsing: text), duration > .zero else {
-      throw ArgumentError(reason: "\(flag) takes a span of time such as 30s, not '\(text)'")
+      throw ArgumentError(reason: "\(flag) takes a duration such as 30s, not '\(text)'")
     }
     return duration
   }
@@ -96,13 +97,13 @@ public struct LoadPlan: Sendable, Equatable {
     onlyConnects = url.hasPrefix("tcp://")
     let bare = url.hasPrefix("http://") ? String(url.dropFirst(7)) : onlyConnects ? String(url.dropFirst(6)) : url
     if bare.includes("://") {
-      throw ArgumentError(reason: "only http:// and tcp:// are answered in a lab, not '\(url)'")
+      throw ArgumentError(reason: "a lab supports only http:// and tcp://, not '\(url)'")
     }
     let authority = bare.prefix { $0 != "/" }
     let parts = authority.split(separator: ":", omittingEmptySubsequences: false)
     guard let name = parts.first, !name.isEmpty, parts.count <= 2,
       let port = parts.count > 1 ? UInt16(parts[1]) : 80
-    else { throw ArgumentError(reason: "'\(url)' is no address: write http://NODE:PORT/") }
+    else { throw ArgumentError(reason: "'\(url)' is not an address: write http://NODE:PORT/") }
     host = String(name)
     self.port = port
     path = bare.dropFirst(authority.count).isEmpty ? "/" : String(bare.dropFirst(authority.count))

@@ -47,7 +47,7 @@ public struct AvailabilityThresholds: Sendable, Equatable {
 
   public mutating func setMaxOutage(_ text: String) throws(LoadPlan.ArgumentError) {
     guard let duration = Duration(parsing: text), duration >= .zero else {
-      throw LoadPlan.ArgumentError(reason: "max-outage takes a span of time such as 10s, not '\(text)'")
+      throw LoadPlan.ArgumentError(reason: "max-outage takes a duration such as 10s, not '\(text)'")
     }
     maxOutage = duration
   }
@@ -55,7 +55,8 @@ public struct AvailabilityThresholds: Sendable, Equatable {
   public mutating func setMaxLost(_ text: String) throws(LoadPlan.ArgumentError) {
     (maxLost, maxLostPercent) = text.hasSuffix("%") ? (nil, Double(text.dropLast())) : (Int(text), nil)
     guard maxLost.map({ $0 >= 0 }) ?? maxLostPercent.map((0...100).contains) ?? false else {
-      throw LoadPlan.ArgumentError(reason: "max-lost takes a number of requests or a share such as 1%, not '\(text)'")
+      throw LoadPlan.ArgumentError(
+        reason: "max-lost takes a number of requests or a percentage such as 1%, not '\(text)'")
     }
   }
 

@@ -15,8 +15,8 @@ struct RealProcessState: Sendable {
 ///
 /// This engine still owns their names, states, logs, events, restart policies, grace periods and health status. An idle
 /// placeholder represents each real process: its input is forwarded as a `RealEngineAction`, and each
-/// `RealEngineReport` is handled as if it came from the placeholder. SIGKILL needs no report, so a hung real engine
-/// cannot block a node.
+/// `RealEngineReport` is handled as if it came from the placeholder. SIGKILL ends the placeholder at once, without
+/// waiting for a report, so a hung real engine cannot block a node.
 extension Engine {
   /// The idle placeholder program that represents a real process.
   static let standIn = ResolvedCommand.program(Shared(SimulatedProgram(onStop: .none)))

@@ -7,7 +7,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   let kind: ProxyKind
   let settings: TraefikSettings
   let fromFiles: TraefikSettings
-  /// A file of the file provider that cannot be read, as it is a Go template.
+  /// The path of a dynamic configuration file that is a Go template, which the lab does not evaluate.
   var templateFile: String?
   var nextPoll: Instant?
   /// The response to the services request, held until the tasks response arrives.

@@ -74,7 +74,8 @@ package struct ClockCommand: ParsableCommand {
 
     func validate() throws {
       if !ClockLimits.speeds.contains(number ?? 0) {
-        throw ValidationError("'\(factor)' is no speed: a speed is a number from 0.001 to 1000000, such as 10 or 0.5.")
+        throw ValidationError(
+          "'\(factor)' is not a speed: a speed is a number from 0.001 to 1000000, such as 10 or 0.5.")
       }
     }
   }
@@ -148,7 +149,7 @@ extension Instant {
     let withUnits = parts.count > 3 ? "" : zip(parts, ["h", "m", "s"].suffix(parts.count)).map { $0 + $1 }.joined()
     guard let duration = Duration(parsing: argument) ?? Duration(parsing: withUnits), duration >= .zero else {
       throw ValidationError(
-        "'\(argument)' is not an instant: write the time since the lab began, as 75.5, 1:15 or 1m15s.")
+        "'\(argument)' is not a valid time: write the time since the lab began, as 75.5, 1:15 or 1m15s.")
     }
     self = .zero + duration
   }

@@ -72,7 +72,7 @@ package struct ExperimentFileParser {
   private func parseDuration(_ field: YAMLField, least: Duration = .zero) throws(YAMLFileError) -> Duration {
     let duration = try field.durationValue()
     guard (least...ExperimentSpec.maxDuration).contains(duration) else {
-      throw field.validationError("write a span from \(least) to 1h.")
+      throw field.validationError("write a duration from \(least) to 1h.")
     }
     return duration
   }

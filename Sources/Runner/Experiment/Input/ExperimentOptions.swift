@@ -165,7 +165,7 @@ package struct ExperimentOptions: ParsableArguments {
   {
     guard let text else { return nil }
     guard let duration = Duration(parsing: text), (least...ExperimentSpec.maxDuration).contains(duration) else {
-      throw .badInput("\(flag) \(text): write a span from \(least) to 1h, such as 30s.")
+      throw .badInput("\(flag) \(text): write a duration from \(least) to 1h, such as 30s.")
     }
     return duration
   }

@@ -84,7 +84,7 @@ extension FaultScenario.Action {
       self = .fault(words)
     } else {
       throw FaultParser.ParseError(
-        reason: "that is no fault; there are \(verbs.joined(separator: ", ")) and `drain NODES`")
+        reason: "that is not a fault; there are \(verbs.joined(separator: ", ")) and `drain NODES`")
     }
   }
 }

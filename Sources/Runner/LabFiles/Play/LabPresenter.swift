@@ -43,7 +43,8 @@ public struct LabPresenter {
     let differences = try performance.rehearse()
     let verdict =
       differences.isEmpty
-      ? "all goes as the file says." : "\(differences.count) of the steps will differ from the file (-), as above (+)."
+      ? "every step matches the file."
+      : "\(differences.count) of the steps will differ from the file (-), as above (+)."
     stage.printLines(differences + ["Rehearsed\(performance.isLive ? " on a fresh cluster" : ""): \(verdict)"], .remark)
     stage.printLines(Self.legend, .faint)
     while ending == nil {

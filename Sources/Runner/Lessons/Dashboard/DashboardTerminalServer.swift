@@ -160,7 +160,9 @@ package final class DashboardTerminalServer {
     do { document = try LabDocument(DecodedTextFile(bytes)) } catch {
       return sendError("\(name):\(error.line): \(error.message)")
     }
-    if document.commands.isEmpty { return sendError("\(name) is no lab: it has no block that begins with ```console.") }
+    if document.commands.isEmpty {
+      return sendError("\(name) is not a lab file: it has no block that begins with ```console.")
+    }
     // Keep only a name, never a path: the lab would read the host's file at that path.
     switchLesson(Lesson(document, at: name.filter { $0 != "/" }))
   }

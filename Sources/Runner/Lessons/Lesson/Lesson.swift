@@ -111,7 +111,7 @@ package struct Lesson: Equatable, Sendable {
       for (index, node) in nodes.enumerated() {
         let address = node.address ?? LabNode.defaultAddress(index)
         if IPv4Address(address) == nil {
-          throw .refused("\(path): '\(address)' of \(node.name) is no IPv4 address.".printable)
+          throw .refused("\(path): '\(address)' of \(node.name) is not an IPv4 address.".printable)
         }
         nodes[index].address = address
       }

@@ -19,8 +19,8 @@ extension LiveLabSession {
     return unifier
   }
 
-  /// Returns the ID bindings, plus the join tokens that `text` needs. Those are fetched from the nodes, since the user
-  /// may have created the swarm by hand.
+  /// Returns a matcher that maps the IDs in the lab file to this lab's IDs. The join tokens that `text` mentions are
+  /// fetched from the nodes, since the user may have created the swarm by hand.
   package func makeOutputMatcher(for text: String) -> OutputMatcher {
     reloadProgress()
     var unifier = bound

@@ -74,7 +74,7 @@ public struct LabFolders: Sendable {
     if lstat(runtime, &facts) != 0 { throw .system(doing: "look at", runtime, errno) }
     if facts.st_mode & S_IFMT != S_IFDIR || facts.st_uid != getuid() || facts.st_mode & 0o077 != 0 {
       throw .refused(
-        "\(runtime) is not a folder of yours alone, and sockets in it would be open to others. `chmod 700` it if it is "
+        "\(runtime) is not private to your user, and sockets in it would be open to others. `chmod 700` it if it is "
           + "yours, or set XDG_RUNTIME_DIR to another folder.")
     }
   }
@@ -272,7 +272,8 @@ public struct LabFolder: Sendable {
       try Files.write(Array(wanted.folder.utf8), to: socketsPointerPath)
       return (wanted, try listen(wanted))
     }
-    throw .refused("\(folders.runtime) has no place for the sockets of lab \(name): \(name) to \(name)-99 are taken.")
+    throw .refused(
+      "\(folders.runtime) has no free folder for the sockets of lab \(name): \(name) to \(name)-99 are taken.")
   }
 
   /// Removes the lab's files and sockets, and returns the unrelated files that were left in place.

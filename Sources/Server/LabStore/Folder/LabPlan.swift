@@ -195,7 +195,7 @@ public struct NodeAddressAllocator: Sendable {
   /// Parses a subnet such as `10.0.0.0/24`. In a /24 or larger, the first 100 addresses are left to the user.
   public init(subnet text: String) throws(LabError) {
     guard let (_, subnet) = IPv4Subnet.parse(text), (8...30).contains(subnet.prefixLength) else {
-      throw .malformed("'\(text)' is no subnet: write it as 192.168.99.0/24.")
+      throw .malformed("'\(text)' is not a subnet: write it as 192.168.99.0/24.")
     }
     self.subnet = subnet
     self.text = text

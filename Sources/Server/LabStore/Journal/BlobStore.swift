@@ -60,7 +60,7 @@ package final class BlobStore {
   package func get(_ digest: [UInt8]) throws(LabError) -> [UInt8] {
     damaged.insert(digest)
     let bytes = try Files.read(blobPath(digest))
-    if SHA256.digest(bytes) != digest { throw .damaged(blobPath(digest), why: "its content is not what its name says") }
+    if SHA256.digest(bytes) != digest { throw .damaged(blobPath(digest), why: "its content does not match its digest") }
     damaged.remove(digest)
     used.insert(digest)
     if comeAgain, let place = bytes.withUnsafeBytes({ $0.baseAddress }) { known[place] = (bytes, digest) }

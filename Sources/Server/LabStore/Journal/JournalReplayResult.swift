@@ -49,7 +49,7 @@ package struct RecordedHistory {
     startBodies = blobs.used
     journal = try Journal.read(path, bodies: bodies, from: start.serverState.journalStart)
     if start.serverState.journalStart == 0, journal.header.epoch != number {
-      throw .refused("\(Files.absolutePath(path)) is of another start of the lab.")
+      throw .refused("\(Files.absolutePath(path)) belongs to another start of the lab.")
     }
   }
 }

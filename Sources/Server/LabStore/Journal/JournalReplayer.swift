@@ -10,7 +10,7 @@ package struct JournalReplayer {
   package enum DivergencePolicy {
     /// Stop and throw an error.
     case refused
-    /// Continue to apply the remaining inputs.
+    /// Accept the divergence, and apply the remaining inputs.
     case accepted
   }
 
@@ -84,7 +84,7 @@ package struct JournalReplayer {
       build == BuildInfo.identity
       ? "" : " It was written by another build (\(build); this one is \(BuildInfo.identity))."
     return .refused(
-      "the journal cannot be replayed: the history parts from it before input \(index + 1) of \(count).\(other) "
+      "the journal cannot be replayed: the simulation diverges from it before input \(index + 1) of \(count).\(other) "
         + "The lab itself is not touched by that: `swarmlab up` starts it.")
   }
 }

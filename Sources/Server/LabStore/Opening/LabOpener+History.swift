@@ -24,7 +24,7 @@ extension LabOpener {
     }
     advance(to: end)
     if lab.world.traceHash() != traceHash {
-      throw .refused("the lab went another way than the run: a bug of swarmlab's, please report it.")
+      throw .refused("the lab diverged from the run. This is a bug in swarmlab; please report it.")
     }
     try lab.store.flushJournal()
     lab.store.serverState.isPaused = true

@@ -112,13 +112,13 @@ package struct LabOpener {
     // A damaged state may end before this epoch began.
     let isCovered =
       past.number == serverState.epoch ? past.journal.end >= serverState.journalEnd : past.number > serverState.epoch
-    if past.journal.isDamaged || past.journal.isFull || !isCovered { throw .refused("the journal lacks something.") }
+    if past.journal.isDamaged || past.journal.isFull || !isCovered { throw .refused("the journal is incomplete.") }
     // Only the next record's hash can show whether another build handled a change in the same way.
     if state.damage == nil, past.journal.header.build != BuildInfo.identity,
       past.journal.records.last?.input.isChange == true,
       past.journal.end == serverState.journalEnd
     {
-      throw .refused("the journal is of another build.")
+      throw .refused("the journal was written by another build.")
     }
     serverState.isStopped = false
     serverState.hasGap = false
@@ -147,7 +147,7 @@ package struct LabOpener {
     let end = past.journal.end
     if past.journal.isDamaged {
       throw .refused(
-        "\(folder.journalPath) is damaged at byte \(end), behind input \(records.count): nothing was changed. Put the file "
+        "\(folder.journalPath) is damaged at byte \(end), after input \(records.count): nothing was changed. Put the file "
           + "back from a copy, if there is one.")
     }
     if past.journal.repairedCount > 0 { remark("\(folder.journalPath) had a flipped bit, which could be put right.") }

@@ -56,7 +56,7 @@ package struct ProgressFileHistory {
     guard let index = versionIndex(at: position) else { return [] }
     if let content = versions[index].content { return content.head + content.files }
     let oldest = versions.first { $0.content != nil }?.position.instant ?? position.instant
-    throw .refused("the prompts' files are large, and are kept only from \(oldest) s on: go back less far.")
+    throw .refused("the prompts' files are large, and are kept only from \(oldest) s on: choose a later time.")
   }
 
   /// Removes the versions after a position. Throws if the content of the version at that position was dropped.

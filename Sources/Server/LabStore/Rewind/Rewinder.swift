@@ -123,19 +123,19 @@ package final class Rewinder {
   package func reconstructSnapshot(at instant: Instant, journalEnd: Int = .max) throws(LabError) -> Snapshot {
     let snapshots = try usableSnapshots()
     if instant > served.world.now {
-      throw .refused("\(instant) s has not come yet: the lab is at \(served.world.now) s.")
+      throw .refused("\(instant) s is in the future: the lab is at \(served.world.now) s.")
     }
     if instant < snapshots.all[0].now {
       throw .refused(
         "the lab's history reaches back to \(snapshots.all[0].now) s, when it was last started. That is "
-          + "\((served.world.now - snapshots.all[0].now).seconds) s ago: go back less far.")
+          + "\((served.world.now - snapshots.all[0].now).seconds) s ago: choose a later time.")
     }
     let index = snapshots.index(atOrBefore: instant, journalEnd: journalEnd)
     let start = snapshots.all[index]
     let next = snapshots.all.dropFirst(index + 1).first ?? present
     let share = Double((instant - start.now).nanoseconds) / Double(max(1, (next.now - start.now).nanoseconds))
     if share * Double(next.events - start.events) > Self.replayLimit {
-      throw .refused("so long ago the history is kept only in part: go to \(start.now) s or to \(next.now) s.")
+      throw .refused("only part of the history is stored that far back: go to \(start.now) s or to \(next.now) s.")
     }
     let (records, end) = try store.journal.readRecords(
       in: start.journalEnd..<min(journalEnd, next.journalEnd), upTo: instant)
@@ -171,7 +171,7 @@ package final class Rewinder {
       do { try progress.restoreFile() } catch {
         throw .refused("only the lesson's progress was rewound, and it could not be put back: \(error)")
       }
-      throw .refused("nothing was changed, for it could not be kept: \(error)")
+      throw .refused("nothing was changed, because it could not be stored: \(error)")
     }
     snapshots?.removeAll(after: next.instant, journalEnd: next.journalStart)
     left = old
@@ -189,7 +189,7 @@ package final class Rewinder {
     case .instant(let instant): end = CommandLog.Position(instant: instant, journalEnd: .max)
     case .beforeLastCommand:
       guard let last = log.commands.last else {
-        throw .refused("no command has changed the lab since it was last started. Give a span: `clock rewind 30s`.")
+        throw .refused("no command has changed the lab since it was last started. Give a duration: `clock rewind 30s`.")
       }
       end = last.start
     }
@@ -200,7 +200,7 @@ package final class Rewinder {
   }
 
   private func usableSnapshots() throws(LabError) -> SnapshotStore {
-    if store.isStoring { throw .refused("a large change is being written down: try again in a moment.") }
+    if store.isStoring { throw .refused("a large change is being stored: try again in a moment.") }
     guard let snapshots, !store.serverState.hasGap else {
       throw .refused(
         "the lab's history has a gap, since its journal (\(InputLimits.historyBytes >> 20) MiB at most) or the disk was "

@@ -79,17 +79,17 @@ package enum SavedLabFile {
       throw damagedFileError(source, "it is cut short or altered")
     }
     return try archive.items.dropFirst().map { item throws(LabError) in
-      guard case .file(let content) = item.kind else { throw damagedFileError(source, "\(item.path) is no file") }
+      guard case .file(let content) = item.kind else { throw damagedFileError(source, "\(item.path) is not a file") }
       return (String(item.path.dropFirst()), content)
     }
   }
 
   static func damagedFileError(_ source: String, _ reason: String) -> LabError {
-    .refused("\(source) is damaged: \(reason). Get it again, as a binary file.".printable)
+    .refused("\(source) is damaged: \(reason). Download or copy it again in binary mode.".printable)
   }
 
   private static func notSavedLabError(_ path: String) -> LabError {
-    .refused("\(path) is no saved lab. `swarmlab save FILE` makes one; if it was compressed since, unpack it first.")
+    .refused("\(path) is not a saved lab. `swarmlab save FILE` makes one; if it was compressed since, unpack it first.")
   }
 
   // MARK: Writing

@@ -105,7 +105,8 @@ enum ServiceWriteHandler {
     if spec.publishesByMesh && store.ingressNetwork == nil { throw .ingressNetworkMissing }
   }
 
-  /// Rejects port conflicts. An ingress port conflicts with any use of its number; the scheduler separates host ports.
+  /// Rejects port conflicts. An ingress port conflicts with any use of its number. Services may share a host-mode port,
+  /// because the scheduler places their tasks on different nodes.
   private static func checkPorts(
     of spec: ServiceSpec, except updated: ServiceID?, in store: Store
   ) throws(ControlError) {

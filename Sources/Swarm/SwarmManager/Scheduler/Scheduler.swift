@@ -62,7 +62,7 @@ public struct Scheduler: LeaderComponent {
   var nodes = SchedulerNodeSet()
   /// Tasks that wait for a node.
   var queue = SortedMap<TaskID, Shared<SwarmTask>>()
-  /// Tasks that have a node and wait for its confirmation.
+  /// Tasks that were created with a node, such as global tasks. The scheduler has yet to check that they fit there.
   private var pendingPreassigned = SortedMap<TaskID, Shared<SwarmTask>>()
   /// The tasks that were created with a node. Their failures do not count against that node.
   private var preassigned = SortedMap<TaskID, SetMarker>()

@@ -54,7 +54,7 @@ struct RollingUpdate: Sendable {
     case sleeping
   }
 
-  /// What a worker does once the delayed start of its task has ended.
+  /// How far a slot's replacement task has come, which decides whether the update still waits for it.
   private enum NewTaskProgress: Sendable {
     /// The task is an existing clean task, so the worker does not wait for it.
     case notAwaited
