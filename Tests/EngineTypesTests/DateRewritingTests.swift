@@ -37,9 +37,9 @@ import Testing
   @Test("absolute dates in a prune filter are shifted in both filter encodings, and durations are not")
   func filters() throws {
     for json in [#"{"until":{"1800000010":true}}"#, #"{"until":["1800000010","2h"],"label":["a=b"]}"#] {
-      let target = rewritten("/containers/prune?filters=" + RequestDateRewriter.percentEncoded(json))
+      let target = rewritten("/containers/prune?filters=" + PercentEncoding.encode(json))
       let value = try #require(target.split(separator: "=").last)
-      let moved = String(decoding: RequestDateRewriter.percentDecoded(String(value)), as: UTF8.self)
+      let moved = PercentEncoding.decodeText(value, plusIsSpace: true)
       #expect(moved == json.replacing("1800000010", with: "9.500000000"))
     }
   }

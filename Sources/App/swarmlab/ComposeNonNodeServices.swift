@@ -1,3 +1,4 @@
+import SimBase
 import Compose
 import EngineTransport
 import EngineTypes
@@ -21,7 +22,7 @@ struct ComposeNonNodeServices {
     }
     let laptop = try BlockingClient(host: host)
     let filters = #"{"label":{"com.docker.compose.project=\#(folder.name.lowercased())":true}}"#
-    let path = "/v1.51/containers/json?all=1&filters=" + RequestDateRewriter.percentEncoded(filters)
+    let path = "/v1.51/containers/json?all=1&filters=" + PercentEncoding.encode(filters)
     let containers = (try? laptop.send(EngineRequest("GET", path))).flatMap { try? JSON.parse($0.body) }?.array ?? []
     for container in containers where container["NetworkSettings"]["Networks"]["lab"].isNull {
       let service = container["Labels"]["com.docker.compose.service"]

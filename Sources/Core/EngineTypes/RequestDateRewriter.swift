@@ -42,7 +42,9 @@ public enum RequestDateRewriter {
 
   /// Converts the `until` dates in a `filters` query value to virtual time; nil if the value has no such date.
   private static func rewriteFilters(_ value: String, _ epoch: Epoch) -> String? {
-    guard let document = try? JSON.parse(percentDecoded(value)), case .object(var fields) = document else { return nil }
+    guard let document = try? JSON.parse(PercentEncoding.decode(value.utf8, plusIsSpace: true)),
+      case .object(var fields) = document
+    else { return nil }
     var changed = false
     for index in fields.indices where fields[index].key == "until" {
       switch fields[index].value {
@@ -63,7 +65,7 @@ public enum RequestDateRewriter {
       default: break
       }
     }
-    return changed ? percentEncoded(JSON.object(fields).text) : nil
+    return changed ? PercentEncoding.encode(JSON.object(fields).text) : nil
   }
 
   /// Converts a filter's absolute date to seconds of virtual time; nil for a duration or an invalid date.
@@ -87,38 +89,5 @@ public enum RequestDateRewriter {
   /// Formats an instant as seconds with nine decimals.
   private static func formatSeconds(_ instant: Instant) -> String {
     instant < .zero ? "-\(Instant(nanoseconds: -instant.nanoseconds))" : instant.description
-  }
-
-  static func percentDecoded(_ text: String) -> [UInt8] {
-    let bytes = Array(text.utf8)
-    var result: [UInt8] = []
-    var index = 0
-    while index < bytes.count {
-      let isEscape = bytes[index] == UInt8(ascii: "%") && index + 2 < bytes.count
-      if isEscape, let byte = UInt8(String(decoding: bytes[index + 1...index + 2], as: UTF8.self), radix: 16) {
-        result.append(byte)
-        index += 3
-      } else {
-        result.append(bytes[index] == UInt8(ascii: "+") ? UInt8(ascii: " ") : bytes[index])
-        index += 1
-      }
-    }
-    return result
-  }
-
-  /// Percent-encodes a text for use as a query value.
-  public static func percentEncoded(_ text: String) -> String {
-    var result = ""
-    for byte in text.utf8 {
-      let scalar = Unicode.Scalar(byte)
-      if byte < 0x80,
-        scalar.properties.isAlphabetic || scalar.properties.numericType != nil || "-_.~".utf8.contains(byte)
-      {
-        result.unicodeScalars.append(scalar)
-      } else {
-        result += "%" + hexText([byte]).uppercased()
-      }
-    }
-    return result
   }
 }

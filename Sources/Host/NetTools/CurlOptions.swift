@@ -179,13 +179,8 @@ struct CurlOptions {
     let name = mark.map { text[..<$0] } ?? ""
     let rest = mark.map { String(text[text.index(after: $0)...]) } ?? text
     let content = mark.map { text[$0] } == "@" ? read(rest) ?? [] : Array(rest.utf8)
-    var result = name.isEmpty ? "" : name + "="
-    for byte in content {
-      let isPlain = (48...57).contains(byte) || (65...90).contains(byte) || (97...122).contains(byte)
-      let scalar = Character(Unicode.Scalar(byte))
-      result += isPlain || "-._~".contains(scalar) ? String(scalar) : "%" + hexText([byte]).uppercased()
-    }
-    return Array(result.utf8)
+    let prefix = name.isEmpty ? "" : "\(name)="
+    return Array((prefix + PercentEncoding.encode(content)).utf8)
   }
 
   /// Returns the multipart form to send, or nil if there is none.

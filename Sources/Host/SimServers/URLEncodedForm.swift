@@ -13,8 +13,8 @@ package enum URLEncodedForm {
   static func value(of name: String, in form: ArraySlice<UInt8>) -> [UInt8]? {
     for pair in form.split(separator: UInt8(ascii: "&")) {
       let halves = pair.split(separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
-      if percentDecoded(halves[0], plusIsBlank: true).elementsEqual(name.utf8) {
-        return halves.count > 1 ? percentDecoded(halves[1], plusIsBlank: true) : []
+      if PercentEncoding.decode(halves[0], plusIsSpace: true).elementsEqual(name.utf8) {
+        return halves.count > 1 ? PercentEncoding.decode(halves[1], plusIsSpace: true) : []
       }
     }
     return nil
@@ -42,25 +42,6 @@ package enum URLEncodedForm {
       default: [byte]
       }
     }
-  }
-
-  /// Decodes percent escapes such as `%2F`. Invalid escapes are left unchanged.
-  static func percentDecoded(_ bytes: some Collection<UInt8>, plusIsBlank: Bool = false) -> [UInt8] {
-    var result: [UInt8] = []
-    result.reserveCapacity(bytes.count)
-    var rest = bytes[...]
-    while let byte = rest.popFirst() {
-      if byte == UInt8(ascii: "%"), rest.count >= 2 {
-        let digits = rest.prefix(2).compactMap { Character(UnicodeScalar($0)).hexDigitValue }
-        if digits.count == 2 {
-          result.append(UInt8(digits[0] * 16 + digits[1]))
-          rest = rest.dropFirst(2)
-          continue
-        }
-      }
-      result.append(plusIsBlank && byte == UInt8(ascii: "+") ? 32 : byte)
-    }
-    return result
   }
 }
 

@@ -195,7 +195,7 @@ struct WebServer: Sendable {
     let words = request.start.utf8.split(separator: 32, maxSplits: 2)
     guard words.count > 1 else { return [] }
     let path = words[1].prefix { $0 != UInt8(ascii: "?") }
-    return path.contains(UInt8(ascii: "%")) ? URLEncodedForm.percentDecoded(path) : Array(path)
+    return path.contains(UInt8(ascii: "%")) ? PercentEncoding.decode(path) : Array(path)
   }
 
   // MARK: Exchanges

@@ -196,7 +196,7 @@ final class ResourceTracker {
   private func removeObject(_ kind: EngineObjectInventory.Kind, _ name: String, from engine: RemoteEngine)
     throws(EngineUnreachableError)
   {
-    let path = "/\(kind)/" + RequestDateRewriter.percentEncoded(name) + (kind == .containers ? "?force=1&v=1" : "")
+    let path = "/\(kind)/" + PercentEncoding.encode(name) + (kind == .containers ? "?force=1&v=1" : "")
     // The objects of a swarm that the run created disappear with that swarm.
     let isOfSwarm = [.services, .secrets, .configs].contains(kind) || kind == .networks && name.count == 25
     for holder in isOfSwarm ? engines.filter(\.wasManager) : [engine] { try holder.sendJSONRequest("DELETE", path) }

@@ -25,7 +25,7 @@ struct BuildCacheHandler {
       return call.finish(GRPCError("a lab does not prune its build cache by size: prune all, or by --filter until=1h"))
     }
     fetchCacheRecords { records in
-      requestJSON("POST", "/build/prune?filters=" + RequestDateRewriter.percentEncoded(JSON.object(filters).text)) {
+      requestJSON("POST", "/build/prune?filters=" + PercentEncoding.encode(JSON.object(filters).text)) {
         answer in
         let gone = answer["CachesDeleted"].array ?? []
         for record in records where gone.contains(record["ID"]) { call.send(makeUsageRecord(record)) }

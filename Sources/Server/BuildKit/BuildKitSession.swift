@@ -38,7 +38,7 @@ final class BuildKitSession {
   ) {
     let metadata = [("dir-name", [name]), ("followpaths", paths), ("exclude-patterns", patterns)].flatMap {
       key, values in
-      values.map { HTTPHeader(key, RequestDateRewriter.percentEncoded($0)) } + [HTTPHeader(key + "-encoded", "1")]
+      values.map { HTTPHeader(key, PercentEncoding.encode($0)) } + [HTTPHeader(key + "-encoded", "1")]
     }
     if metadata.reduce(0, { $0 + $1.value.utf8.count + 3 }) > GRPCCall.headerLimit {
       if !paths.isEmpty { return fetchFolder(name, only: [], without: patterns, then: resume) }

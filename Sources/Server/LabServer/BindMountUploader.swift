@@ -101,7 +101,7 @@ final class BindMountUploader {
     }
     if uploadedDigests[source] == reader.metadataDigest { return nil }
     uploadedDigests[source] = reader.metadataDigest
-    let path = RequestDateRewriter.percentEncoded(source)
+    let path = PercentEncoding.encode(source)
     return EngineRequest("PUT", "/lab/files?path=\(path)", body: reader.archive().bytes)
   }
 }

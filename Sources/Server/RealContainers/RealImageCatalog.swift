@@ -59,7 +59,7 @@ import Workloads
     for key in [reference.digest, name].compactMap(\.self) {
       if let image = try await inspectImage(at: key, digest: reference.digest) { return image }
     }
-    let target = "/images/create?fromImage=" + RequestDateRewriter.percentEncoded(name)
+    let target = "/images/create?fromImage=" + PercentEncoding.encode(name)
     try await engine.sendAwaitingProgress(
       EngineRequest("POST", target, headers: [HTTPHeader("X-Registry-Auth", login)]))
     guard let image = try await inspectImage(at: name, digest: reference.digest) else {

@@ -104,20 +104,3 @@ package struct LogFrameDecoder {
     return result
   }
 }
-
-/// Decodes `%XX` and `+` in a URL query component.
-package func queryUnescaped(_ text: String) -> String {
-  var result: [UInt8] = []
-  var rest = Array(text.utf8)[...]
-  while let byte = rest.popFirst() {
-    if byte == UInt8(ascii: "%"), rest.count >= 2,
-      let value = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16)
-    {
-      result.append(value)
-      rest = rest.dropFirst(2)
-    } else {
-      result.append(byte == UInt8(ascii: "+") ? 32 : byte)
-    }
-  }
-  return String(decoding: result, as: UTF8.self)
-}

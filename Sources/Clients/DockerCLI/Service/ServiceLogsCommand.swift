@@ -82,7 +82,8 @@ private struct ServiceLogFormatter {
     var details = SortedMap<String, String>()
     for pair in String(decoding: words[parts - 2], as: UTF8.self).split(separator: ",") {
       guard let (key, value) = String(pair).splitOnce("=") else { continue }
-      details[queryUnescaped(key)] = queryUnescaped(value)
+      let name = PercentEncoding.decodeText(key, plusIsSpace: true)
+      details[name] = PercentEncoding.decodeText(value, plusIsSpace: true)
     }
     let prefix = "com.docker.swarm."
     guard let node = details.removeValue(prefix + "node.id"), let service = details.removeValue(prefix + "service.id"),

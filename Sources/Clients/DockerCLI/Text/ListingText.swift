@@ -38,21 +38,7 @@ package func parseKeyValuePairs(_ words: [String]) -> SortedMap<String, String> 
 }
 
 /// Percent-encodes the characters of `text` that a URL path cannot contain.
-package func pathEscaped(_ text: String) -> String {
-  var result = ""
-  for byte in text.utf8 {
-    switch byte {
-    case 65...90, 97...122, 48...57: result.unicodeScalars.append(Unicode.Scalar(byte))
-    default:
-      if "-_.~$&+,/:;=@".utf8.contains(byte) {
-        result.unicodeScalars.append(Unicode.Scalar(byte))
-      } else {
-        result += "%" + hexText([byte]).uppercased()
-      }
-    }
-  }
-  return result
-}
+package func pathEscaped(_ text: String) -> String { PercentEncoding.encode(text.utf8, allowing: "$&+,/:;=@") }
 
 private let base64Digits = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
 

@@ -21,7 +21,7 @@ package struct RequestTarget: Sendable {
     rawPath = String(target[..<(mark ?? target.endIndex)])
     rawQuery = String(target[(mark ?? target.endIndex)...])
     query = URLQuery(String(rawQuery.dropFirst()))
-    let decoded = URLQuery.percentDecode(rawPath, plusIsBlank: false)
+    let decoded = PercentEncoding.decodeText(rawPath)
     (version, path) = RequestTarget.splitVersionPrefix(decoded)
   }
 
@@ -39,7 +39,7 @@ package struct RequestTarget: Sendable {
   ///
   /// Source: gorilla/mux `mux.go` (`cleanPath`); Go `path.Clean`.
   var cleanTarget: String? {
-    let decoded = URLQuery.percentDecode(rawPath, plusIsBlank: false)
+    let decoded = PercentEncoding.decodeText(rawPath)
     var clean: [Substring] = []
     for segment in decoded.split(separator: "/") {
       switch segment {

@@ -17,8 +17,8 @@ public struct URLQuery: Sendable, Equatable {
       let equals = part.firstIndex(of: "=")
       let value = equals.map { part[part.index(after: $0)...] } ?? ""
       return Pair(
-        name: URLQuery.percentDecode(part[..<(equals ?? part.endIndex)], plusIsBlank: true),
-        value: URLQuery.percentDecode(value, plusIsBlank: true))
+        name: PercentEncoding.decodeText(part[..<(equals ?? part.endIndex)], plusIsSpace: true),
+        value: PercentEncoding.decodeText(value, plusIsSpace: true))
     }
   }
 
@@ -64,23 +64,6 @@ public struct URLQuery: Sendable, Equatable {
       throw APIError(
         .invalidParameter, "invalid \(kind) version '\(text)': \(error.goErrorMessage(of: "ParseUint", text))")
     }
-  }
-
-  /// Percent-decodes a string. An invalid escape is left unchanged.
-  static func percentDecode(_ text: some StringProtocol, plusIsBlank: Bool) -> String {
-    var bytes: [UInt8] = []
-    var rest = Array(text.utf8)[...]
-    while let byte = rest.popFirst() {
-      if byte == UInt8(ascii: "%"), rest.count >= 2,
-        let value = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16)
-      {
-        bytes.append(value)
-        rest = rest.dropFirst(2)
-      } else {
-        bytes.append(plusIsBlank && byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)
-      }
-    }
-    return String(decoding: bytes, as: UTF8.self)
   }
 }
 

@@ -181,7 +181,7 @@ extension WebMessage {
   /// The request as nginx matches it: the path's escapes decoded, and its slashes merged.
   var withNormalPath: WebMessage {
     if !path.contains("%"), !path.includes("//") { return self }
-    let decoded = String(decoding: URLEncodedForm.percentDecoded(path.utf8), as: UTF8.self)
+    let decoded = PercentEncoding.decodeText(path)
     let merged = decoded.replacing(/\/+/, with: "/").replacing(" ", with: "%20").replacing("?", with: "%3F")
     if merged.utf8.contains(where: { $0 < 32 }) { return self }
     return WebMessage(start: "\(method) \(merged)\(query) HTTP/1.1", headers: headers, body: body)

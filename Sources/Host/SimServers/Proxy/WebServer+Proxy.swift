@@ -198,7 +198,7 @@ extension WebServer {
     var folder = StaticFileDirectory(root)
     folder.index = found ?? index.first ?? "index.html"
     lastFile = nil
-    serveFile(URLEncodedForm.percentDecoded(name.utf8), folder, filling, socket, into: &out)
+    serveFile(PercentEncoding.decode(name.utf8), folder, filling, socket, into: &out)
   }
 
   private mutating func sendProxyResponse(

@@ -27,15 +27,13 @@ struct GRPCError: Error {
   init?(trailers: [HTTPHeader]) {
     let number = trailers.value(of: "grpc-status").flatMap { Int32($0) }
     if number == 0 { return nil }
-    var parts = (trailers.value(of: "grpc-message") ?? "").split(separator: "%", omittingEmptySubsequences: false)
-    var bytes = Array(parts.removeFirst().utf8)
-    for part in parts { bytes += [UInt8(part.prefix(2), radix: 16) ?? 0x3F] + Array(part.utf8.dropFirst(2)) }
-    self.init(String(decoding: bytes, as: UTF8.self), number.flatMap(Code.init) ?? .unknown)
+    let message = PercentEncoding.decodeText(trailers.value(of: "grpc-message") ?? "")
+    self.init(message, number.flatMap(Code.init) ?? .unknown)
   }
 
   /// The error as gRPC trailers. To fit in one frame, a long message is truncated and large details are dropped.
   var trailers: [HTTPHeader] {
-    let text = RequestDateRewriter.percentEncoded(String(decoding: message.utf8.prefix(4_000), as: UTF8.self))
+    let text = PercentEncoding.encode(String(decoding: message.utf8.prefix(4_000), as: UTF8.self))
     let details = Base64.encode(status.bytes, padded: false)
     let fits = text.utf8.count + details.utf8.count <= GRPCCall.headerLimit
     return [HTTPHeader("grpc-status", "\(code.rawValue)"), HTTPHeader("grpc-message", text)]

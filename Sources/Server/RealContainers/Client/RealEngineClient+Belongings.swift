@@ -1,3 +1,4 @@
+import SimBase
 import EngineTypes
 import LabStore
 
@@ -14,7 +15,7 @@ extension RealEngineClient {
 
   private var filter: String {
     let filters: JSON = ["label": JSON(texts: ["\(RealEngineClient.ownerLabel)=\(owner)"])]
-    return "filters=" + RequestDateRewriter.percentEncoded(filters.text)
+    return "filters=" + PercentEncoding.encode(filters.text)
   }
 
   func listLabContainers() async throws -> [JSON] {

@@ -69,7 +69,7 @@ import SimBase
         archive.add(
           TarArchive.Item(path: String(path.dropFirst()), kind: .file(try SidecarImage.readFile(source)), mode: 0o755))
       }
-      let target = "/images/create?fromSrc=-&changes=" + RequestDateRewriter.percentEncoded(change)
+      let target = "/images/create?fromSrc=-&changes=" + PercentEncoding.encode(change)
       return EngineRequest("POST", target, archive: archive)
     }
     return try await engine.sendAwaitingProgress(request)["status"].string
