@@ -1,3 +1,4 @@
+import SwarmManager
 import Engine
 import EngineTypes
 import LabFiles
@@ -12,36 +13,6 @@ package struct ClusterPlan: Sendable {
     var labels: SortedMap<String, String> = [:]
     var engineLabels: SortedMap<String, String> = [:]
     var genericResources: SortedMap<String, Int64> = [:]
-  }
-
-  /// A service's placement constraint, such as `node.labels.zone == a`.
-  private struct PlacementConstraint {
-    let subject: String
-    let value: String
-    let wantsEqual: Bool
-
-    init?(_ text: String) {
-      guard let match = text.wholeMatch(of: /\s*([^\s!=]+)\s*([!=])=\s*(.*?)\s*/) else { return nil }
-      subject = String(match.1)
-      wantsEqual = match.2 == "="
-      value = String(match.3)
-    }
-
-    var label: (table: WritableKeyPath<Node, SortedMap<String, String>>, key: String)? {
-      if subject.hasPrefix("node.labels.") { return (\.labels, String(subject.dropFirst(12))) }
-      if subject.hasPrefix("engine.labels.") { return (\.engineLabels, String(subject.dropFirst(14))) }
-      return nil
-    }
-
-    func allows(_ node: Node) -> Bool {
-      let actual: String? =
-        switch subject {
-        case "node.role": node.isManager ? "manager" : "worker"
-        case "node.hostname": node.name
-        default: label.map { node[keyPath: $0.table][$0.key] ?? "" }
-        }
-      return actual.map { ($0.lowercased() == value.lowercased()) == wantsEqual } ?? true
-    }
   }
 
   private(set) var nodes: [Node]
@@ -60,7 +31,7 @@ package struct ClusterPlan: Sendable {
     sizeFlags =
       (design.cpus.map { ["--lab-cpus=\($0)"] } ?? []) + (design.memoryBytes.map { ["--lab-memory=\($0)"] } ?? [])
     let rules = services.map {
-      ($0["deploy"]["placement"]["constraints"].array ?? []).compactMap { PlacementConstraint($0.string ?? "") }
+      ($0["deploy"]["placement"]["constraints"].array ?? []).compactMap { try? Constraint($0.string ?? "") }
     }
     let firstNames = nodes.map(\.name)
     if supplies { for own in rules { assignRequiredHostname(for: own, among: rules.flatMap { $0 }) } }
@@ -107,14 +78,14 @@ package struct ClusterPlan: Sendable {
     service["deploy"]["mode"] == "global" ? .max : Int(service["deploy"]["replicas"].int ?? 1)
   }
 
-  private mutating func assignRequiredHostname(for rules: [PlacementConstraint], among all: [PlacementConstraint]) {
+  private mutating func assignRequiredHostname(for rules: [Constraint], among all: [Constraint]) {
     func isAskedFor(_ node: Node) -> Bool {
-      all.contains { $0.subject == "node.hostname" && $0.wantsEqual && $0.allows(node) }
+      all.contains { $0.key == "node.hostname" && $0.op == .equal && $0.allowsPlanned(node) }
     }
-    guard let rule = rules.first(where: { $0.subject == "node.hostname" && $0.wantsEqual }),
-      !nodes.contains(where: rule.allows),
+    guard let rule = rules.first(where: { $0.key == "node.hostname" && $0.op == .equal }),
+      !nodes.contains(where: rule.allowsPlanned),
       let index = nodes.lastIndex(where: { node in
-        !isAskedFor(node) && rules.allSatisfy { $0.subject != "node.role" || $0.allows(node) }
+        !isAskedFor(node) && rules.allSatisfy { $0.key != "node.role" || $0.allowsPlanned(node) }
       }), !rule.value.isEmpty,
       rule.value.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) })
     else { return }
@@ -125,20 +96,21 @@ package struct ClusterPlan: Sendable {
   /// Adds the node labels that a service's constraints require. A single replica gets one node. Other services get
   /// all eligible nodes, or an equal share of them if the stacks require several values of a label.
   private mutating func addRequiredLabels(
-    for rules: [PlacementConstraint], replicas: Int, besides given: [String], among all: [PlacementConstraint]
+    for rules: [Constraint], replicas: Int, besides given: [String], among all: [Constraint]
   ) {
-    func isOpen(_ rule: PlacementConstraint) -> Bool {
-      rule.wantsEqual && rule.label != nil && !given.contains(rule.subject)
+    func isOpen(_ rule: Constraint) -> Bool {
+      rule.op == .equal && rule.label != nil && !given.contains(rule.key)
     }
     let wanted = rules.filter(isOpen)
-    let fitting = nodes.indices.filter { index in rules.allSatisfy { isOpen($0) || $0.allows(nodes[index]) } }
-    let values = wanted.map { rule in Set(all.filter { $0.subject == rule.subject }.map(\.value)).count }.max()
+    let fitting = nodes.indices.filter { index in rules.allSatisfy { isOpen($0) || $0.allowsPlanned(nodes[index]) } }
+    let values = wanted.map { rule in Set(all.filter { $0.key == rule.key }.map(\.value)).count }.max()
     guard let values else { return }
-    let having = fitting.count { index in wanted.allSatisfy { $0.allows(nodes[index]) } }
+    let having = fitting.count { index in wanted.allSatisfy { $0.allowsPlanned(nodes[index]) } }
     let free = fitting.reversed().filter { index in
-      !wanted.allSatisfy { $0.allows(nodes[index]) }
+      !wanted.allSatisfy { $0.allowsPlanned(nodes[index]) }
         && wanted.allSatisfy { rule in
-          rule.allows(nodes[index]) || rule.label.map { !nodes[index][keyPath: $0.table].contains($0.key) } ?? false
+          rule.allowsPlanned(nodes[index])
+            || rule.label.map { !nodes[index][keyPath: $0.table].contains($0.key) } ?? false
         }
     }
     let count = replicas == 1 ? 1 : max(1, fitting.count / values)
@@ -182,5 +154,25 @@ package struct ClusterPlan: Sendable {
       for (key, value) in node.engineLabels { holders["engine label \(key)=\(value)", default: []].append(node.name) }
     }
     assumptions += holders.map { "\($0.key) is on \($0.value.joined(separator: ", "))" }
+  }
+}
+
+extension Constraint {
+  /// The label that the constraint tests, and whether it is a node or an engine label. Nil for any other attribute.
+  fileprivate var label: (table: WritableKeyPath<ClusterPlan.Node, SortedMap<String, String>>, key: String)? {
+    if key.hasPrefix("node.labels.") { return (\.labels, String(key.dropFirst("node.labels.".count))) }
+    if key.hasPrefix("engine.labels.") { return (\.engineLabels, String(key.dropFirst("engine.labels.".count))) }
+    return nil
+  }
+
+  /// Returns whether a planned node satisfies the constraint. Attributes that a plan lacks, such as the ID, always do.
+  fileprivate func allowsPlanned(_ node: ClusterPlan.Node) -> Bool {
+    let actual: String? =
+      switch key {
+      case "node.role": node.isManager ? "manager" : "worker"
+      case "node.hostname": node.name
+      default: label.map { node[keyPath: $0.table][$0.key] ?? "" }
+      }
+    return actual.map(matchesValue) ?? true
   }
 }

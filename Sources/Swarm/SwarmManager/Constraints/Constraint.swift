@@ -68,7 +68,8 @@ public struct Constraint: Sendable, Equatable {
     return false
   }
 
-  private func matchesValue(for actual: String) -> Bool {
+  /// Returns whether the constraint holds for a node whose attribute has the value `actual`.
+  public func matchesValue(for actual: String) -> Bool {
     (asciiLowercased(actual) == asciiLowercased(value)) == (op == .equal)
   }
 
