@@ -1,3 +1,4 @@
+import TLS
 import Engine
 import SimBase
 import Testing
@@ -34,10 +35,16 @@ import Testing
     #expect(refusal?.description.includes(words) == true)
   }
 
-  @Test("the cipher of locked keys gives the example of FIPS 197, C.3")
-  func cipher() {
+  @Test func `the cipher of locked keys matches the example in FIPS 197`() throws {
     let block = (0..<16).map { UInt8($0 * 0x11) }
-    let sealed = AES256(key: Array(0..<32)).encryptCBC(block, after: Array(repeating: 0, count: 16))
-    #expect(hexText(sealed.prefix(16)) == "8ea2b7ca516745bfeafc49904b496089")
+    let zeros = [UInt8](repeating: 0, count: 16)
+    let ciphertext = try PasswordCipher.encrypt(block, key: Array(0..<32), initialisationVector: zeros)
+    #expect(ciphertext.count == 32)
+    #expect(hexText(ciphertext.prefix(16)) == "8ea2b7ca516745bfeafc49904b496089")
+  }
+
+  @Test func `the key derivation matches the example in RFC 6070`() throws {
+    let key = try PasswordCipher.deriveKey(from: Array("password".utf8), salt: Array("salt".utf8), rounds: 1)
+    #expect(hexText(key.prefix(20)) == "0c60c80f961f0e71f3a9b524af6012062fe037a6")
   }
 }

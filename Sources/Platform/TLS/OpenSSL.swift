@@ -4,9 +4,9 @@
   import Glibc
 #endif
 
-/// The functions of the system's OpenSSL that TLS connections need, loaded with `dlopen`.
+/// The functions of the system's OpenSSL for TLS connections and key encryption, loaded with `dlopen`.
 ///
-/// The library is loaded for the first TLS connection, so a lab that uses no TLS does not need it.
+/// The library is loaded on first use, so a lab that uses neither does not need it.
 /// Versions 1.1.1 and 3 have all of these functions in the same form. docs/internals/adr/0023 explains why it is not linked.
 struct OpenSSL: Sendable {
   /// An opaque OpenSSL object, such as a context, a connection or a certificate.
@@ -66,6 +66,17 @@ struct OpenSSL: Sendable {
   let checkName:
     @Sendable @convention(c) (Handle?, UnsafePointer<CChar>?, Int, UInt32, UnsafeMutableRawPointer?) -> Int32
   let verifyErrorText: @Sendable @convention(c) (Int) -> UnsafePointer<CChar>?
+
+  // Key derivation and encryption.
+  typealias Input = UnsafePointer<UInt8>?
+  typealias Output = UnsafeMutablePointer<UInt8>?
+  let deriveKey: @Sendable @convention(c) (Input, Int32, Input, Int32, Int32, Int32, Output) -> Int32
+  let aes256CBC: @Sendable @convention(c) () -> Handle?
+  let newCipher: @Sendable @convention(c) () -> Handle?
+  let freeCipher: @Sendable @convention(c) (Handle?) -> Void
+  let startEncryption: @Sendable @convention(c) (Handle?, Handle?, Handle?, Input, Input) -> Int32
+  let encrypt: @Sendable @convention(c) (Handle?, Output, UnsafeMutablePointer<Int32>?, Input, Int32) -> Int32
+  let finishEncryption: @Sendable @convention(c) (Handle?, Output, UnsafeMutablePointer<Int32>?) -> Int32
 
   /// Returns the library, loading it on first use. Throws if OpenSSL is not installed.
   static func load() throws(TLSError) -> OpenSSL { try shared.get() }
@@ -134,6 +145,13 @@ struct OpenSSL: Sendable {
     checkAddress = try find("X509_check_ip_asc")
     checkName = try find("X509_check_host")
     verifyErrorText = try find("X509_verify_cert_error_string")
+    deriveKey = try find("PKCS5_PBKDF2_HMAC_SHA1")
+    aes256CBC = try find("EVP_aes_256_cbc")
+    newCipher = try find("EVP_CIPHER_CTX_new")
+    freeCipher = try find("EVP_CIPHER_CTX_free")
+    startEncryption = try find("EVP_EncryptInit_ex")
+    encrypt = try find("EVP_EncryptUpdate")
+    finishEncryption = try find("EVP_EncryptFinal_ex")
     let begin: @Sendable @convention(c) (UInt64, UnsafeMutableRawPointer?) -> Int32 = try find("OPENSSL_init_ssl")
     // OPENSSL_INIT_NO_LOAD_CONFIG: ignore openssl.cnf, so that listeners behave the same on every machine.
     _ = begin(0x80, nil)

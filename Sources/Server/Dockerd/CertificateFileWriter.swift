@@ -22,11 +22,13 @@ struct CertificateFileWriter {
   /// If no manager is running, the certificate cannot be new, and its file is left unchanged.
   func write(_ credentials: NodeCredentials, in world: World) throws(LabError) {
     guard let key = P256.PrivateKey(credentials.key) else { return }
-    let open = DockerCertificateAuthority.encodePrivateKey(key)
+    var keyFile = DockerCertificateAuthority.encodePrivateKey(key)
+    if let password = credentials.unlockKey {
+      keyFile = try PrivateKeyEncryption.encryptPEM(keyFile, password: password)
+    }
     try Files.makeFolder(folder)
     try write(credentials.trustRoot, as: "swarm-root-ca.crt")
-    try write(
-      credentials.unlockKey.map { PrivateKeyEncryption.encryptPEM(open, password: $0) } ?? open, as: "swarm-node.key")
+    try write(keyFile, as: "swarm-node.key")
     guard let (authority, chain) = findIssuingCA(of: credentials.certificate, in: world) else { return }
     guard let signer = authority.signer else { return try Files.removeFile(folder + "/swarm-node.crt") }
     try write(
