@@ -55,25 +55,11 @@ final class FakeEngine: EngineClient {
   /// The target without its version, its query decoded and in the order of the keys.
   private static func plainTarget(_ target: String) -> String {
     let parts = target.split(separator: "?", maxSplits: 1).map(String.init)
-    var path = unescaped(parts[0])
+    var path = PercentEncoding.decodeText(parts[0])
     if path.hasPrefix("/v1.") { path = String(path.dropFirst(2).drop { $0 != "/" }) }
     guard parts.count > 1 else { return path }
-    let fields = parts[1].split(separator: "&").map { unescaped(String($0), plusIsSpace: true) }
+    let fields = parts[1].split(separator: "&").map { PercentEncoding.decodeText($0, plusIsSpace: true) }
     return path + "?" + fields.sorted().joined(separator: "&")
-  }
-
-  private static func unescaped(_ text: String, plusIsSpace: Bool) -> String {
-    var result: [UInt8] = []
-    var rest = Array(text.utf8)[...]
-    while let byte = rest.popFirst() {
-      if byte == UInt8(ascii: "%"), let value = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16) {
-        result.append(value)
-        rest = rest.dropFirst(2)
-      } else {
-        result.append(byte == UInt8(ascii: "+") && plusIsSpace ? 32 : byte)
-      }
-    }
-    return String(decoding: result, as: UTF8.self)
   }
 }
 
