@@ -36,9 +36,11 @@ struct FakeNetwork {
   /// `10.0.1.2:80` and what answers there; every other port refuses.
   var ports: [String: Port] = [:]
   var files: [String: String] = [:]
-  var place: ProgramContext {
+  var place: ProgramEnvironment {
     let files = files
-    return ProgramContext(hostname: "box", addresses: [IPv4Address(10, 0, 1, 9)]) { files[$0].map { Array($0.utf8) } }
+    return ProgramEnvironment(hostname: "box", addresses: [IPv4Address(10, 0, 1, 9)]) {
+      files[$0].map { Array($0.utf8) }
+    }
   }
 
   /// The result of a command: its interleaved output, and when it ended.

@@ -113,7 +113,7 @@ struct ServerNetworkRig {
   mutating func tell(_ index: Int, _ event: NetEvent) {
     if houses[index].exit != nil { return }
     let house = houses[index]
-    let place = ProgramContext(
+    let place = ProgramEnvironment(
       hostname: house.name, addresses: [house.address], arguments: house.arguments, environment: house.environment,
       read: { house.files[$0] })
     var out = Outbox<NetAction>()

@@ -12,7 +12,7 @@ import Testing
   /// Whole identifiers, whose words have other uses.
   private static let retiredNames = [
     "Table": "SortedMap", "Aside": "CopyOnWriteBox", "Turn": "a Context type", "OperationTurn": "OperationContext",
-    "KeptNode": "PersistedNode", "KeptWorld": "PersistedWorld", "NetPlace": "ProgramContext",
+    "KeptNode": "PersistedNode", "KeptWorld": "PersistedWorld", "NetPlace": "ProgramEnvironment",
     "Filling": "TemplateContext", "Way": "NetworkPath", "Site": "NodeSlot", "goOn": "resume",
   ]
 

@@ -6,7 +6,7 @@ import World
 @testable import Timeline
 
 @Suite struct FrameTests {
-  private static let kinds: [DashboardScene.Kind] = [
+  private static let kinds: [DashboardSnapshot.Kind] = [
     .nodes, .members, .services, .tasks, .networks, .faults, .obstacles, .beliefs,
   ]
 

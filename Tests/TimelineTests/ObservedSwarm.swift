@@ -27,7 +27,7 @@ struct ObservedSwarm {
   var happenings: [TimelineEvent] { frames.flatMap(\.happenings) }
 
   /// Returns the rows of a kind, as a client has them after applying all frames.
-  func rows(_ kind: DashboardScene.Kind) -> SortedMap<String, JSON> { frames.rows(kind) }
+  func rows(_ kind: DashboardSnapshot.Kind) -> SortedMap<String, JSON> { frames.rows(kind) }
 
   /// Returns the last event message that contains this text, preceded by the messages of its causes.
   func story(of words: String) throws -> [String] {
@@ -93,7 +93,7 @@ struct ObservedSwarm {
 
 extension [TimelineFrame] {
   /// Returns the rows of a kind after applying all frames.
-  func rows(_ kind: DashboardScene.Kind) -> SortedMap<String, JSON> {
+  func rows(_ kind: DashboardSnapshot.Kind) -> SortedMap<String, JSON> {
     SortedMap((joined(atMost: 1)[0].rows[kind] ?? SortedMap()).filter { !$0.value.isNull }.map { ($0.key, $0.value) })
   }
 

@@ -175,7 +175,7 @@ import Workloads
   func ports(image: String, words: String, port: UInt16) throws {
     let parts = words.split(separator: "|")
     let arguments = parts[0].split(separator: " ").map(String.init) + parts.dropFirst().map(String.init)
-    let place = ProgramContext(
+    let place = ProgramEnvironment(
       hostname: "h1", addresses: [], arguments: arguments, environment: ["REGISTRY_HTTP_ADDR=0.0.0.0:5001"]
     ) { $0 == "/etc/redis.conf" ? Array("# mine\nport 7001\n".utf8) : nil }
     #expect(try persona(image).services(in: place).first?.port == ContainerPort(port))

@@ -23,7 +23,7 @@ final class ReplayingCLIHost: CLIHost {
   /// Bytes received on each socket that the command has not read yet.
   var streams: [Int: ReceiveBuffer]
   /// The command's view of its machine, such as its files.
-  var place: ProgramContext
+  var place: ProgramEnvironment
   var date: Timestamp
   var interruption: Int?
 
@@ -33,7 +33,7 @@ final class ReplayingCLIHost: CLIHost {
   private var lastSocket = 0
 
   init(
-    _ command: ExternalCommand, _ context: ProgramContext, replies: [RecordedReply], interruption: Int?,
+    _ command: ExternalCommand, _ context: ProgramEnvironment, replies: [RecordedReply], interruption: Int?,
     hasTerminal: Bool,
     date: Timestamp, streams: [Int: ReceiveBuffer]
   ) {

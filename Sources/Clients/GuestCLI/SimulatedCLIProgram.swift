@@ -40,8 +40,9 @@ struct SimulatedCLIProgram: NetProgram {
     self.body = body
   }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started: return runAndPostActions(in: context, at: now, into: &out)
     case .due:
@@ -80,7 +81,7 @@ struct SimulatedCLIProgram: NetProgram {
   private var replyCountWhenBlocked = 0
 
   /// Runs the command with all replies so far, until it exits or blocks on a new request.
-  private mutating func runUntilBlocked(in context: ProgramContext, at now: Instant) -> ReplayingCLIHost {
+  private mutating func runUntilBlocked(in context: ProgramEnvironment, at now: Instant) -> ReplayingCLIHost {
     let date = Epoch.fixed.date(now)
     // The thread is reusable only if no other copy of the world has advanced it with different replies.
     if let thread, thread.host.replies.count == replyCountWhenBlocked {
@@ -104,7 +105,7 @@ struct SimulatedCLIProgram: NetProgram {
   }
 
   private mutating func runAndPostActions(
-    in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     while true {
       nextDeadline = nil

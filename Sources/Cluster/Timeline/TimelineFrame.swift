@@ -6,7 +6,7 @@ public struct TimelineFrame: Sendable {
   /// The start of the interval; `at` is its end.
   var since: Instant
   var at: Instant
-  var rows: DashboardScene.Rows
+  var rows: DashboardSnapshot.Rows
   var happenings: [TimelineEvent] = []
   /// The number of completed requests by route.
   var requests = SortedMap<RequestRoute, Int>()

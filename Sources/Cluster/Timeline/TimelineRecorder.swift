@@ -17,7 +17,7 @@ import World
 ///
 /// It changes nothing and does not use the simulation's RNG, so it may be started and stopped at any time.
 public struct TimelineRecorder: Sendable {
-  private var scene = DashboardScene()
+  private var scene = DashboardSnapshot()
   private var pulses = SortedMap<HostID, NodeFingerprint>()
   private var swarms = SortedMap<ClusterID, CommittedState>()
   private var faults: [ActiveFault]
@@ -161,7 +161,7 @@ public struct TimelineRecorder: Sendable {
   }
 
   private mutating func record(_ happenings: [TimelineEvent], at now: Instant) {
-    if open == nil { open = TimelineFrame(since: now, at: now, rows: DashboardScene.Rows()) }
+    if open == nil { open = TimelineFrame(since: now, at: now, rows: DashboardSnapshot.Rows()) }
     open?.at = now
     for var happening in happenings {
       happening.at = now

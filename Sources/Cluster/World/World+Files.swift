@@ -68,10 +68,10 @@ extension World {
     exposeDataRoot(in: container.id)
   }
 
-  /// Moves aside a stale copy of the swarm state that lab format 5 may have left. See `SwarmNode.setAsideStaleCopy`.
-  mutating func setAsideStaleCopy(of host: HostID, in container: ContainerID) {
+  /// Moves aside a stale copy of the swarm state that lab format 5 may have left. See `SwarmNode.setAsideStaleSwarmState`.
+  mutating func setAsideStaleSwarmState(of host: HostID, in container: ContainerID) {
     guard let copy = nodeSlots[laptop].node.changeFiles({ $0.takeDataRootCopy(of: container) }),
-      let path = nodeSlots[host].node.setAsideStaleCopy(copy, at: now)
+      let path = nodeSlots[host].node.setAsideStaleSwarmState(copy, at: now)
     else { return }
     migrationNotices.append(
       "\(plan.nodes[host.index].name) keeps its newer swarm state: an earlier swarmlab had put an outdated copy of "

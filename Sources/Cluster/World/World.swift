@@ -175,7 +175,7 @@ public struct World: Sendable {
       outside = persisted.outside
       outsideFiles = persisted.outsideFiles
       for (container, host) in fleet.machines {
-        setAsideStaleCopy(of: host, in: container)
+        setAsideStaleSwarmState(of: host, in: container)
         refreshFileView(of: host, in: container)
       }
       restoreFaultsAndBoot(persisted.faults)

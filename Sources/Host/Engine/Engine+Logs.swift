@@ -90,7 +90,7 @@ extension Engine {
 
   /// Registers a log follower, so that `.logged` is posted for the container's new lines.
   public mutating func followLog(of id: ContainerID) {
-    if let number = disk.numbers[id] { memory.watches[number, default: SubscriberCounts()].logs += 1 }
+    if let number = disk.numbers[id] { memory.watches[number, default: AttachedClientCounts()].logs += 1 }
   }
   /// Unregisters a log follower.
   public mutating func unfollowLog(of id: ContainerID) {
@@ -105,7 +105,7 @@ extension Engine {
     let container = disk.containers[existing: number]
     if container.state.status == .paused { throw .execInPaused(container.id.description) }
     if container.state.status == .restarting { throw .isRestarting(container.id) }
-    memory.watches[number, default: SubscriberCounts()].outputs += 1
+    memory.watches[number, default: AttachedClientCounts()].outputs += 1
     recordEvent(EngineEvent("attach", container: container, attributes: [], at: now), into: &out)
     return container.id
   }

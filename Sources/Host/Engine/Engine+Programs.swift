@@ -296,14 +296,14 @@ extension Engine {
   }
 
   /// Returns the context for a container's programs. It captures a copy of the engine, so the caller may retain it.
-  func programContext(of number: ContainerNumber) -> ProgramContext {
+  func programContext(of number: ContainerNumber) -> ProgramEnvironment {
     programContext(
       of: number, read: { [self] in readFileForProgram($0, in: number) },
       list: { [self] in listDirectory(in: $0, of: number) })
   }
 
   /// Calls `body` with a non-escaping program context. This avoids the engine copy, which costs more than a response.
-  private mutating func withProgramContext(of number: ContainerNumber, to body: (ProgramContext) -> Void) {
+  private mutating func withProgramContext(of number: ContainerNumber, to body: (ProgramEnvironment) -> Void) {
     withoutActuallyEscaping({ (path: String) in readFileForProgram(path, in: number) }) { read in
       withoutActuallyEscaping({ (path: String) in listDirectory(in: path, of: number) }) { list in
         body(programContext(of: number, read: read, list: list))
@@ -313,10 +313,10 @@ extension Engine {
 
   private func programContext(
     of number: ContainerNumber, read: @escaping (String) -> [UInt8]?, list: @escaping (String) -> [String]?
-  ) -> ProgramContext {
+  ) -> ProgramEnvironment {
     let container = disk.containers[existing: number]
     let isNamed = container.endpoints.contains { disk.networks.read($0.network) { !$0.isPredefined } ?? false }
-    return ProgramContext(
+    return ProgramEnvironment(
       hostname: container.hostname, addresses: container.endpoints.compactMap(\.address),
       nameserver: isNamed ? IPv4Address(127, 0, 0, 11) : IPv4Address(8, 8, 8, 8),
       arguments: container.config.value.commandLine, environment: container.config.value.env, read: read, list: list)
@@ -334,6 +334,7 @@ extension Engine {
 /// A program that does nothing. It fills the slot of a program that is being stepped, or of a real container.
 struct PlaceholderProgram: NetProgram {
   var nextDeadline: Instant? { nil }
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {}
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {}
 }

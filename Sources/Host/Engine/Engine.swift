@@ -143,7 +143,7 @@ struct EngineVolatileState: Sendable {
   var meshPorts: SortedMap<HostPort, Bool> = [:]
   var deadlines = DeadlineHeap<DeadlineKey>()
   var events = ChunkedList<EngineEvent>()
-  var watches: SortedMap<ContainerNumber, SubscriberCounts> = [:]
+  var watches: SortedMap<ContainerNumber, AttachedClientCounts> = [:]
   var eventFollowers = 0
   /// The most recent config merged with an image's defaults, cached so that a service's tasks share it.
   var lastFill: (given: Shared<ContainerConfig>, image: ImageID, filled: Shared<ContainerConfig>)?
@@ -187,7 +187,7 @@ struct EngineVolatileState: Sendable {
 }
 
 /// The number of clients that are attached to a container or follow its log.
-struct SubscriberCounts: Sendable {
+struct AttachedClientCounts: Sendable {
   var outputs = 0
   var logs = 0
 }

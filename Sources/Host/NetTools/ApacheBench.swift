@@ -37,8 +37,9 @@ struct ApacheBench: NetProgram {
     return earliest(lastActivity + options.timeout, options.duration.map { start + $0 })
   }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started: prepareBenchmark(context, now, &out)
     case .resolved(_, let answer):
@@ -81,7 +82,8 @@ struct ApacheBench: NetProgram {
     }
   }
 
-  private mutating func prepareBenchmark(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func prepareBenchmark(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>)
+  {
     var body: [UInt8]?
     if let file = options.postFile {
       body = context.read(file)

@@ -28,8 +28,9 @@ struct BusyboxWget: NetProgram {
 
   var nextDeadline: Instant? { deadline }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started: startNextURL(context, now, &out)
     case .due: if let deadline, deadline <= now { exitWithError("download timed out", &out) }
@@ -68,7 +69,7 @@ struct BusyboxWget: NetProgram {
     out.post(.exit(1))
   }
 
-  private mutating func startNextURL(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startNextURL(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let text = urls.popFirst() else { return out.post(.exit(0)) }
     redirections = 0
     startFetching(WebURL(text), now, &out)
@@ -108,7 +109,7 @@ struct BusyboxWget: NetProgram {
 
   /// Processes a response's headers, body bytes or end. Returns false if the rest of the response should not be read.
   private mutating func handleResponsePart(
-    _ part: WebMessageReader.Part, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ part: WebMessageReader.Part, _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) -> Bool {
     switch part {
     case .head(let head): return handleResponseHead(head, context, now, &out)
@@ -127,7 +128,7 @@ struct BusyboxWget: NetProgram {
   }
 
   private mutating func handleResponseHead(
-    _ head: WebMessage, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ head: WebMessage, _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) -> Bool {
     if options.showsAnswer {
       for line in [head.start] + head.headers.map({ "\($0.name): \($0.value)" }) + [""] { out.writeError("  \(line)") }
@@ -172,7 +173,7 @@ struct BusyboxWget: NetProgram {
   }
 
   private mutating func handleConnectionClosed(
-    _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     if reader.mayEnd {
       finishDownload(context, now, &out)
@@ -181,7 +182,7 @@ struct BusyboxWget: NetProgram {
     }
   }
 
-  private mutating func finishDownload(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func finishDownload(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     out.post(.close(.own(connection)))
     // With -O all the URLs go into one file.
     if fileName != "-", options.output == nil || urls.isEmpty {

@@ -4,7 +4,7 @@ import SimSockets
 // The second half of a curl transfer: sending the request, reading the response and finishing.
 
 extension Curl {
-  mutating func handleConnected(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func handleConnected(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     connectDeadline = nil
     facts.connected = now
     facts.connects += 1
@@ -16,7 +16,7 @@ extension Curl {
     sendRequest(context, now, &out)
   }
 
-  mutating func sendRequest(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func sendRequest(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     stage = .answering
     reader = WebMessageReader(isAnswer: true, answersHead: options.isHead)
     let isPlain = isRedirected || options.putsDataInURL
@@ -46,7 +46,7 @@ extension Curl {
 
 extension Curl {
   mutating func handleResponseBytes(
-    _ bytes: [UInt8], _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ bytes: [UInt8], _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     facts.answered = facts.answered ?? now
     for part in reader.parseParts(bytes) {
@@ -103,7 +103,7 @@ extension Curl {
 
   /// Completes, retries or fails the transfer after the server has closed the connection.
   mutating func handleConnectionClosed(
-    isReset: Bool, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    isReset: Bool, _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     isKept = false
     if isReused, reader.isUntouched, let remote = facts.remote {
@@ -117,7 +117,7 @@ extension Curl {
   }
 
   /// Keeps or closes the connection after a complete response, and follows a redirect if there is one.
-  private mutating func finishResponse(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func finishResponse(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let host = "\(peer.host):\(peer.port ?? 80)"
     if isKept {
       idle.append(IdleConnection(number: connection, place: host, remote: facts.remote))

@@ -81,8 +81,9 @@ struct Curl: NetProgram {
 
   var nextDeadline: Instant? { earliest(wake, earliest(connectDeadline, deadline)) }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started: stage = options.wantsInput ? .readingInput : .between
     case .input(let bytes): if stage == .readingInput { input += bytes }
@@ -115,7 +116,7 @@ struct Curl: NetProgram {
     if stage == .between { wake = now + .milliseconds(1) }
   }
 
-  private mutating func handleTimer(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleTimer(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if let wake, wake <= now {
       self.wake = nil
       if stage == .pausing { startTransfer(context, now, &out) }
@@ -132,7 +133,8 @@ struct Curl: NetProgram {
   // MARK: Transfers
 
   /// Starts the transfer of the next URL, or exits if none is left.
-  private mutating func startNextTransfer(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startNextTransfer(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>)
+  {
     if globIndex == glob?.count ?? 0 {
       if urlIndex == options.urls.count, code == 0 || !options.endsEarly, let next = later.popFirst() {
         options = next
@@ -170,7 +172,7 @@ struct Curl: NetProgram {
   }
 
   /// Starts or retries a transfer.
-  private mutating func startTransfer(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startTransfer(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     var fresh = CurlTransferInfo()
     fresh.url = facts.url
     fresh.number = facts.number
@@ -196,7 +198,7 @@ struct Curl: NetProgram {
   var showsMeter: Bool { options.showsMeter && !(isTerminal && sink.isStandard) }
 
   /// Requests the current URL, reusing an idle connection if there is one.
-  mutating func requestCurrentURL(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func requestCurrentURL(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     facts.effectiveURL = url.text
     location = nil
     statusError = nil

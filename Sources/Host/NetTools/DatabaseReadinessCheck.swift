@@ -36,8 +36,9 @@ struct DatabaseReadinessCheck: NetProgram {
 
   var nextDeadline: Instant? { deadline }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started:
       deadline = now + .seconds(3)

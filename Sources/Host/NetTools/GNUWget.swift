@@ -45,7 +45,9 @@ struct GNUWget: NetProgram {
 
   var nextDeadline: Instant? { earliest(deadline, wake) }
 
-  mutating func step(_ event: NetEvent, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(
+    _ event: NetEvent, in place: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started:
       start = now
@@ -88,7 +90,7 @@ struct GNUWget: NetProgram {
 
   // MARK: Connecting
 
-  private mutating func startNextURL(_ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startNextURL(_ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let text = urls.popFirst() else {
       if options.urls.count > 1, files > 0 {
         let speed = GNUWgetProgressMeter.formatSpeed(total, in: totalTime)
@@ -137,7 +139,7 @@ struct GNUWget: NetProgram {
   }
 
   private mutating func handleDNSAnswer(
-    _ answer: DNSLookupResult, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ answer: DNSLookupResult, _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     guard case .addresses(let all) = answer, let first = all.first else {
       logProgress(
@@ -171,7 +173,7 @@ struct GNUWget: NetProgram {
   // MARK: The response
 
   private mutating func handleResponseBytes(
-    _ bytes: [UInt8], _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ bytes: [UInt8], _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     deadline = now + options.timeout
     for part in reader.parseParts(bytes) {
@@ -190,7 +192,7 @@ struct GNUWget: NetProgram {
 
   /// Logs and stores the response headers. Returns false if the rest of the response should not be read.
   private mutating func handleResponseHead(
-    _ head: WebMessage, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ head: WebMessage, _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) -> Bool {
     let status = head.status ?? 0
     if status / 100 == 1 { return true }
@@ -213,7 +215,7 @@ struct GNUWget: NetProgram {
     return true
   }
 
-  private mutating func finishResponse(_ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func finishResponse(_ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let head, let status = head.status else { return finishURL(4, place, now, &out) }
     deadline = nil
     if head.keepsAlive { idleEndpoint = "\(url.host):\(url.port ?? 80)" } else { out.post(.close(.own(connection))) }
@@ -257,7 +259,7 @@ struct GNUWget: NetProgram {
   }
 
   private mutating func handleConnectionClosed(
-    _ reason: String, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ reason: String, _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     if idleEndpoint != nil {
       idleEndpoint = nil
@@ -279,7 +281,7 @@ struct GNUWget: NetProgram {
 
   /// Retries after a broken connection, waiting one second longer each time, until the tries are used up.
   private mutating func retryOrGiveUp(
-    _ reason: String?, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ reason: String?, _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     deadline = nil
     let mayTry = options.tries == 0 || tries < options.tries
@@ -290,7 +292,7 @@ struct GNUWget: NetProgram {
   }
 
   private mutating func finishURL(
-    _ code: Int32, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ code: Int32, _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     deadline = nil
     if code != 0 { self.code = self.code == 0 ? code : min(self.code, code) }

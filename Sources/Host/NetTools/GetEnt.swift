@@ -38,7 +38,9 @@ struct GetEnt: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(
+    _ event: NetEvent, in place: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started: if isWhole { printAllEntries(place, &out) } else { lookUpNextKey(place, &out) }
     case .resolved(let question, let answer): handleDNSAnswer(question, answer, place, &out)
@@ -48,7 +50,7 @@ struct GetEnt: NetProgram {
     }
   }
 
-  private mutating func lookUpNextKey(_ place: ProgramContext, _ out: inout Outbox<NetAction>) {
+  private mutating func lookUpNextKey(_ place: ProgramEnvironment, _ out: inout Outbox<NetAction>) {
     while let key = keys.popFirst() {
       if database.includes("hosts") {
         let address = IPv4Address(typed: key)
@@ -66,7 +68,7 @@ struct GetEnt: NetProgram {
   }
 
   private mutating func handleDNSAnswer(
-    _ question: DNSLookup, _ answer: DNSLookupResult, _ place: ProgramContext, _ out: inout Outbox<NetAction>
+    _ question: DNSLookup, _ answer: DNSLookupResult, _ place: ProgramEnvironment, _ out: inout Outbox<NetAction>
   ) {
     guard let first = answer.values.first else { return out.post(.exit(2)) }
     if question.kind == .pointer {
@@ -90,7 +92,7 @@ struct GetEnt: NetProgram {
     out.print(flavor == .busybox ? "\(address.padded(to: 16))  \(name)  \(name)" : "\(address.padded(to: 15)) \(name)")
   }
 
-  private func printAllEntries(_ place: ProgramContext, _ out: inout Outbox<NetAction>) {
+  private func printAllEntries(_ place: ProgramEnvironment, _ out: inout Outbox<NetAction>) {
     for line in readDatabaseLines(place) {
       let words = line.split { $0 == " " || $0 == "\t" }.map(String.init)
       if !database.includes("hosts") {
@@ -102,7 +104,7 @@ struct GetEnt: NetProgram {
     out.post(.exit(0))
   }
 
-  private func readDatabaseLines(_ place: ProgramContext) -> [String] {
+  private func readDatabaseLines(_ place: ProgramEnvironment) -> [String] {
     let file = database.includes("hosts") ? "hosts" : database
     return String(decoding: place.read("/etc/\(file)") ?? [], as: UTF8.self).split(separator: "\n").map(String.init)
       .filter { !$0.hasPrefix("#") }

@@ -44,8 +44,9 @@ struct NSLookup: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started: for question in questions { out.post(.resolve(question)) }
     case .resolved(let question, let answer):
@@ -59,7 +60,8 @@ struct NSLookup: NetProgram {
     }
   }
 
-  private func printAnswers(_ answers: [DNSLookupResult], _ context: ProgramContext, _ out: inout Outbox<NetAction>) {
+  private func printAnswers(_ answers: [DNSLookupResult], _ context: ProgramEnvironment, _ out: inout Outbox<NetAction>)
+  {
     let server = self.server ?? "\(context.nameserver)"
     if flavor == .debian { return printAnswersLikeBind(answers, server, &out) }
     if answers.allSatisfy({ $0 == .silence }) {

@@ -67,8 +67,9 @@ struct UsageErrorProgram: NetProgram {
   let refusal: ToolUsageError
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     guard event == .started else { return }
     if !refusal.text.isEmpty { out.writeError(refusal.text) }
     out.post(.exit(refusal.code))

@@ -83,8 +83,9 @@ struct Netcat: NetProgram {
 
   var nextDeadline: Instant? { deadline }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
@@ -131,7 +132,7 @@ struct Netcat: NetProgram {
     out.post(.dial(.own(index), to: SocketAddress(address, ports[index]), over: transport))
   }
 
-  private mutating func handleConnected(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleConnected(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if isScan, transport == .udp {
       // A UDP port can only be tested by sending to it.
       out.post(.send(.own(index), Array("X".utf8)))
@@ -141,7 +142,7 @@ struct Netcat: NetProgram {
     handlePortOpen(context, now, &out)
   }
 
-  private mutating func handlePortOpen(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handlePortOpen(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     hasSucceeded = true
     if verbosity > 0, let address {
       switch flavor {
@@ -184,7 +185,7 @@ struct Netcat: NetProgram {
     out.post(.exit(hasSucceeded ? 0 : 1))
   }
 
-  private mutating func handleTimeout(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleTimeout(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
     deadline = nil
     if isUp {
       idleTimeouts += 1
@@ -232,7 +233,7 @@ struct Netcat: NetProgram {
   }
 
   /// Returns a port's service name from `/etc/services`, or `*` if it has none.
-  private func serviceName(_ port: UInt16, _ context: ProgramContext) -> String {
+  private func serviceName(_ port: UInt16, _ context: ProgramEnvironment) -> String {
     let lines = String(decoding: context.read("/etc/services") ?? [], as: UTF8.self).split(separator: "\n")
     let words = lines.lazy.map { $0.split { $0 == " " || $0 == "\t" } }
     return words.first { $0.count > 1 && $0[1] == "\(port)/\(transport.name)" }.map { String($0[0]) } ?? "*"

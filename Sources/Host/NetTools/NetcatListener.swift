@@ -46,8 +46,9 @@ struct NetcatListener: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started:
       if isVerbose, let port = openPort?.number {

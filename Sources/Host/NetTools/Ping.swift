@@ -63,8 +63,9 @@ struct Ping: NetProgram {
 
   var nextDeadline: Instant? { earliest(earliest(nextPing, replyDeadline), flavor == .debian ? deadline : nil) }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
@@ -90,7 +91,7 @@ struct Ping: NetProgram {
   }
 
   private mutating func startPinging(
-    _ address: IPv4Address, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ address: IPv4Address, _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     self.address = address
     switch flavor {

@@ -67,8 +67,9 @@ struct RedisCLI: NetProgram {
 
   var nextDeadline: Instant? { wake }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started:
       if options.has("a"), !options.has("no-auth-warning") {
@@ -104,7 +105,7 @@ struct RedisCLI: NetProgram {
 
   // MARK: The connection
 
-  private mutating func queueHandshake(_ context: ProgramContext) {
+  private mutating func queueHandshake(_ context: ProgramEnvironment) {
     var first: [[String]] = []
     if let password = options["a"] ?? context.environmentVariable("REDISCLI_AUTH") {
       first.append(["AUTH"] + (options["user"].map { [$0] } ?? []) + [password])

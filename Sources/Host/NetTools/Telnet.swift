@@ -42,8 +42,9 @@ struct Telnet: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {

@@ -64,8 +64,9 @@ struct Traceroute: NetProgram {
 
   var nextDeadline: Instant? { probes.first { !$0.isOver }.map { $0.sent + timeout } }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {

@@ -21,8 +21,9 @@ struct DatabaseServer: Sendable {
 
   init(file: String) { self.file = file }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     if !hasLoaded {
       hasLoaded = true
       for line in (context.read(file) ?? []).split(separator: 10) { _ = executeCommand(line) }

@@ -63,8 +63,9 @@ struct QueueWorkerProgram: Sendable {
 
   var nextDeadline: Instant? { earliest(pausesUntil, caller.nextDeadline) }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     if event == .started { startNextCall(in: context, at: now, into: &out) }
     for outcome in caller.step(event, at: now, into: &out) where outcome.call == call {
       call = nil
@@ -77,12 +78,14 @@ struct QueueWorkerProgram: Sendable {
     }
   }
 
-  private func templateContext(_ context: ProgramContext, _ now: Instant) -> TemplateContext {
+  private func templateContext(_ context: ProgramEnvironment, _ now: Instant) -> TemplateContext {
     TemplateContext(place: context, now: now, number: number, results: results)
   }
 
   /// Starts the current stage's call, unless a call is in flight or the worker is pausing.
-  private mutating func startNextCall(in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func startNextCall(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     if call != nil || pausesUntil != nil { return }
     if case .check(let index) = stage, index == worker.checks.count { stage = .job }
     let next: ServiceCall
@@ -97,7 +100,7 @@ struct QueueWorkerProgram: Sendable {
   }
 
   private mutating func handleCallResult(
-    _ result: [UInt8]?, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ result: [UInt8]?, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     if result == nil { pausesUntil = now + worker.pause }
     switch stage {

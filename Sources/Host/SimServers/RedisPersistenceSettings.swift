@@ -9,7 +9,7 @@ struct RedisPersistenceSettings: Sendable {
   let folder: String
   let dumpName: String
 
-  init(in context: ProgramContext) {
+  init(in context: ProgramEnvironment) {
     appendsOnly = context.redisValues("appendonly").last?.first?.lowercased() == "yes"
     let lines = context.redisValues("save")
     // An empty value drops the rules before it.

@@ -4,7 +4,7 @@ import SimSockets
 extension RedisServer {
   /// Parses bytes from a client and runs the commands that are now complete.
   mutating func handleReceived(
-    _ bytes: [UInt8], _ socket: SocketNumber, in context: ProgramContext, at now: Instant,
+    _ bytes: [UInt8], _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
     guard clients.contains(socket) else { return }
@@ -27,7 +27,7 @@ extension RedisServer {
 
   /// Runs a client's queued commands until one blocks, and sends all their replies in one write.
   mutating func runQueuedCommands(
-    _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard clients.contains(socket), !clients[existing: socket].queuedCommands.isEmpty else { return }
     let line = clients[existing: socket].queuedCommands
@@ -55,7 +55,7 @@ extension RedisServer {
   }
 
   private mutating func executeCommand(
-    _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramContext, at now: Instant,
+    _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) -> [RedisReply] {
     do throws(RedisError) {
@@ -130,7 +130,7 @@ extension RedisServer {
 
   /// Delivers new list entries to blocked clients, in the order in which they blocked.
   private mutating func serveBlockedClients(
-    in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     var index = 0
     while index < waiters.count {

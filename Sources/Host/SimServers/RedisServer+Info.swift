@@ -39,7 +39,7 @@ extension RedisServer {
   }
 
   /// Runs the administrative commands `CONFIG`, `COMMAND`, `CLIENT`, `OBJECT` and `MEMORY`.
-  mutating func runAdminCommand(_ request: RedisRequest, _ socket: SocketNumber, in context: ProgramContext)
+  mutating func runAdminCommand(_ request: RedisRequest, _ socket: SocketNumber, in context: ProgramEnvironment)
     throws(RedisError)
     -> RedisReply
   {

@@ -4,7 +4,7 @@ import SimSockets
 extension RedisServer {
   /// Runs a connection or server command. Returns nil for any other command.
   mutating func runServerCommand(
-    _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramContext, at now: Instant,
+    _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) throws(RedisError) -> [RedisReply]? {
     let client = clients[existing: socket]
@@ -69,7 +69,7 @@ extension RedisServer {
 
   static let version = "8.2.1"
 
-  private mutating func authenticate(_ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramContext)
+  private mutating func authenticate(_ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramEnvironment)
     throws(RedisError)
   {
     guard let password = context.redisSetting("requirepass") else {
@@ -85,7 +85,7 @@ extension RedisServer {
 
   /// Runs `EXEC`: executes the commands queued since `MULTI`.
   private mutating func runTransaction(
-    _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) throws(RedisError) -> RedisReply {
     guard let bundle = clients[existing: socket].transaction else { throw RedisError("ERR EXEC without MULTI") }
     clients[existing: socket].transaction = nil

@@ -57,8 +57,9 @@ struct RedisServer: Sendable {
   private var nextSave: Instant? { persistence?.dumpDelay(after: store.changes).map { lastSave + $0 } }
   private var isLogBehind: Bool { loggedChanges != store.changes && persistence?.appendsOnly == true }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     loadSavedData(from: context, at: now)
     switch event {
     case .accepted(let socket, _, let remote): clients[socket] = Client(remote: remote)
@@ -86,7 +87,7 @@ struct RedisServer: Sendable {
 
   // MARK: Persistence
 
-  private mutating func loadSavedData(from place: ProgramContext, at now: Instant) {
+  private mutating func loadSavedData(from place: ProgramEnvironment, at now: Instant) {
     if persistence != nil { return }
     let settings = RedisPersistenceSettings(in: place)
     persistence = settings

@@ -8,7 +8,7 @@ import SimSockets
 ///
 /// Source: https://distribution.github.io/distribution/spec/api/
 enum RegistryCatalogEndpoint {
-  static func response(method: some StringProtocol, _ path: [UInt8], in context: ProgramContext) -> WebReply {
+  static func response(method: some StringProtocol, _ path: [UInt8], in context: ProgramEnvironment) -> WebReply {
     let text = String(decoding: path, as: UTF8.self)
     guard text == "/v2" || text.hasPrefix("/v2/") else { return WebReply(404, "404 page not found\n") }
     guard method == "GET" || method == "HEAD" else {

@@ -3,7 +3,7 @@ import SimSockets
 
 extension ServerDescription {
   /// Returns the listening port: the default, unless the command line, configuration or environment overrides it.
-  public func listeningPort(_ usual: UInt16, in context: ProgramContext) -> UInt16 {
+  public func listeningPort(_ usual: UInt16, in context: ProgramEnvironment) -> UInt16 {
     let configured: String?
     switch (self, usual) {
     case (.site(let site), _):
@@ -27,7 +27,7 @@ extension ServerDescription {
   }
 }
 
-extension ProgramContext {
+extension ProgramEnvironment {
   /// The container's command line, with arguments that contain spaces (such as `sh -c` scripts) split into words.
   fileprivate var commandWords: [String] {
     arguments.flatMap { $0.includes(" ") ? $0.split(separator: " ").map(String.init) : [$0] }
@@ -37,7 +37,7 @@ extension ProgramContext {
   fileprivate func optionValue(_ names: [String]) -> String? {
     let words = commandWords
     for name in names {
-      if let value = ProgramContext.commandLineOption(name, in: words) { return value }
+      if let value = ProgramEnvironment.commandLineOption(name, in: words) { return value }
       guard name.count == 1 else { continue }
       if let word = words.first(where: { $0.hasPrefix("-" + name) && UInt16($0.dropFirst(2)) != nil }) {
         return String(word.dropFirst(2))

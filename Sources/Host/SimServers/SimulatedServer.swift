@@ -34,7 +34,7 @@ public struct SimulatedServer: NetProgram {
   }
 
   /// Returns descriptions of the configured features that are not modelled.
-  public func unmodelledFeatures(in context: ProgramContext) -> [String] {
+  public func unmodelledFeatures(in context: ProgramEnvironment) -> [String] {
     switch description {
     case .site: return (web?.proxy?.config.unmodelledFeatures ?? []).map { "the proxy answers 501 for \($0)" }
     case .redis:
@@ -49,7 +49,7 @@ public struct SimulatedServer: NetProgram {
 
   /// Passes a network or timer event to the simulated server, and posts the server's actions to `out`.
   public mutating func step(
-    _ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     if web != nil {
       web?.step(event, in: context, at: now, into: &out)

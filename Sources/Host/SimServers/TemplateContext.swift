@@ -3,7 +3,7 @@ import SimSockets
 
 /// The values for a template's placeholders: the container, the request and the results of service calls.
 struct TemplateContext {
-  var place: ProgramContext
+  var place: ProgramEnvironment
   var now: Instant
   var request: WebMessage?
   var remote: SocketAddress?
@@ -105,9 +105,9 @@ struct NamedBytes: Hashable, Sendable {
   var bytes: [UInt8]
 }
 
-extension ProgramContext {
+extension ProgramEnvironment {
   /// Returns the value of `-name=value` or `-name value` in the container's command line, with one or two dashes.
-  func commandLineOption(_ name: String) -> String? { ProgramContext.commandLineOption(name, in: arguments) }
+  func commandLineOption(_ name: String) -> String? { ProgramEnvironment.commandLineOption(name, in: arguments) }
 
   static func commandLineOption(_ name: String, in words: [String]) -> String? {
     for (index, word) in words.enumerated() where word.utf8.first == UInt8(ascii: "-") {

@@ -50,7 +50,7 @@ extension WebServer {
 
   /// Responds to a malformed request with an error and closes the connection, since later bytes cannot be parsed.
   mutating func rejectMalformedRequest(
-    _ failure: WebMessageError, _ socket: SocketNumber, in place: ProgramContext, at now: Instant,
+    _ failure: WebMessageError, _ socket: SocketNumber, in place: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
     let broken = WebMessage(start: "", headers: [.init("Connection", "close")])

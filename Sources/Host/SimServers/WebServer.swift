@@ -45,8 +45,9 @@ struct WebServer: Sendable {
 
   var nextDeadline: Instant? { earliest(earliest(deadlines.first?.instant, caller.nextDeadline), proxy?.nextDeadline) }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     if proxy != nil, stepProxy(event, in: context, at: now, into: &out) { return }
     switch event {
     case .accepted(let socket, let port, let remote):
@@ -94,7 +95,8 @@ struct WebServer: Sendable {
     deadlines.set(socket, to: instant)
   }
 
-  private mutating func handleTimers(in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleTimers(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     while let due = deadlines.popFirst(upTo: now) {
       let socket = due.key
       if let wake = exchanges[socket]?.wake {
@@ -118,7 +120,7 @@ struct WebServer: Sendable {
 
   /// Answers a connection's queued requests in order, until one needs a delay or a service call.
   mutating func serveQueuedRequests(
-    _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     while !exchanges.contains(socket), let next = connections.update(socket, { $0.nextPendingWork() }) {
       switch next {
@@ -142,7 +144,7 @@ struct WebServer: Sendable {
   }
 
   private mutating func handleRequest(
-    _ request: WebMessage, _ socket: SocketNumber, in context: ProgramContext, at now: Instant,
+    _ request: WebMessage, _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
     var filling = TemplateContext(
@@ -202,7 +204,7 @@ struct WebServer: Sendable {
 
   /// Starts the next service call of an exchange, or sends its response if none is left.
   private mutating func advanceExchange(
-    _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard let connection = connections[socket] else { return }
     while let exchange = exchanges[socket] {
@@ -225,7 +227,7 @@ struct WebServer: Sendable {
 
   /// Resumes a waiting exchange, then the requests queued behind it. The wait does not count as idle time.
   private mutating func resumeExchange(
-    _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     advanceExchange(socket, in: context, at: now, into: &out)
     connections.update(socket) { $0.isIdleSince = now }
@@ -258,7 +260,7 @@ struct WebServer: Sendable {
   }
 
   private mutating func handleServiceCallEvent(
-    _ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     for outcome in caller.step(event, at: now, into: &out) {
       guard let socket = callers.removeValue(outcome.call), let exchange = exchanges[socket],

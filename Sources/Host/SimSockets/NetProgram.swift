@@ -11,7 +11,8 @@ public protocol NetProgram: Sendable {
   /// The port that the program listens on; nil for most commands, and for servers whose ports the engine tracks.
   var openPort: ListeningPort? { get }
   /// Advances the program's state machine by one event, and posts the resulting actions to `out`.
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
 }
 
 extension NetProgram {
@@ -31,7 +32,7 @@ public struct ListeningPort: Hashable, Sendable {
 }
 
 /// A program's environment: its host name, addresses, arguments, variables and files.
-public struct ProgramContext {
+public struct ProgramEnvironment {
   /// The machine's or container's host name.
   public var hostname: String
   /// The IP addresses in interface order, excluding loopback.

@@ -4,7 +4,7 @@ import SimSockets
 
 extension Persona {
   /// Returns a container's services, each on the port that its arguments, environment or files set, or on its default.
-  public func services(in context: ProgramContext) -> [PersonaService] {
+  public func services(in context: ProgramEnvironment) -> [PersonaService] {
     services.map { service in
       guard let port = service.port else { return service }
       let number = service.server.listeningPort(port.number, in: context)

@@ -25,7 +25,7 @@ public struct ServerCommandProgram: NetProgram {
 
   /// Exits on a signal, and passes every other event to the server.
   public mutating func step(
-    _ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     if case .signal(let number) = event { return out.post(.exit(Int32(truncatingIfNeeded: 128 + number))) }
     if event == .started, isTerminal, let greeting = command.greeting {

@@ -39,7 +39,7 @@ extension RealSwarmBackend {
         "\(file.path): \(twin.engine.name) and \(member.engine.name) have the same host name, \(member.engine.firstInfo["Name"].text); "
           + "each node needs an engine and a host name of its own.")
     }
-    do { ledger = try ResourceTracker(members.map(\.engine), allowsHostAccess: file.allowsHostAccess) } catch {
+    do { ledger = try EngineObjectTracker(members.map(\.engine), allowsHostAccess: file.allowsHostAccess) } catch {
       throw .refused("\(file.path): cannot list what is there: \(error.reason)")
     }
     if hasDaemonFlags {

@@ -22,7 +22,7 @@ package final class RealSwarmBackend: ClusterBackend {
   /// A message for each change that `close` could not undo.
   package private(set) var leftovers: [String] = []
   var members: [NodeAssignment] = []
-  var ledger: ResourceTracker?
+  var ledger: EngineObjectTracker?
   private(set) lazy var faults: FaultInjector = FaultInjector(self)
   private let start: Int64 = WallClock.system.monotonic()
 
@@ -93,7 +93,7 @@ package final class RealSwarmBackend: ClusterBackend {
       request.body = Array(JSON.object(fields + [JSON.Field("RemoteAddrs", .array(peers))]).text.utf8)
     }
     let exchange = NameTranslatingExchange(
-      try engine.open(request), by: names.inverse, outlivesClient: ResourceTracker.needsResponseForCleanup(call))
+      try engine.open(request), by: names.inverse, outlivesClient: EngineObjectTracker.needsResponseForCleanup(call))
     ledger.recordRequest(call, at: engine, exchange)
     return exchange
   }

@@ -12,7 +12,7 @@ struct ClassServeCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "serve", abstract: "Serve a class; `class up` starts this.", shouldDisplay: false)
 
-  @OptionGroup var group: ClassNameOption
+  @OptionGroup var group: ClassroomNameOption
 
   func run() throws {
     try ServeLabCommand.runDetachedServer { ready in

@@ -19,7 +19,7 @@ struct ClassUpCommand: ParsableCommand {
 
   private static let maxStudents: Int = 500
 
-  @OptionGroup var group: ClassNameOption
+  @OptionGroup var group: ClassroomNameOption
   @Option(
     name: .customLong("lab"),
     help: ArgumentHelp(

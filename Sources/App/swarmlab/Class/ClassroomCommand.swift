@@ -19,7 +19,7 @@ struct ClassroomCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "status", abstract: "Show a class's links and each student's progress.")
 
-    @OptionGroup var group: ClassNameOption
+    @OptionGroup var group: ClassroomNameOption
     @Flag(help: "Print JSON.") var json: Bool = false
     @Flag(help: "Print the results as CSV.") var csv: Bool = false
 
@@ -50,7 +50,7 @@ struct ClassroomCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "stop", abstract: "Stop a class, and keep its links, labs and results.")
 
-    @OptionGroup var group: ClassNameOption
+    @OptionGroup var group: ClassroomNameOption
 
     func run() throws {
       try group.existingClassFolder().stop()
@@ -62,7 +62,7 @@ struct ClassroomCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "down", abstract: "Stop a class, and remove its labs and results.")
 
-    @OptionGroup var group: ClassNameOption
+    @OptionGroup var group: ClassroomNameOption
 
     func run() throws {
       try group.existingClassFolder().stopAndDelete()
@@ -72,7 +72,7 @@ struct ClassroomCommand: ParsableCommand {
 }
 
 /// The `--name` option, which selects a class.
-struct ClassNameOption: ParsableArguments {
+struct ClassroomNameOption: ParsableArguments {
   private static let standard: String = "class"
 
   @Option(help: ArgumentHelp("The name of the class.", valueName: "class")) var name: String = standard

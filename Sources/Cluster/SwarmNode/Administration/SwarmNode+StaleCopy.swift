@@ -7,7 +7,7 @@ extension SwarmNode {
   /// Discards the pending edits to the swarm directory if they came from this copy of the data root.
   ///
   /// Returns the directory where the copy is saved, in case it was a backup that the user meant to restore.
-  public mutating func setAsideStaleCopy(_ dataRoot: FileTree, at now: Instant) -> String? {
+  public mutating func setAsideStaleSwarmState(_ dataRoot: FileTree, at now: Instant) -> String? {
     guard hasFolderEdits, let identity = storedIdentity else { return nil }
     let edited = editedPaths
     let isFromCopy = edited.allSatisfy { path in

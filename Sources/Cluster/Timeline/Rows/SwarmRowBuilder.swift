@@ -15,9 +15,9 @@ package struct SwarmRowBuilder {
   let roster: MembershipCache
 
   /// Calls `set` with the row of each object that differs from another store, or with nil for a removed object.
-  func forEachChangedRow(since other: Store, _ set: (DashboardScene.Kind, String, JSON?) -> Void) {
+  func forEachChangedRow(since other: Store, _ set: (DashboardSnapshot.Kind, String, JSON?) -> Void) {
     func compare<Key, Object: StoreObject>(
-      _ kind: DashboardScene.Kind, _ table: (Store) -> SortedMap<Key, Shared<Object>>, _ row: (Object) -> JSON?
+      _ kind: DashboardSnapshot.Kind, _ table: (Store) -> SortedMap<Key, Shared<Object>>, _ row: (Object) -> JSON?
     ) {
       for (old, new) in table(store).differences(from: table(other)) {
         if let id = (new ?? old)?.id { set(kind, "\(id)", new.flatMap(row)) }

@@ -42,8 +42,9 @@ struct LoadGenerator: NetProgram {
     if case .own(let number) = socket { pending.update(number) { $0.answerer = answerer } }
   }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func step(
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     switch event {
     case .started:
       if let known = IPv4Address(plan.host) {

@@ -99,11 +99,11 @@ extension World {
     if traffic.hostCommands.removeValue(id) != nil { closeSockets(of: .hostCommand(id)) }
   }
 
-  private func programContext(of origin: Origin) -> ProgramContext {
+  private func programContext(of origin: Origin) -> ProgramEnvironment {
     switch origin {
     case .container(let host, _), .node(let host):
-      ProgramContext(hostname: self[host].hostname, addresses: [address(of: host)], nameserver: .loopback)
-    case .outside: ProgramContext(hostname: "laptop", addresses: [World.outsideAddress], nameserver: .loopback)
+      ProgramEnvironment(hostname: self[host].hostname, addresses: [address(of: host)], nameserver: .loopback)
+    case .outside: ProgramEnvironment(hostname: "laptop", addresses: [World.outsideAddress], nameserver: .loopback)
     }
   }
 

@@ -25,7 +25,7 @@ struct CaddyConfigParser {
   private let redirects: Bool
   private var hasTLSSite: Bool = false
 
-  static func parseConfig(in context: ProgramContext) -> ProxyConfig {
+  static func parseConfig(in context: ProgramEnvironment) -> ProxyConfig {
     var context = context
     context.arguments = context.arguments(of: "caddy")
     // `RecognizedServerCommand` handles `caddy file-server`.

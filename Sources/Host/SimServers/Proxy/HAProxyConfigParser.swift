@@ -24,7 +24,7 @@ struct HAProxyConfigParser {
   private var config: ProxyConfig = ProxyConfig(.haproxy)
   private var sections: [Section] = []
 
-  static func parseConfig(in context: ProgramContext) -> ProxyConfig {
+  static func parseConfig(in context: ProgramEnvironment) -> ProxyConfig {
     let path =
       context.arguments(of: "haproxy").drop { $0 != "-f" }.dropFirst().first
       ?? "/usr/local/etc/haproxy/haproxy.cfg"

@@ -23,13 +23,13 @@ struct NginxConfigParser {
     "memcached_pass",
   ]
 
-  private let place: ProgramContext
+  private let place: ProgramEnvironment
   /// Whether the image's default entrypoint runs, which expands the templates.
   private let fillsTemplates: Bool
   private var config: ProxyConfig = ProxyConfig(.nginx)
   private var http: [Directive] = []
 
-  static func parseConfig(in context: ProgramContext) -> ProxyConfig? {
+  static func parseConfig(in context: ProgramEnvironment) -> ProxyConfig? {
     let given = context.arguments(of: "nginx").drop { $0 != "-c" }.dropFirst().first
     let path = given ?? "/etc/nginx/nginx.conf"
     let start = context.startupScriptsAndArguments

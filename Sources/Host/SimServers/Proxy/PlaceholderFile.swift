@@ -9,7 +9,7 @@ public enum PlaceholderFile {
 
   /// Returns whether `path` is a placeholder, or a directory with a placeholder that is named like a configuration
   /// file.
-  static func exists(at path: String, in context: ProgramContext) -> Bool {
+  static func exists(at path: String, in context: ProgramEnvironment) -> Bool {
     let endings = [fileName, "Caddyfile", ".conf", ".cfg", ".template", ".toml", ".yml", ".yaml"]
     let files = context.list(path)?.filter { endings.contains(where: $0.hasSuffix) }.map { path + "/" + $0 }
     return (files ?? [path]).contains { context.read($0) == contents }

@@ -9,7 +9,7 @@ public enum ProxyKind: Hashable, Sendable {
   case other(name: String)
 
   /// Reads the proxy's configuration from a container. Returns nil for an nginx that only serves its default directory.
-  public func parseConfig(in place: ProgramContext) -> ProxyConfig? {
+  public func parseConfig(in place: ProgramEnvironment) -> ProxyConfig? {
     let named = place.arguments.compactMap { $0.split(separator: "=").last.map(String.init) }.filter {
       $0.hasPrefix("/")
     }
@@ -188,7 +188,7 @@ extension WebMessage {
   }
 }
 
-extension ProgramContext {
+extension ProgramEnvironment {
   /// Returns the text of a configuration file, whatever its encoding and line endings.
   func readTextFile(_ path: String) -> String? { read(path).map { DecodedTextFile($0).text } }
 
@@ -207,7 +207,7 @@ func splitConfigLine(_ line: some StringProtocol, quotingWithinWords: Bool = fal
   }
 }
 
-extension ProgramContext {
+extension ProgramEnvironment {
   /// The text of the entrypoint scripts that the container's command line names, followed by that command line.
   var startupScriptsAndArguments: [String] {
     arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(readTextFile) + arguments

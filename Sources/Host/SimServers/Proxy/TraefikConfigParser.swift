@@ -70,7 +70,7 @@ struct TraefikConfigParser {
   private let upstreams: [Upstream]
   private var config: ProxyConfig
 
-  static func parseConfig(in context: ProgramContext, major: Int) -> ProxyConfig {
+  static func parseConfig(in context: ProgramEnvironment, major: Int) -> ProxyConfig {
     let kind = ProxyKind.traefik(major: major)
     if major < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
     let settings = staticSettings(in: context)
@@ -96,7 +96,7 @@ struct TraefikConfigParser {
   }
 
   /// Reads the static configuration from a file, or else flags, or else environment variables. Sources are not merged.
-  private static func staticSettings(in context: ProgramContext) -> TraefikSettings {
+  private static func staticSettings(in context: ProgramEnvironment) -> TraefikSettings {
     let words = context.arguments.flatMap { splitConfigLine($0) }
     let flags = TraefikSettings(
       words.indices.filter { words[$0].hasPrefix("--") }.map { index in

@@ -50,7 +50,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
 
   /// Processes the Docker API's list of services or tasks. Returns the new configuration once both have arrived.
   fileprivate mutating func handleResponse(
-    _ response: EngineResponse?, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ response: EngineResponse?, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) -> ProxyConfig? {
     if let response, response.status == 200, services == nil {
       services = response.body
@@ -80,7 +80,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   }
 
   private func addRoutes(
-    _ service: JSON, _ tasks: [JSON], in context: ProgramContext, _ labels: inout TraefikSettings,
+    _ service: JSON, _ tasks: [JSON], in context: ProgramEnvironment, _ labels: inout TraefikSettings,
     _ upstreams: inout [Upstream],
     into out: inout Outbox<NetAction>
   ) {
@@ -139,7 +139,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
 extension ProxyConfig {
   /// Returns the configuration after a Docker API response. If the response is unusable, the routes are unchanged.
   func applyingDiscovery(
-    _ response: EngineResponse?, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ response: EngineResponse?, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   )
     -> ProxyConfig
   {

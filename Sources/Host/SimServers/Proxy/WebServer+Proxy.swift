@@ -34,7 +34,7 @@ struct ProxyState: Sendable {
 extension WebServer {
   /// Advances the reverse proxy on a DNS, upstream or timer event. Returns false if the web server needs the event too.
   mutating func stepProxy(
-    _ event: NetEvent, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetEvent, in place: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   )
     -> Bool
   {
@@ -98,7 +98,7 @@ extension WebServer {
   }
 
   private mutating func handleDNSAnswer(
-    _ name: String, _ answer: DNSLookupResult, in place: ProgramContext, at now: Instant,
+    _ name: String, _ answer: DNSLookupResult, in place: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
     let found = if case .addresses(let addresses) = answer { addresses.sorted() } else { [IPv4Address]() }
@@ -228,7 +228,7 @@ extension WebServer {
   // MARK: Upstreams
 
   private mutating func chooseServers(
-    for number: Int, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    for number: Int, in place: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard let upstream = proxy?.forwards[number]?.upstream, let known = proxy?.addresses else { return }
     func addresses(backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
@@ -247,7 +247,7 @@ extension WebServer {
 
   /// Connects a request to its next upstream server, or responds with an error. `failure` is nil for the first attempt.
   private mutating func tryNextServer(
-    _ number: Int, _ failure: ConnectFailure?, in place: ProgramContext, at now: Instant,
+    _ number: Int, _ failure: ConnectFailure?, in place: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
     guard var forward = proxy?.forwards[number], let kind = proxy?.config.kind else { return }
@@ -287,7 +287,7 @@ extension WebServer {
 
   /// Sends the upstream's response to the client, or the proxy's error page if `answer` is nil.
   private mutating func relayUpstreamResponse(
-    _ answer: WebMessage?, failingWith status: Int = 502, of number: Int, in place: ProgramContext, at now: Instant,
+    _ answer: WebMessage?, failingWith status: Int = 502, of number: Int, in place: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) -> Bool {
     guard let forward = proxy?.forwards[number] else { return true }

@@ -34,7 +34,7 @@ extension BuiltInProgramProcess {
       This is swarmlab's built-in shell on \(shell.place.name). Tab completes, and Ctrl+C interrupts.
 
       Docker: \(list(docker))
-      The lab: swarmlab \(PromptRootCommand.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
+      The lab: swarmlab \(SwarmlabAtPromptCommand.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
       Editor: vi FILE, nano FILE
       Network: \(list(all.intersection(NetTool.names)))
       Others: \(list(all.subtracting(docker).subtracting(NetTool.names)))

@@ -50,7 +50,7 @@ final class BuiltInProgramProcess {
     let rest = Array(words.dropFirst())
     let prompts = shell.prompts
     if isVerb {
-      return PromptRootCommand.runCommandLine(
+      return SwarmlabAtPromptCommand.runCommandLine(
         rest, on: backend, named: [prompts.labName].compactMap { $0 }, for: self, onlyLooking: shell.console.isReadOnly)
     }
     if place == .laptop, let exec = NodeExecInvocation(words), backend.firstNodeNames.contains(exec.node) {

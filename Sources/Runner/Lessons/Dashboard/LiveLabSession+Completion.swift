@@ -28,7 +28,7 @@ extension LiveLabSession {
     let rest = Array(words.dropFirst())
     switch words.first {
     case nil where !word.contains("/"): return place.programs + LabLocation.pagePrograms + ShellLanguage.ownCommands
-    case "swarmlab" where rest.first != "chaos": return PromptRootCommand.completions(after: rest)
+    case "swarmlab" where rest.first != "chaos": return SwarmlabAtPromptCommand.completions(after: rest)
     case "swarmlab" where rest == ["chaos"]: return FaultParser.verbs.map(\.word) + ["ls"]
     case "swarmlab" where rest.first == "chaos":
       return backend.nodeNames + ["all", "followers", "leader", "managers", "workers"]

@@ -72,7 +72,9 @@ extension ControlError {
   static func referenceWithoutFileName(_ kind: String) -> ControlError {
     invalidArgumentError("malformed file \(kind) reference, invalid target file name provided")
   }
-  static func referencesConflict(_ kind: String, _ first: String, _ second: String, target: String) -> ControlError {
+  static func conflictingReferencesError(_ kind: String, _ first: String, _ second: String, target: String)
+    -> ControlError
+  {
     invalidArgumentError("\(kind) references '\(first)' and '\(second)' have a conflicting target: '\(target)'")
   }
   static func credentialSpecConfigMissing(_ config: String) -> ControlError {

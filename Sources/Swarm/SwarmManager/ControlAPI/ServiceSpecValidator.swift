@@ -79,7 +79,7 @@ enum ServiceSpecValidator {
     _ file: String, for name: String, _ kind: String, among targets: inout SortedMap<String, String>
   ) throws(ControlError) {
     if file.isEmpty { throw .referenceWithoutFileName(kind) }
-    if let first = targets[file] { throw .referencesConflict(kind, first, name, target: file) }
+    if let first = targets[file] { throw .conflictingReferencesError(kind, first, name, target: file) }
     targets[file] = name
   }
 

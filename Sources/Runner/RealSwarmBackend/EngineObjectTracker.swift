@@ -4,7 +4,7 @@ import EngineTypes
 import SimBase
 
 /// Tracks the objects on real engines. It protects pre-existing objects, and removes those that a run adds.
-final class ResourceTracker {
+final class EngineObjectTracker {
   private struct CreatedObject {
     let engine: RemoteEngine
     let kind: EngineObjectInventory.Kind

@@ -5,7 +5,7 @@ import EngineTypes
 import OSSupport
 
 /// The `swarmlab` command at a prompt in a lab file or the dashboard, where it acts on that prompt's cluster.
-package struct PromptRootCommand: ParsableCommand {
+package struct SwarmlabAtPromptCommand: ParsableCommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "swarmlab",
     abstract:

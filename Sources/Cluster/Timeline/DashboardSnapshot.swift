@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 
 /// The dashboard's state at one instant: JSON rows by kind and name. docs/reference/feed.md lists their fields.
-struct DashboardScene: Sendable {
+struct DashboardSnapshot: Sendable {
   /// The kind of object that a row describes.
   enum Kind: String, Sendable, Comparable {
     case nodes, members, services, tasks, networks, faults, obstacles, beliefs
