@@ -1,6 +1,6 @@
-import TLS
 import Engine
 import SimBase
+import TLS
 import Testing
 
 @testable import Dockerd

@@ -1,9 +1,9 @@
-import SimBase
 import Compose
 import EngineTransport
 import EngineTypes
 import LabStore
 import OSSupport
+import SimBase
 
 /// The services of a Compose file that are not nodes, such as a registry. They run on the laptop's Docker engine, and nodes
 /// reach them by name.

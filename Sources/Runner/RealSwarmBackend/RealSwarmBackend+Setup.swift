@@ -1,8 +1,8 @@
 import ClusterControl
 import EngineTransport
 import EngineTypes
-import OSSupport
 import LabFiles
+import OSSupport
 import SimBase
 import Simulation
 

@@ -1,7 +1,7 @@
-import OSSupport
-import TLS
 import Crypto
+import OSSupport
 import SimBase
+import TLS
 
 /// Encrypts a private key in the format that swarmkit and openssl read: PBKDF2 with HMAC-SHA1, then AES-256-CBC.
 ///

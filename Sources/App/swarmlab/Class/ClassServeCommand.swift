@@ -1,9 +1,9 @@
-import Lessons
 import ArgumentParser
 import Classroom
 import EmbeddedFiles
 import EngineTypes
 import LabStore
+import Lessons
 import OSSupport
 import SimBase
 

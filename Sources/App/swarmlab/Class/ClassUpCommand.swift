@@ -1,8 +1,8 @@
-import Lessons
 import ArgumentParser
 import Classroom
 import LabClient
 import LabStore
+import Lessons
 import OSSupport
 
 /// The `swarmlab class up` command, which starts a classroom server or resumes a stopped one.

@@ -1,8 +1,8 @@
-import Lessons
 import ArgumentParser
 import Classroom
 import EngineTypes
 import LabStore
+import Lessons
 import OSSupport
 
 /// The `swarmlab class` command group, which runs a classroom where each student gets a lab through one join link.

@@ -1,8 +1,8 @@
-import SwarmManager
 import Engine
 import EngineTypes
 import LabFiles
 import SimBase
+import SwarmManager
 import World
 
 /// The nodes of an experiment: those that the user asked for, with the names and labels that the stacks' placement expects.

@@ -1,5 +1,5 @@
-import Compose
 import ClusterControl
+import Compose
 import DockerCLI
 import DockerMachineCLI
 import EngineTransport

@@ -1,9 +1,9 @@
-import LiveBackend
-import Compose
 import ClusterControl
+import Compose
 import DockerCLI
 import EngineTypes
 import LabFiles
+import LiveBackend
 import Shell
 import SimBase
 import Simulation

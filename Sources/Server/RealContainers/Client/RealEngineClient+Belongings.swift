@@ -1,6 +1,6 @@
-import SimBase
 import EngineTypes
 import LabStore
+import SimBase
 
 /// The lab's resources on the real engine. They carry the lab's labels, and nothing else is listed, stopped or removed.
 extension RealEngineClient {
