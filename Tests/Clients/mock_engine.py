@@ -1,4 +1,4 @@
-"""mock_engine.py SOCKET LOG: stands in for a real engine. It has the image `app`, knows one password, and starts nothing.
+"""mock_engine.py SOCKET LOG: a fake real engine. It has the image `app`, knows one password, and starts nothing.
 
 Each request becomes a line of LOG, which is created once the socket listens. It ends with the process that started it.
 """
