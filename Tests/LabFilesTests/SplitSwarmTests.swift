@@ -1,7 +1,7 @@
 import ClusterControl
 import InProcessBackend
-import Personas
 import LabFiles
+import Personas
 import Testing
 
 @Suite struct SplitSwarmTests {

@@ -1,6 +1,6 @@
-import Lessons
 import LabClient
 import LabStore
+import Lessons
 import OSSupport
 
 #if canImport(Darwin)

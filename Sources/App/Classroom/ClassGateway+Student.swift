@@ -1,8 +1,8 @@
-import Lessons
 import Dashboard
 import EngineTypes
 import HTTP
 import LabStore
+import Lessons
 import NIOCore
 
 /// A student's routes: those of the lab's dashboard, plus two that work even when the lab is down.

@@ -1,9 +1,9 @@
-import Lessons
 import ClusterControl
 import Dashboard
 import EngineTypes
 import HTTP
 import LabStore
+import Lessons
 import NIOCore
 import SimBase
 

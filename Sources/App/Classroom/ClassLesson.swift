@@ -1,8 +1,8 @@
-import Lessons
 import EngineTypes
-import LabStore
-import OSSupport
 import LabFiles
+import LabStore
+import Lessons
+import OSSupport
 
 /// A lesson that a class offers, and the confined lab that a student gets for it.
 package struct ClassLesson: Sendable {

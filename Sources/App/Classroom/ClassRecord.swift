@@ -1,8 +1,8 @@
-import Lessons
 import ClusterControl
 import Crypto
 import EngineTypes
 import LabStore
+import Lessons
 import OSSupport
 import SimBase
 

@@ -1,6 +1,6 @@
-import Lessons
 import EngineTypes
 import LabStore
+import Lessons
 import OSSupport
 
 /// A report of the students' progress. It is read from the files, so it needs no running server.

@@ -1,7 +1,7 @@
-import Lessons
 import Crypto
 import EngineTypes
 import LabStore
+import Lessons
 import NIOCore
 import OSSupport
 import SimBase

@@ -1,7 +1,7 @@
-import Lessons
 import HTTP
 import LabClient
 import LabStore
+import Lessons
 import NIOCore
 import NIOPosix
 import OSSupport

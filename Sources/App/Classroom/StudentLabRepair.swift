@@ -1,5 +1,5 @@
-import Lessons
 import LabStore
+import Lessons
 import OSSupport
 
 #if canImport(Darwin)

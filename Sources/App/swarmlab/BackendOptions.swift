@@ -1,7 +1,7 @@
 import ArgumentParser
+import LabFiles
 import OSSupport
 import RealSwarmBackend
-import LabFiles
 import SimBase
 import YAML
 

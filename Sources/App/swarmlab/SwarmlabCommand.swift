@@ -1,7 +1,7 @@
-import Lessons
 import ArgumentParser
 import ClusterControl
 import Dockerd
+import Lessons
 import LiveBackend
 import OSSupport
 import RealContainers

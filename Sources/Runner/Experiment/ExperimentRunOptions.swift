@@ -1,8 +1,8 @@
 import ArgumentParser
 import DockerCLI
 import EngineTypes
-import OSSupport
 import LabFiles
+import OSSupport
 import SimBase
 
 /// The options and logic of `swarmlab experiment`, shared by the terminal, lab files and the dashboard.

@@ -4,8 +4,8 @@ import EngineTransport
 import EngineTypes
 import GuestCLI
 import Invariants
-import Personas
 import LabFiles
+import Personas
 import Shell
 import SimBase
 import SimKernel

@@ -1,8 +1,8 @@
 import EngineTypes
 import InProcessBackend
+import LabFiles
 import OSSupport
 import Personas
-import LabFiles
 import SimBase
 import SimKernel
 import Simulation

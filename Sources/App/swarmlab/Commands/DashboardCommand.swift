@@ -1,9 +1,9 @@
-import Lessons
 import ArgumentParser
 import ClusterControl
 import EngineTypes
 import LabClient
 import LabStore
+import Lessons
 import OSSupport
 
 /// Opens a lab's dashboard.

@@ -1,7 +1,7 @@
-import Lessons
 import ArgumentParser
-import OSSupport
 import LabFiles
+import Lessons
+import OSSupport
 
 #if canImport(Darwin)
   import Darwin

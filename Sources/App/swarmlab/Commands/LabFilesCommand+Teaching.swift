@@ -1,12 +1,12 @@
-import Lessons
 import ArgumentParser
 import ClusterControl
 import EmbeddedFiles
 import LabClient
+import LabFiles
 import LabStore
+import Lessons
 import OSSupport
 import RealContainers
-import LabFiles
 
 /// The `lab` commands that work through a lesson in a running lab.
 extension LabFilesCommand {

@@ -1,11 +1,11 @@
-import Lessons
 import ArgumentParser
 import ClusterControl
 import EmbeddedFiles
 import InProcessBackend
+import LabFiles
+import Lessons
 import OSSupport
 import Personas
-import LabFiles
 import SimBase
 import Simulation
 

@@ -1,15 +1,15 @@
-import Lessons
 import ArgumentParser
 import ClusterControl
 import Engine
 import EngineTypes
 import LabClient
+import LabFiles
 import LabServer
 import LabStore
+import Lessons
 import OSSupport
 import Personas
 import RealContainers
-import LabFiles
 import SimBase
 
 /// Creates a lab, or resumes a stopped one.

@@ -1,6 +1,6 @@
 import ArgumentParser
-import Compose
 import ClusterControl
+import Compose
 import DockerCLI
 import LabStore
 import OSSupport

@@ -1,6 +1,6 @@
-import Lessons
 import ArgumentParser
 import LabStore
+import Lessons
 import OSSupport
 import RealContainers
 

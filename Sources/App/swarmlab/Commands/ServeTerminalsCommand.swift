@@ -1,6 +1,6 @@
-import Lessons
 import ArgumentParser
 import LabStore
+import Lessons
 import OSSupport
 
 /// The hidden command that a lab's server runs for a dashboard's terminals. Its working directory is the lab's folder.

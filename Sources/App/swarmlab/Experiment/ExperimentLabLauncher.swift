@@ -2,9 +2,9 @@ import ClusterControl
 import Experiment
 import InProcessBackend
 import LabClient
+import LabFiles
 import LabStore
 import OSSupport
-import LabFiles
 import SimBase
 import Simulation
 import World

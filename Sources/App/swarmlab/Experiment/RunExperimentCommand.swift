@@ -3,10 +3,10 @@ import ClusterControl
 import EngineTypes
 import Experiment
 import InProcessBackend
+import LabFiles
 import NIOConcurrencyHelpers
 import OSSupport
 import RealSwarmBackend
-import LabFiles
 import SimBase
 
 /// The `swarmlab experiment` command, which injects failures into a user's stack and reports the outages.

@@ -1,7 +1,7 @@
 import ClusterControl
 import EngineTypes
-import OSSupport
 import LabFiles
+import OSSupport
 import SimBase
 import SimServers
 import World

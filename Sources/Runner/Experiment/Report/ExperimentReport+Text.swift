@@ -1,5 +1,5 @@
-import OSSupport
 import LabFiles
+import OSSupport
 import SimBase
 import World
 

@@ -1,8 +1,8 @@
-import LiveBackend
 import ClusterControl
 import EngineTypes
-import OSSupport
 import LabFiles
+import LiveBackend
+import OSSupport
 import Shell
 import SimBase
 

@@ -1,9 +1,9 @@
-import LiveBackend
 import ClusterControl
 import EngineTypes
-import LabStore
-import OSSupport
 import LabFiles
+import LabStore
+import LiveBackend
+import OSSupport
 import Shell
 import SimBase
 

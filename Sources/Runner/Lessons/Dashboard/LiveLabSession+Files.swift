@@ -1,8 +1,8 @@
-import LiveBackend
 import ClusterControl
 import Crypto
 import EngineTypes
 import LabFiles
+import LiveBackend
 import Shell
 import SimBase
 

@@ -4,10 +4,10 @@ import EmbeddedFiles
 import Engine
 import EngineTypes
 import LabClient
+import LabFiles
 import LabStore
 import OSSupport
 import Personas
-import LabFiles
 import SimBase
 
 /// A lab file that a user works through in a running lab.

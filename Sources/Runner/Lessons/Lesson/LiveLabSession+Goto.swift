@@ -1,8 +1,8 @@
-import LiveBackend
 import ClusterControl
-import LabStore
-import OSSupport
 import LabFiles
+import LabStore
+import LiveBackend
+import OSSupport
 import SimBase
 
 /// The implementation of `lab goto`, which moves a running lab to a step of the lesson.

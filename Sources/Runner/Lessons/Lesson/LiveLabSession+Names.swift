@@ -1,7 +1,7 @@
-import LiveBackend
 import ClusterControl
 import EngineTypes
 import LabFiles
+import LiveBackend
 import SimBase
 
 /// Maps the IDs and tokens in a lesson's text to those of the running lab.

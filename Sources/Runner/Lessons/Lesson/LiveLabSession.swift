@@ -1,11 +1,11 @@
-import LiveBackend
 import ClusterControl
 import Engine
 import EngineTransport
 import EngineTypes
-import LabStore
-import OSSupport
 import LabFiles
+import LabStore
+import LiveBackend
+import OSSupport
 import Shell
 import SimBase
 

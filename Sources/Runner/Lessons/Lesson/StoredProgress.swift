@@ -1,8 +1,8 @@
 import ClusterControl
 import EngineTypes
+import LabFiles
 import LabStore
 import OSSupport
-import LabFiles
 import Shell
 import SimBase
 

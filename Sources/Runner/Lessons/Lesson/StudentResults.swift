@@ -1,9 +1,9 @@
-import LiveBackend
 import ClusterControl
 import EngineTypes
-import LabStore
-import OSSupport
 import LabFiles
+import LabStore
+import LiveBackend
+import OSSupport
 import SimBase
 
 /// One student's results, as reported to the teacher. The file is stored beside the student's lab, and outlives it.

@@ -1,8 +1,8 @@
 import EngineTypes
 import OSSupport
 import SimBase
-import SwarmNode
 import Simulation
+import SwarmNode
 import World
 
 #if canImport(Darwin)
