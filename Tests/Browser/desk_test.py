@@ -70,7 +70,7 @@ class Terminals(Desk):
     def test_the_boards_buttons_type_their_commands(self):
         self.sit_down()
         self.type("swarmlab help chaos")
-        self.prints("unblock-port NODES PORT")
+        self.prints(" *unblock-port NODES PORT")
         self.click("Start a web service")
         self.prints("verify: Service .* converged")
         self.page.locator("#truth [data-task='web.1']").click()
