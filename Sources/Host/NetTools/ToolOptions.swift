@@ -33,32 +33,15 @@ struct ToolOptions {
   init(
     _ words: ArraySlice<String>, short: String, long: SortedMap<String, String> = [:], stops: Bool = false
   ) throws(ParseError) {
-    var rest = words
-    while let word = rest.popFirst() {
-      if word == "--" {
-        operands += rest
-        return
-      }
-      if word.hasPrefix("--") {
-        let parts = word.dropFirst(2).split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-        let name = String(parts[0])
-        guard let meaning = long[name] else { throw .unknown(name) }
-        guard meaning.hasSuffix(":") else {
-          given.append(ParsedOption(name: meaning, value: ""))
-          continue
-        }
-        guard let value = parts.count > 1 ? String(parts[1]) : rest.popFirst() else { throw .missing(name) }
-        given.append(ParsedOption(name: String(meaning.dropLast()), value: value))
-      } else if word.hasPrefix("-"), word.count > 1 {
-        try parseShortOptions(word.dropFirst(), short: short, rest: &rest)
+    var reader = OptionReader(Array(words), permutes: !stops)
+    while let option = reader.nextOption() {
+      if option.hasPrefix("--") {
+        given.append(try Self.lookUpLongOption(option, in: long, reader: &reader))
       } else {
-        operands.append(word)
-        if stops {
-          operands += rest
-          return
-        }
+        given.append(try Self.lookUpShortOption(option, in: short, reader: &reader))
       }
     }
+    operands = reader.operands
   }
 
   /// The last value of an option; nil where it is not given.
@@ -68,21 +51,26 @@ struct ToolOptions {
   /// Every value of an option, in order.
   func allValues(_ name: String) -> [String] { given.filter { $0.name == name }.map(\.value) }
 
-  /// Parses a group of short options: `-qc3` is `-q -c 3`.
-  private mutating func parseShortOptions(
-    _ letters: Substring, short: String, rest: inout ArraySlice<String>
-  ) throws(ParseError) {
-    var letters = letters
-    while let letter = letters.popFirst() {
-      guard letter != ":", let place = short.firstIndex(of: letter) else { throw .unknown(String(letter)) }
-      let after = short.index(after: place)
-      guard after < short.endIndex, short[after] == ":" else {
-        given.append(ParsedOption(name: String(letter), value: ""))
-        continue
-      }
-      guard let value = letters.isEmpty ? rest.popFirst() : String(letters) else { throw .missing(String(letter)) }
-      given.append(ParsedOption(name: String(letter), value: value))
-      return
-    }
+  /// Looks up `--name` or `--name=value`, and reads its value if it needs one.
+  private static func lookUpLongOption(
+    _ option: String, in long: SortedMap<String, String>, reader: inout OptionReader
+  ) throws(ParseError) -> ParsedOption {
+    let parts = option.dropFirst(2).split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+    let name = String(parts[0])
+    guard let meaning = long[name] else { throw .unknown(name) }
+    guard meaning.hasSuffix(":") else { return ParsedOption(name: meaning, value: "") }
+    guard let value = parts.count > 1 ? String(parts[1]) : reader.takeOptionValue() else { throw .missing(name) }
+    return ParsedOption(name: String(meaning.dropLast()), value: value)
+  }
+
+  /// Looks up an option's letter, and reads its value if it needs one.
+  private static func lookUpShortOption(
+    _ letter: String, in short: String, reader: inout OptionReader
+  ) throws(ParseError) -> ParsedOption {
+    let entry = short.drop { String($0) != letter }
+    guard letter != ":", !entry.isEmpty else { throw .unknown(letter) }
+    guard entry.dropFirst().first == ":" else { return ParsedOption(name: letter, value: "") }
+    guard let value = reader.takeOptionValue() else { throw .missing(letter) }
+    return ParsedOption(name: letter, value: value)
   }
 }
