@@ -1,6 +1,7 @@
 import EngineTransport
 import SimBase
 import Testing
+import World
 import YAML
 
 @testable import RealSwarmBackend
@@ -21,7 +22,7 @@ import YAML
     guard case .command(let words) = file.nodes[1].engine else { throw YAMLFileError("x.yml", line: nil, "no ssh") }
     #expect(words.suffix(7) == ["-p", "2222", "--", "me@b.example", "docker", "system", "dial-stdio"])
     #expect(file.nodes[2].engine == .command(["relay", "c"]))
-    #expect(file.nodes.map { $0.faults["kill"]?.undo } == ["start {address}", "back", "start {address}"])
+    #expect(file.nodes.map { $0.faults[.kill]?.undo } == ["start {address}", "back", "start {address}"])
     #expect(!file.allowsHostAccess)
   }
 

@@ -2,6 +2,7 @@ import EngineTransport
 import EngineTypes
 import OSSupport
 import SimBase
+import World
 import YAML
 
 /// The `--backend` file: how to reach real Docker engines, and the shell commands that inject and undo faults.
@@ -15,7 +16,7 @@ package struct BackendFile {
     package var verifiesTLS: Bool = true
     /// The IP address at which the other nodes reach this node.
     package var address: String?
-    package var faults: [String: FaultCommands] = [:]
+    package var faults: [FaultVerb: FaultCommands] = [:]
   }
 
   package struct FaultCommands {
@@ -30,22 +31,12 @@ package struct BackendFile {
   /// The file's folder: the base of its relative paths, and the working directory of its commands.
   let folder: String
 
-  /// The faults that may have commands, with the placeholders that those have besides `{node}` and `{address}`.
-  static let faultKinds: SortedMap<String, [String]> = [
-    "kill": [], "power-cut": [], "wipe": [], "freeze": [], "cut": [], "block": ["other", "other-address"],
-    "block-port": ["port", "protocol"], "slow": ["milliseconds"], "lossy": ["percent"], "stop": [], "fill-disk": [],
-    "block-one-way": ["other", "other-address"], "reject-port": ["port", "protocol"], "mtu": ["bytes"],
-    "skew": ["seconds"],
-    "oom": ["container"], "hang": ["container"], "unhealthy": ["container"], "registry-down": ["registry"],
-    "registry-limit": ["registry"],
-  ]
-
   package init(_ text: String, path: String) throws(YAMLFileError) {
     self.path = path
     folder = Files.parentFolder(of: Files.absolutePath(path))
     let documents = try YAMLField.parseDocuments(of: text, file: path)
     if documents.count > 1 { throw documents[1].validationError("a second document begins here; a backend is one.") }
-    var common: [String: FaultCommands] = [:]
+    var common: [FaultVerb: FaultCommands] = [:]
     for (key, value) in try documents.first?.pairs() ?? [] {
       switch key {
       case "nodes": for (name, field) in try value.pairs() { nodes.append(try parseNode(name, field)) }
@@ -124,12 +115,13 @@ package struct BackendFile {
     return DockerCredentials(authority: texts[0], certificate: texts[1], privateKey: texts[2])
   }
 
-  private static func parseFaultCommands(_ field: YAMLField) throws(YAMLFileError) -> [String: FaultCommands] {
-    var faults: [String: FaultCommands] = [:]
-    for (kind, value) in try field.pairs() {
-      guard let known = faultKinds[kind].map({ ["node", "address"] + $0 }) else {
-        throw value.unknownKeyError(faultKinds.keys)
+  private static func parseFaultCommands(_ field: YAMLField) throws(YAMLFileError) -> [FaultVerb: FaultCommands] {
+    var faults: [FaultVerb: FaultCommands] = [:]
+    for (word, value) in try field.pairs() {
+      guard let verb = FaultVerb(rawValue: word), let placeholders = verb.backendPlaceholders else {
+        throw value.unknownKeyError(FaultVerb.allCases.filter { $0.backendPlaceholders != nil }.map(\.word).sorted())
       }
+      let known = ["node", "address"] + placeholders
       var lines: [String: String] = [:]
       for (key, line) in try value.pairs() where !line.isNull {
         if key != "inject", key != "undo" { throw line.unknownKeyError(["inject", "undo"]) }
@@ -144,8 +136,29 @@ package struct BackendFile {
       guard let inject = lines["inject"], let undo = lines["undo"] else {
         throw value.validationError("give both `inject` and `undo`.")
       }
-      faults[kind] = FaultCommands(inject: inject, undo: undo)
+      faults[verb] = FaultCommands(inject: inject, undo: undo)
     }
     return faults
+  }
+}
+
+extension FaultVerb {
+  /// The placeholders of the verb's commands besides `{node}` and `{address}`; nil if a backend file has no key for it.
+  fileprivate var backendPlaceholders: [String]? {
+    switch self {
+    case .kill, .powerCut, .stop, .freeze, .wipe, .cut, .fillDisk: []
+    case .block, .blockOneWay: ["other", "other-address"]
+    case .blockPort, .rejectPort: ["port", "protocol"]
+    case .slow: ["milliseconds"]
+    case .lossy: ["percent"]
+    case .mtu: ["bytes"]
+    case .skew: ["seconds"]
+    case .oom, .hang, .unhealthy: ["container"]
+    case .registryDown, .registryLimit: ["registry"]
+    // A partition uses the commands of `block`, and the Engine API kills a task.
+    case .partition, .killTask: nil
+    // These run the `undo` commands of the faults that they end.
+    case .restart, .thaw, .unblock, .unblockPort, .heal: nil
+    }
   }
 }

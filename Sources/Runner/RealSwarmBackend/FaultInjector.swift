@@ -81,13 +81,12 @@ final class FaultInjector {
 
   /// Returns a fault's inject and undo commands, with placeholders filled in. Empty for remedies such as `heal`.
   private func shellCommands(for fault: Fault) throws(LabError) -> [BackendFile.FaultCommands] {
-    func of(_ kind: String, _ host: HostID, _ more: [String: String] = [:]) throws(LabError) -> [BackendFile
-      .FaultCommands]
-    {
+    guard let verb = fault.verb else { throw .malformed("a real node's firewall is switched on at that node") }
+    func on(_ host: HostID, _ more: [String: String] = [:]) throws(LabError) -> [BackendFile.FaultCommands] {
       let member = backend.members[host.index]
-      guard let commands = member.engine.settings.faults[kind] else {
+      guard let commands = member.engine.settings.faults[verb] else {
         throw backend.recordSkippedCommand(
-          "\(backend.file.path) has no commands for the fault `\(kind)`", changesCluster: true)
+          "\(backend.file.path) has no commands for the fault `\(verb.word)`", changesCluster: true)
       }
       let values = more.merging(
         ["node": member.engine.name, "address": member.realAddress], uniquingKeysWith: { own, _ in own })
@@ -98,38 +97,30 @@ final class FaultInjector {
     }
     var all: [BackendFile.FaultCommands] = []
     switch fault {
-    case .kill(let host): all = try of("kill", host)
-    case .powerCut(let host): all = try of("power-cut", host)
-    case .wipe(let host): all = try of("wipe", host)
-    case .stop(let host): all = try of("stop", host)
-    case .firewall: throw .malformed("a real node's firewall is switched on at that node")
-    case .fullDisk(let host): all = try of("fill-disk", host)
-    case .narrowMTU(let host, let size): all = try of("mtu", host, ["bytes": String(size)])
-    case .skew(let host, let duration): all = try of("skew", host, ["seconds": String(duration.seconds)])
+    case .kill(let host), .powerCut(let host), .wipe(let host), .stop(let host), .fullDisk(let host), .freeze(let host),
+      .cut(let host):
+      all = try on(host)
+    case .narrowMTU(let host, let size): all = try on(host, ["bytes": String(size)])
+    case .skew(let host, let duration): all = try on(host, ["seconds": String(duration.seconds)])
     case .task(let fault, let host, let container, _):
-      if fault != .kill { all = try of(fault.rawValue, host, ["container": container.description]) }
-    case .registry(let name, let failure):
+      if fault != .kill { all = try on(host, ["container": container.description]) }
+    case .registry(let name, _):
       guard name.utf8.allSatisfy({ "abcdefghijklmnopqrstuvwxyz0123456789.:-".utf8.contains($0) }) else {
         throw .malformed("'\(name)' is not a registry address: write it as registry.example.com:5000")
       }
-      for index in backend.members.indices { all += try of(failure.rawValue, HostID(index), ["registry": name]) }
-    case .freeze(let host): all = try of("freeze", host)
-    case .cut(let host): all = try of("cut", host)
-    case .slow(let host, let delay): all = try of("slow", host, ["milliseconds": String(delay.milliseconds)])
-    case .lossy(let host, let percent): all = try of("lossy", host, ["percent": String(percent)])
+      for index in backend.members.indices { all += try on(HostID(index), ["registry": name]) }
+    case .slow(let host, let delay): all = try on(host, ["milliseconds": String(delay.milliseconds)])
+    case .lossy(let host, let percent): all = try on(host, ["percent": String(percent)])
     case .block(let host, let other), .blockOneWay(let host, let other):
       let member = backend.members[other.index]
-      all = try of(
-        fault == .block(host, other) ? "block" : "block-one-way", host,
-        ["other": member.engine.name, "other-address": member.realAddress])
+      all = try on(host, ["other": member.engine.name, "other-address": member.realAddress])
     case .partition(let some, let others):
       for host in some { for other in others { all += try shellCommands(for: .block(host, other)) } }
     case .blockPort(let host, let port, let transport), .rejectPort(let host, let port, let transport):
-      let kind = fault == .blockPort(host, port, over: transport) ? "block-port" : "reject-port"
       for name in transport.map({ [$0.name] }) ?? ["tcp", "udp"] {
-        all += try of(kind, host, ["port": String(port), "protocol": name])
+        all += try on(host, ["port": String(port), "protocol": name])
       }
-    case .restart, .thaw, .heal, .unblock, .unblockPort, .healFault: break
+    case .restart, .thaw, .heal, .unblock, .unblockPort, .healFault, .firewall: break
     }
     return all
   }
