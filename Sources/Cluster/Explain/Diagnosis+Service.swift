@@ -103,24 +103,42 @@ extension Diagnosis {
   }
 
   private mutating func suggestRemedies(forError error: String, of service: Service, in swarm: SwarmRowBuilder) {
-    let task = service.spec.value.task
-    if error.includes("No such image") { diagnoseActiveFaults { if case .registry = $0 { true } else { false } } }
-    if error.includes("no space left") { diagnoseActiveFaults { if case .fullDisk = $0 { true } else { false } } }
-    if error.includes("bind source path does not exist") {
-      let paths = (task.container?.mounts ?? []).filter { $0.kind == .bind && error.includes($0.source) }
-      let nodes = swarm.store.nodes.values.map(\.value)
-        .filter { !$0.isInvalid && Constraint.parseAll(task.placement).allow($0) }.map { swarm.nodeName($0.id) }
-        .sorted()
-      if nodes.count <= 10 { suggestRemedy(nodes.map { .command(on: $0, ["mkdir", "-p"] + paths.map(\.source)) }) }
-      for mount in paths { suggestUpdate(of: service, "--mount-rm", mount.target) }
+    let errorCauses = TaskErrorCause.parseAll(in: error)
+    // Repairs of the cluster come before a rollback, and changes that weaken the service after it.
+    for cause in errorCauses {
+      switch cause {
+      case .missingImage: diagnoseActiveFaults { if case .registry = $0 { true } else { false } }
+      case .diskFull: diagnoseActiveFaults { if case .fullDisk = $0 { true } else { false } }
+      case .missingBindSource: suggestBindMountRemedies(forError: error, of: service, in: swarm)
+      default: break
+      }
     }
     suggestRollback(of: service)
-    if error.includes("unhealthy") { suggestUpdate(of: service, "--no-healthcheck") }
-    if error.includes("logging driver") { suggestUpdate(of: service, "--log-driver", "json-file") }
-    if error.includes("(137)"), let limit = task.resources?.limits?.memoryBytes, limit > 0 {
-      addCause("Its memory is limited to \(limit >> 20) MiB; a program that needs more is killed with exit code 137.")
-      suggestUpdate(of: service, "--limit-memory", "0")
+    for cause in errorCauses {
+      switch cause {
+      case .unhealthy: suggestUpdate(of: service, "--no-healthcheck")
+      case .loggingDriver: suggestUpdate(of: service, "--log-driver", "json-file")
+      case .killed: diagnoseMemoryLimit(of: service)
+      default: break
+      }
     }
+  }
+
+  private mutating func suggestBindMountRemedies(forError error: String, of service: Service, in swarm: SwarmRowBuilder)
+  {
+    let task = service.spec.value.task
+    let paths = (task.container?.mounts ?? []).filter { $0.kind == .bind && error.includes($0.source) }
+    let nodes = swarm.store.nodes.values.map(\.value)
+      .filter { !$0.isInvalid && Constraint.parseAll(task.placement).allow($0) }.map { swarm.nodeName($0.id) }
+      .sorted()
+    if nodes.count <= 10 { suggestRemedy(nodes.map { .command(on: $0, ["mkdir", "-p"] + paths.map(\.source)) }) }
+    for mount in paths { suggestUpdate(of: service, "--mount-rm", mount.target) }
+  }
+
+  private mutating func diagnoseMemoryLimit(of service: Service) {
+    guard let limit = service.spec.value.task.resources?.limits?.memoryBytes, limit > 0 else { return }
+    addCause("Its memory is limited to \(limit >> 20) MiB; a program that needs more is killed with exit code 137.")
+    suggestUpdate(of: service, "--limit-memory", "0")
   }
 
   private mutating func diagnoseWaitingTasks(of service: Service, _ tally: TaskTally) {

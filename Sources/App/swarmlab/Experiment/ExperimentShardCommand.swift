@@ -1,4 +1,5 @@
 import ArgumentParser
+import EngineTypes
 import Experiment
 import InProcessBackend
 import OSSupport
@@ -82,7 +83,7 @@ struct ExperimentShardCommand: ParsableCommand {
         )
       }
       if seeds.allSatisfy({ results[$0] != nil }) { return seeds.compactMap { results[$0] } }
-      if results.isEmpty, lastError?.hasPrefix("No such image") == true { break }
+      if results.isEmpty, TaskErrorCause.parseAll(in: lastError ?? "").contains(.missingImage) { break }
     }
     throw .undecided(
       "the job did not deliver all seeds: \(lastError ?? "its logs could not be read"). Every node needs the image \(image): "

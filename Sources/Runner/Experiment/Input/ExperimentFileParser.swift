@@ -223,7 +223,7 @@ package struct ExperimentFileParser {
       case "kinds":
         storm.kinds = []
         for kind in try value.elements() {
-          storm.kinds.append(try kind.parseChoice(FaultScenario.RandomFaultSettings.allKinds.map { ($0, $0) }))
+          storm.kinds.append(try kind.parseChoice(FaultScenario.RandomFaultSettings.allKinds.map { ($0.word, $0) }))
         }
       default: throw value.unknownKeyError(["faults", "over", "kinds"])
       }

@@ -32,24 +32,27 @@ package struct FaultScenario: Sendable {
 
   /// Random faults, drawn from each run's seed.
   struct RandomFaultSettings: Sendable {
-    static let allKinds: [String] = ["kill", "power-cut", "stop", "cut", "freeze", "slow", "lossy", "kill-task"]
+    static let allKinds: [FaultVerb] = [.kill, .powerCut, .stop, .cut, .freeze, .slow, .lossy, .killTask]
 
     var count: Int = 8
     var duration: Duration = .minutes(5)
-    var kinds: [String] = allKinds
+    var kinds: [FaultVerb] = allKinds
 
     func generateSteps(seed: UInt64, services: [String]) -> [Step] {
       var rng = SeededRNG(seed: seed, label: "experiment/storm")
       return (0..<count).map { _ in rng.duration(in: .zero..<duration) }.sorted().map { time in
-        let kind = rng.pick(kinds) ?? "kill"
-        if kind == "kill-task" { return Step(action: .fault([kind, "one(\(rng.pick(services) ?? ""))"]), time: time) }
+        let kind = rng.pick(kinds) ?? .kill
+        if kind == .killTask {
+          return Step(action: .fault([kind.word, "one(\(rng.pick(services) ?? ""))"]), time: time)
+        }
         let amount: [String] =
           switch kind {
-          case "slow": ["\(rng.int(in: 50..<400))ms"]
-          case "lossy": ["\(rng.int(in: 10..<60))%"]
+          case .slow: ["\(rng.int(in: 50..<400))ms"]
+          case .lossy: ["\(rng.int(in: 10..<60))%"]
           default: []
           }
-        return Step(action: .fault([kind, "one(all)"] + amount + ["--for", "\(rng.int(in: 5..<60))s"]), time: time)
+        return Step(
+          action: .fault([kind.word, "one(all)"] + amount + ["--for", "\(rng.int(in: 5..<60))s"]), time: time)
       }
     }
   }

@@ -1,6 +1,7 @@
 import DockerCLI
 import EngineTypes
 import SimBase
+import World
 
 /// An experiment that is ready to run: its stacks are parsed and their prerequisites are planned. A run depends only on
 /// this plan and its seed.
@@ -135,16 +136,16 @@ package struct ExperimentPlan: Sendable {
       FaultScenario(name: name, steps: [.init(action: action)])
     }
     // A real node cannot be expected to have a power switch.
-    let lose = isReal ? "cut" : "power-cut"
+    let lose: FaultVerb = isReal ? .cut : .powerCut
     let zones = cluster.zoneKeys.flatMap { key in
       Set(cluster.nodes.compactMap { $0.labels[key] }).sorted().map { "\(key)=\($0)" }
     }
-    var all = cluster.nodes.map { scenario("lose \($0.name)", .fault([lose, $0.name])) }
-    all.append(scenario("lose the leader", .fault([lose, "leader"])))
-    all += zones.map { scenario("lose \($0)", .fault([lose, "label:" + $0])) }
+    var all = cluster.nodes.map { scenario("lose \($0.name)", .fault([lose.word, $0.name])) }
+    all.append(scenario("lose the leader", .fault([lose.word, "leader"])))
+    all += zones.map { scenario("lose \($0)", .fault([lose.word, "label:" + $0])) }
     all.append(scenario("drain a node", .drain(nil)))
     if cluster.managers > 2 || design.workers > 0 { all.append(scenario("partition", .partition)) }
-    all += services.map { scenario("kill a task of \($0)", .fault(["kill-task", "one(\($0))"])) }
+    all += services.map { scenario("kill a task of \($0)", .fault([FaultVerb.killTask.word, "one(\($0))"])) }
     return all + [scenario("rolling update", .update(update))]
   }
 

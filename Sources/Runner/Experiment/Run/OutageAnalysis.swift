@@ -145,16 +145,8 @@ struct OutageAnalysis {
       let messages = ["There was no capacity to reschedule \(name): \(error)."] + explain(name)
       return finding(.noCapacity, messages.joined(separator: " "), remedy)
     }
-    let shortages = [
-      (
-        "insufficient resources",
-        "Add a node, or lower `deploy.resources.reservations`, so that the rest can take over."
-      ),
-      ("max replicas", "Add a node, or raise `deploy.placement.max_replicas_per_node`."),
-      ("host-mode port", "Add a node, or publish the port through the routing mesh (`mode: ingress`)."),
-    ]
-    if let pending, let shortage = shortages.first(where: { pending.includes($0.0) }) {
-      return noCapacity(pending, shortage.1)
+    if let pending, let remedy = TaskErrorCause.parseAll(in: pending).compactMap(capacityRemedy).first {
+      return noCapacity(pending, remedy)
     }
     let constraints = spec["TaskTemplate"]["Placement"]["Constraints"].array?.compactMap(\.string) ?? []
     if !constraints.isEmpty,
@@ -181,15 +173,24 @@ struct OutageAnalysis {
     }
     guard let error = after.lastError(of: name) else { return nil }
     let remedy =
-      error.hasPrefix("No such image")
+      TaskErrorCause.parseAll(in: error).contains(.missingImage)
       ? "Pull the image on every node in advance, or run a registry mirror."
       : "Remove that cause: the swarm keeps trying, also on the same node."
     return finding(.tasksFail, "New tasks of \(name) failed: \(error).", remedy)
   }
 
+  private func capacityRemedy(for cause: TaskErrorCause) -> String? {
+    switch cause {
+    case .insufficientResources: "Add a node, or lower `deploy.resources.reservations`, so that the rest can take over."
+    case .maxReplicasPerNode: "Add a node, or raise `deploy.placement.max_replicas_per_node`."
+    case .hostPortInUse: "Add a node, or publish the port through the routing mesh (`mode: ingress`)."
+    default: nil
+    }
+  }
+
   private func detectSlowHealthCheck(_ service: ScenarioResult.AvailabilityMeasurement) -> ExperimentFinding? {
     guard causes.hungServices.contains(service.name), service.shortages.length > .minutes(1),
-      after?.lastError(of: service.name)?.includes("unhealthy") == true
+      let error = after?.lastError(of: service.name), TaskErrorCause.parseAll(in: error).contains(.unhealthy)
     else { return nil }
     return ExperimentFinding(
       kind: .slowHealthCheck, service: service.name,

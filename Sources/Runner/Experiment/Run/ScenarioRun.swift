@@ -211,7 +211,7 @@ final class ScenarioRun {
     let minority =
       ([leader] + names.prefix(managers).filter { $0 != leader }).prefix((managers - 1) / 2)
       + workers.prefix(max(1, workers.count / 3))
-    return ["partition"] + minority + ["|"] + names.filter { !minority.contains($0) }
+    return [FaultVerb.partition.word] + minority + ["|"] + names.filter { !minority.contains($0) }
   }
 
   private var manager: HostID {
@@ -221,7 +221,7 @@ final class ScenarioRun {
   private func drainNodes(_ selector: String?) throws(ExperimentError) {
     func load(_ name: String) -> Int { steady.view.tasks.count { $0.isRunning && $0.node == name } }
     let busiest = testbed.firstNodeNames.reversed().max { load($0) < load($1) } ?? ""
-    let hosts = try parseFaults(["cut", selector ?? busiest]).flatMap(\.fault.hosts)
+    let hosts = try parseFaults([FaultVerb.cut.word, selector ?? busiest]).flatMap(\.fault.hosts)
     drained.formUnion(hosts)
     moveProbesAway(from: [])
     for name in hosts.map({ testbed.firstNodeNames[$0.index] }) {

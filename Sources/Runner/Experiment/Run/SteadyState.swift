@@ -108,7 +108,9 @@ struct SteadyState {
           services.removeAll { $0 == name }
           continue
         }
-        let isStuck = tasks.isEmpty || tasks.contains { $0.isWanted && $0.error.hasPrefix("no suitable node") }
+        let isStuck =
+          tasks.isEmpty
+          || tasks.contains { $0.isWanted && TaskErrorCause.parseAll(in: $0.error).contains(.noSuitableNode) }
         guard
           isStuck || tasks.count(where: { !$0.error.isEmpty }) >= 4 && testbed.now - began > .minutes(2)
             || testbed.now - began > timeout
@@ -127,16 +129,21 @@ struct SteadyState {
       return "no node meets its constraints. Give the nodes what it needs with --label"
     }
     guard let error = view.lastError(of: service) else { return "its tasks end, or do not become healthy" }
-    let remedies = [
-      ("insufficient resources", "Give the nodes' real size with --cpus and --memory"),
-      ("max replicas", "Give the cluster's real size with --workers"),
-      ("host-mode port", "Give the cluster's real size with --workers"),
-      ("missing plugin", "A lab has no plugins: override that driver in a second file, -c override.yml"),
-      ("constraints not satisfied", "Give the nodes what it needs with --label, --managers and --workers"),
-      ("unhealthy", "If the real image passes its health check, describe it with --personas, or lower --startup"),
-      ("non-zero exit", "If it is a reverse proxy, it needs its included files, and a service for each upstream"),
-    ]
-    return error + (remedies.first { error.includes($0.0) }.map { ". " + $0.1 } ?? "")
+    guard let remedy = TaskErrorCause.parseAll(in: error).compactMap(setupRemedy).first else { return error }
+    return "\(error). \(remedy)"
+  }
+
+  /// Returns the change to the experiment's setup that lets tasks with this error run.
+  private static func setupRemedy(for cause: TaskErrorCause) -> String? {
+    switch cause {
+    case .insufficientResources: "Give the nodes' real size with --cpus and --memory"
+    case .maxReplicasPerNode, .hostPortInUse: "Give the cluster's real size with --workers"
+    case .missingPlugin: "A lab has no plugins: override that driver in a second file, -c override.yml"
+    case .unsatisfiedConstraints: "Give the nodes what it needs with --label, --managers and --workers"
+    case .unhealthy: "If the real image passes its health check, describe it with --personas, or lower --startup"
+    case .nonZeroExit: "If it is a reverse proxy, it needs its included files, and a service for each upstream"
+    default: nil
+    }
   }
 }
 
