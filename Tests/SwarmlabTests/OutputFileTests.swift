@@ -28,6 +28,22 @@ import Testing
     #expect(found == ["mine", "-rw-r-----", "first", "1", "-rw-------", "mine", "mine", "-rw-r-----", "mine"])
   }
 
+  @Test("docker writes through a link that is named as its output, but not through one inside a copy's destination")
+  func links() throws {
+    let found = try Command().script(
+      """
+      swarmlab up --workers 0 >&2; docker run --name box alpine sh -c 'echo new >/note' >&2
+      mkdir out into; echo old >out/real; echo mine >out/real.new; ln -s real out/near; ln -s out/near far
+      docker cp box:/note far >&2; readlink far; readlink out/near; cat out/real out/real.new
+      ln -s out/a.tar dangling; docker save -o dangling alpine; test -L dangling; test -s out/a.tar
+      ln -s loop loop; docker save -o loop alpine || echo refused
+      echo kept >other; ln -s ../other into/note; docker cp box:/note into >&2; cat into/note other
+      LC_ALL=C ls -A out | xargs
+      """
+    ).lines
+    #expect(found == ["out/near", "real", "new", "mine", "refused", "new", "kept", "a.tar near real real.new"])
+  }
+
   @Test(
     "a failed write of an output file is reported as an error",
     .enabled(if: FileManager.default.fileExists(atPath: "/dev/full")))

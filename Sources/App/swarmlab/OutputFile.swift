@@ -41,29 +41,14 @@ struct OutputFile {
     }
   }
 
-  /// Atomically replaces the file by one of mode 0600, so that a failure leaves the old one. A pipe or a device is written to.
-  func replace(with bytes: [UInt8]) throws(OutputFileError) {
-    if isSpecial { return try write(bytes) }
-    var draft = Array((Files.parentFolder(of: path) + "/.swarmlab-XXXXXX").utf8CString)
-    let file = mkstemp(&draft)
-    if file < 0 { throw lastError }
-    do throws(OutputFileError) {
-      try writeAndClose(file, bytes, synced: true)
-      if rename(draft, path) != 0 { throw lastError }
-    } catch {
-      unlink(draft)
-      throw error
-    }
-  }
-
   private func openFile(_ flag: Int32) throws(OutputFileError) -> Int32 {
     let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOCTTY | flag, 0o666)
     if file < 0 { throw lastError }
     return file
   }
 
-  private func writeAndClose(_ file: Int32, _ bytes: [UInt8], synced: Bool = false) throws(OutputFileError) {
-    guard Files.writeAll(file, bytes), !synced || fsync(file) == 0 else {
+  private func writeAndClose(_ file: Int32, _ bytes: [UInt8]) throws(OutputFileError) {
+    guard Files.writeAll(file, bytes) else {
       let error = lastError
       close(file)
       throw error

@@ -55,8 +55,11 @@ final class TerminalHost: CLIHost {
   }
 
   func replaceFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
+    if OutputFile(path: path).isSpecial { return try writeFile(path, bytes) }
     try makeFolder(Files.parentFolder(of: path))
-    do { try OutputFile(path: path).replace(with: bytes) } catch { throw HostFileError(reason: error.reason) }
+    do { try Files.replaceUserFile(path, with: bytes) } catch {
+      throw HostFileError(reason: TerminalHost.errorMessage(error))
+    }
   }
 
   func makeFolder(_ path: String) throws(HostFileError) {

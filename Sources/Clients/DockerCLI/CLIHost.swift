@@ -17,7 +17,7 @@ public protocol CLIHost: AnyObject {
   func readFile(_ path: String) throws(HostFileError) -> [UInt8]
   /// Writes a file as a shell's `>` does, creating its parent directories as needed.
   func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError)
-  /// Atomically replaces a file or a link by a new file that only its owner can read.
+  /// Atomically replaces a file by a new one that only its owner can read, writing through symbolic links.
   func replaceFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError)
   /// Creates a directory and its parents. An existing directory is left unchanged.
   func makeFolder(_ path: String) throws(HostFileError)

@@ -33,12 +33,47 @@ public enum Files {
     throws(LabError)
   {
     let draft = path + ".new"
+    try writeAndRename(bytes, from: draft, to: path, synced: synced) {
+      try FileDescriptor.open(
+        FilePath(draft), .writeOnly, options: [.create, .truncate, .closeOnExec],
+        permissions: FilePermissions(rawValue: mode))
+    }
+  }
+
+  /// Atomically replaces one of the user's files by a file of mode 0600, writing through symbolic links.
+  ///
+  /// The temporary file has a unique name, because `PATH.new` may be another of the user's files.
+  package static func replaceUserFile(_ path: String, with bytes: [UInt8]) throws(LabError) {
+    let target = try followLinks(path)
+    var template = Array((parentFolder(of: target) + "/.swarmlab-XXXXXX").utf8CString)
+    let file = mkstemp(&template)
+    if file < 0 { throw .system(doing: "write", path, errno) }
+    let draft = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+    try writeAndRename(bytes, from: draft, to: target, synced: true) { FileDescriptor(rawValue: file) }
+  }
+
+  /// Returns the path at the end of a chain of symbolic links. Unlike `realpath`, it needs no file to exist there.
+  private static func followLinks(_ path: String) throws(LabError) -> String {
+    var current = path
+    var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
+    // Linux follows at most 40 links.
+    for _ in 0...40 {
+      let count = readlink(current, &buffer, buffer.count)
+      if count < 0 { return current }
+      let target = String(decoding: buffer[..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self)
+      current = target.hasPrefix("/") ? target : parentFolder(of: current) + "/" + target
+    }
+    throw .system(doing: "write", path, ELOOP)
+  }
+
+  /// Writes the temporary file `draft` and renames it to `path`. A failure removes the temporary file.
+  private static func writeAndRename(
+    _ bytes: [UInt8], from draft: String, to path: String, synced: Bool, openDraft: () throws -> FileDescriptor
+  ) throws(LabError) {
     try withPathInErrors("write", path) {
       var isRenamed = false
       defer { if !isRenamed { unlink(draft) } }
-      let file = try FileDescriptor.open(
-        FilePath(draft), .writeOnly, options: [.create, .truncate, .closeOnExec],
-        permissions: FilePermissions(rawValue: mode))
+      let file = try openDraft()
       try file.closeAfter {
         try file.writeAll(bytes)
         if synced, fsync(file.rawValue) != 0 { throw Errno(rawValue: errno) }

@@ -96,7 +96,14 @@ package enum ContainerCopyCommand {
     let root = try destinationPath(of: path, isFolder: first.isDirectory, at: place)
     let prefix = first.path
     for item in archive.items {
-      try extractArchiveItem(item, at: root + item.path.dropFirst(prefix.count), host)
+      let itemPath = root + item.path.dropFirst(prefix.count)
+      // Only a link that the user named is followed, so that a container's files stay inside the destination.
+      if case .file = item.kind, itemPath != cleanPath(place.path), host.linkTarget(itemPath) != nil {
+        do throws(HostFileError) { try host.remove(itemPath) } catch {
+          throw CLIError("open \(itemPath): \(error.reason)")
+        }
+      }
+      try extractArchiveItem(item, at: itemPath, host)
     }
     printCopySummary(bytes.count, "to \(place.path)", call)
   }
