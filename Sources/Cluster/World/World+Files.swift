@@ -1,4 +1,5 @@
 import Engine
+import EngineAPI
 import EngineTypes
 import Shell
 import SimBase
@@ -60,12 +61,13 @@ extension World {
   }
 
   /// Calls `exposeDataRoot(in:)` for the container that a `docker cp` or `docker export` request refers to.
-  mutating func exposeDataRoot(copiedBy request: EngineRequest) {
-    let parts = request.target.prefix { $0 != "?" }.split(separator: "/").suffix(2)
-    guard parts.last == "archive" || parts.last == "export", let name = parts.first,
-      let container = try? self[laptop].engine.container(.typed(String(name)))
-    else { return }
-    exposeDataRoot(in: container.id)
+  mutating func exposeDataRoot(copiedBy call: EngineCall) {
+    guard case .container(let call) = call else { return }
+    switch call {
+    case .statPath(let name, _), .getArchive(let name, _), .putArchive(let name, _, _), .export(let name):
+      if let container = try? self[laptop].engine.container(.typed(name)) { exposeDataRoot(in: container.id) }
+    default: break
+    }
   }
 
   /// Moves aside a stale copy of the swarm state that lab format 5 may have left. See `SwarmNode.setAsideStaleSwarmState`.

@@ -297,10 +297,11 @@ public struct World: Sendable {
       if request.target.hasSuffix("/swarm/init"), (try? JSON.parse(request.body))?["ForceNewCluster"].bool == true {
         forcedClusters += 1
       }
-      if host == laptop { exposeDataRoot(copiedBy: request) }
       let request = resolvingManagerNames(in: request, at: host)
+      let routed = EngineRouter.route(request)
+      if host == laptop { exposeDataRoot(copiedBy: routed.call) }
       stepNode(host, cause: 0) { slot, now, out in
-        slot.service.beginRequest(id, request, on: &slot.node, at: now, into: &out)
+        slot.service.beginRequest(id, request, routed: routed, on: &slot.node, at: now, into: &out)
       }
     case .bytes(let id, let bytes):
       guard let host = hostsByRequest[id] else { return }

@@ -33,15 +33,16 @@ public struct EngineService: Sendable {
   public func canServeQueuedRequests(_ node: SwarmNode) -> Bool { !queuedRequests.isEmpty && !node.isStarting }
 
   /// Routes a new request and responds or starts an operation. The request is queued while the engine is starting.
+  /// A caller that has routed the request already passes the result as `routed`.
   public mutating func beginRequest(
-    _ id: RequestID, _ request: EngineRequest, on node: inout SwarmNode, at now: Instant,
+    _ id: RequestID, _ request: EngineRequest, routed: RoutedRequest? = nil, on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineResponsePart>
   ) {
     if node.isStarting {
       queuedRequests[id] = QueuedRequest(request: request)
       return
     }
-    let routed = EngineRouter.route(request)
+    let routed = routed ?? EngineRouter.route(request)
     var context = OperationContext(id: id, now: now)
     switch EngineService.dispatchCall(routed, request, on: &node, at: now) {
     case .answer(let answer): context.respond(answer)
