@@ -49,8 +49,7 @@ import Testing
     for file in Repository.swift {
       for line in file.code where line.contains(" Error") {
         guard let name = line.firstMatch(of: declaration)?.1 else { continue }
-        // A reply that is also the failure of a `Result`.
-        #expect(name.hasSuffix("Error") || name == "NodeCommandReply", "\(file): \(name)")
+        #expect(name.hasSuffix("Error"), "\(file): \(name)")
       }
     }
   }

@@ -3,7 +3,7 @@ import SimBase
 import Workloads
 
 /// The output and exit code of a node administration command, such as `systemctl`.
-public struct NodeCommandReply: Sendable, Error {
+public struct NodeCommandReply: Sendable {
   public var output: String = ""
   public var error: String = ""
   /// The exit code; nil while the command is still running.

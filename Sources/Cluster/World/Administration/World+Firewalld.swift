@@ -4,7 +4,7 @@ import SimKernel
 
 /// Simulates `firewall-cmd` for the zone `public` and the sources of the zone `trusted`. Source: firewalld 1.3.
 extension World {
-  mutating func runFirewallCmd(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  mutating func runFirewallCmd(_ command: NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
     let host = command.host
     let tool = FirewallTool.firewalld
     // A fault that closes a port makes firewalld appear to be running.
@@ -15,7 +15,7 @@ extension World {
       return NodeCommandReply(output: runs ? "running\n" : "not running\n", code: runs ? 0 : 252)
     }
     if !runs {
-      throw command.failureReply("FirewallD is not running\nswarmlab: `systemctl start firewalld` starts it", code: 252)
+      throw command.failure("FirewallD is not running\nswarmlab: `systemctl start firewalld` starts it", code: 252)
     }
     var options: [(name: String, value: String)] = []
     for word in command.arguments {
@@ -28,7 +28,7 @@ extension World {
     let isPermanent = options.contains { $0.name == "--permanent" }
     let zone = options.last { $0.name == "--zone" }?.value ?? "public"
     let actions = options.filter { !["--permanent", "--zone"].contains($0.name) }
-    if actions.isEmpty { throw command.failureReply("firewall-cmd: No option specified.", code: 2) }
+    if actions.isEmpty { throw command.failure("firewall-cmd: No option specified.", code: 2) }
     var rules = readFirewallRules(at: isPermanent ? tool.permanentPath : tool.activePath, on: host)
     var added = [FirewallRule]()
     var reply = NodeCommandReply(output: "success\n")
@@ -66,13 +66,13 @@ extension World {
   }
 
   private static func parseFirewalldRule(_ option: String, _ value: String, in zone: String, _ command: NodeCommand)
-    throws(NodeCommandReply) -> FirewallRule
+    throws(NodeCommandError) -> FirewallRule
   {
     let words = option.split(separator: "-")
     guard words.count == 2, ["add", "remove", "query"].contains(words[0]),
       zone == "trusted" ? words[1] == "source" : zone == "public" && ["port", "service", "protocol"].contains(words[1])
     else {
-      throw command.unsupportedReply(
+      throw command.unsupportedError(
         "\(option) in the zone \(zone)",
         use: "there are the ports and services of `public`, and the sources of `trusted`")
     }
@@ -81,7 +81,7 @@ extension World {
       ? FirewallRule(action: "allow", target: "any", source: value) : FirewallRule(action: "allow", target: value)
     let isRightKind = words[1] == "source" || (words[1] == "port" ? value.contains("/") : rule.isService)
     if rule.filterRules == nil || !isRightKind || value.contains(" ") {
-      throw command.failureReply(
+      throw command.failure(
         "Error: INVALID_\(words[1] == "source" ? "ADDR" : words[1].uppercased()): \(value)", code: 102)
     }
     return rule

@@ -58,17 +58,17 @@ private struct JournalQuery {
   var wantsErrors: Bool = false
   var isBare: Bool = false
 
-  init(_ command: NodeCommand, at now: Instant) throws(NodeCommandReply) {
+  init(_ command: NodeCommand, at now: Instant) throws(NodeCommandError) {
     var words = command.arguments.flatMap(Self.splitOptions)[...]
     while let option = words.popFirst() {
       switch option {
       case "-u", "--unit":
         if ["docker", "docker.service"].contains(words.popFirst()) { continue }
-        throw command.unsupportedReply("this unit's log", use: "use `-u docker`")
+        throw command.unsupportedError("this unit's log", use: "use `-u docker`")
       case "-n", "--lines": count = words.first.flatMap { UInt16($0) } == nil ? 10 : Int(words.removeFirst()) ?? 10
       case "-S", "--since":
         guard let instant = Self.parseSinceTime(words.popFirst() ?? "", at: now) else {
-          throw command.unsupportedReply("this time", use: "write it as '10 minutes ago'")
+          throw command.unsupportedError("this time", use: "write it as '10 minutes ago'")
         }
         since = instant
       case "-p", "--priority": wantsErrors = !["info", "debug", "6", "7"].contains(words.popFirst())
@@ -76,7 +76,7 @@ private struct JournalQuery {
       case "-f", "--follow": follows = true
       case "-r", "--reverse": isReversed = true
       case "-x", "-e", "-l", "-a", "-q", "-b", "--no-pager", "--full", "--utc": break
-      default: throw command.unsupportedReply("'\(option)'", use: "there are -u, -n, -f, -r, -p and --since")
+      default: throw command.unsupportedError("'\(option)'", use: "there are -u, -n, -f, -r, -p and --since")
       }
     }
   }
@@ -103,7 +103,7 @@ private struct JournalQuery {
 }
 
 extension World {
-  func runJournalctl(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  func runJournalctl(_ command: inout NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
     let query = try JournalQuery(command, at: now)
     let entries = self[command.host].journal.entries
     let seen = command.progress

@@ -19,13 +19,19 @@ struct NodeCommand: Sendable {
     self.host = host
   }
 
-  func failureReply(_ text: String, code: Int32 = 1) -> NodeCommandReply {
-    NodeCommandReply(error: text + "\n", code: code)
+  func failure(_ text: String, code: Int32 = 1) -> NodeCommandError {
+    NodeCommandError(message: text, code: code)
   }
 
-  func unsupportedReply(_ what: String, use remedy: String) -> NodeCommandReply {
-    failureReply("\(name): \(what) is not modelled; \(remedy)")
+  func unsupportedError(_ what: String, use remedy: String) -> NodeCommandError {
+    failure("\(name): \(what) is not modelled; \(remedy)")
   }
+}
+
+/// The failure of a node administration command: its message for standard error, and its exit code.
+struct NodeCommandError: Error {
+  let message: String
+  let code: Int32
 }
 
 /// Runs `systemctl`, `reboot`, `ufw` and similar commands. They start in a node's container on the laptop, and the
@@ -37,14 +43,16 @@ extension World {
   mutating func continueNodeCommand(_ id: Int) {
     guard var command = nodeCommands.removeValue(id), self[laptop].engine.awaitsNodeCommand(id) else { return }
     let reply: NodeCommandReply
-    do { reply = try runNodeCommand(&command) } catch { reply = error }
+    do { reply = try runNodeCommand(&command) } catch {
+      reply = NodeCommandReply(error: error.message + "\n", code: error.code)
+    }
     changeEngine(of: laptop) { $0.answerNodeCommand(id, with: reply, at: $1, into: &$2) }
     if reply.code != nil { return }
     nodeCommands[id] = command
     queue.schedule(.nodeCommand(id), at: now + .milliseconds(250), causedBy: 0)
   }
 
-  private mutating func runNodeCommand(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  private mutating func runNodeCommand(_ command: inout NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
     switch command.name {
     case "systemctl", "service": return try runSystemctl(&command)
     case "journalctl": return try runJournalctl(&command)
@@ -61,11 +69,11 @@ extension World {
     return NodeCommandReply()
   }
 
-  private mutating func shutDown(by command: NodeCommand) throws(NodeCommandReply) {
+  private mutating func shutDown(by command: NodeCommand) throws(NodeCommandError) {
     let words = command.arguments
     let isLater = command.name == "shutdown" && !words.contains { ["now", "0", "+0"].contains($0) }
     if isLater || !words.allSatisfy(["now", "0", "+0", "-r", "-h", "-P", "-p", "--reboot", "--poweroff"].contains) {
-      throw command.unsupportedReply("this form", use: "use `reboot` or `shutdown -h now`")
+      throw command.unsupportedError("this form", use: "use `reboot` or `shutdown -h now`")
     }
     switchOff(command.host, rebooting: command.name == "reboot" || words.contains("-r") || words.contains("--reboot"))
   }
@@ -74,13 +82,13 @@ extension World {
     applyFault(FaultParser.TimedFault(fault: .stop(host), duration: rebooting ? Self.rebootTime : nil))
   }
 
-  private func runExportfs(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  private func runExportfs(_ command: NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
     guard command.arguments.allSatisfy({ $0.first == "-" && $0.dropFirst().allSatisfy("arvs".contains) }) else {
-      throw command.unsupportedReply("this form", use: "a node serves the folders in /etc/exports, so edit that file")
+      throw command.unsupportedError("this form", use: "a node serves the folders in /etc/exports, so edit that file")
     }
     let engine = self[command.host].engine
     if let missing = engine.exportedFolders.first(where: { !engine.machineFiles.isDirectory($0.path) }) {
-      throw command.failureReply("exportfs: Failed to stat \(missing.path): No such file or directory")
+      throw command.failure("exportfs: Failed to stat \(missing.path): No such file or directory")
     }
     let lists = command.arguments.allSatisfy { $0.contains("v") || $0.contains("s") }
     return NodeCommandReply(output: lists ? engine.exportedFolders.map { "\($0.path)\t<world>\n" }.joined() : "")

@@ -21,11 +21,11 @@ extension World {
     }
   }
 
-  mutating func runSystemctl(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  mutating func runSystemctl(_ command: inout NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
     let options = command.arguments.filter { $0.first == "-" }
     let plain = command.arguments.filter { $0.first != "-" }
     if let other = options.first(where: { !["--now", "--no-pager", "-l", "--full", "-q", "--quiet"].contains($0) }) {
-      throw command.unsupportedReply("the option \(other)", use: "leave it out")
+      throw command.unsupportedError("the option \(other)", use: "leave it out")
     }
     let words = command.name == "service" ? Array(plain.reversed()) : plain
     let verb = words.first ?? ""
@@ -37,12 +37,12 @@ extension World {
       return NodeCommandReply(error: self[command.host].engine.unitFileGap.map { "swarmlab: \($0)\n" } ?? "")
     }
     if words.count < 2 {
-      throw command.unsupportedReply("this form", use: "name a unit, as in `systemctl status docker`")
+      throw command.unsupportedError("this form", use: "name a unit, as in `systemctl status docker`")
     }
     var reply = NodeCommandReply()
     for name in words.dropFirst() where name != "docker.socket" || words.count == 2 {
       guard let unit = SystemdUnit(name) else {
-        throw command.failureReply("Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", code: 5)
+        throw command.failure("Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", code: 5)
       }
       let one = try runUnitAction(verb, on: unit, isNow: options.contains("--now"), &command)
       if one.code == nil { return one }
@@ -53,7 +53,7 @@ extension World {
   }
 
   private mutating func runUnitAction(_ verb: String, on unit: SystemdUnit, isNow: Bool, _ command: inout NodeCommand)
-    throws(NodeCommandReply) -> NodeCommandReply
+    throws(NodeCommandError) -> NodeCommandReply
   {
     let host = command.host
     switch (verb, unit) {
@@ -74,20 +74,20 @@ extension World {
     case ("reload", .firewall(let tool)), ("restart", .firewall(let tool)): reloadFirewall(tool, on: host)
     case ("stop", .firewall(let tool)): setFirewall(tool, isOn: false, on: host)
     case ("reload", .docker):
-      if !self[host].isUp { throw command.failureReply("docker.service is not active, cannot reload.") }
+      if !self[host].isUp { throw command.failure("docker.service is not active, cannot reload.") }
       reloadDaemon(of: host)
     case ("start", .docker), ("stop", .docker), ("restart", .docker): return try controlEngine(verb, &command)
     case ("enable", .docker) where isNow: return try controlEngine("start", &command)
     case ("enable", _), ("start", _), ("restart", .nfs), ("reload", .nfs): break
     default:
-      throw command.unsupportedReply(
+      throw command.unsupportedError(
         "`\(verb)` of this unit", use: "there are start, stop, restart and status of docker")
     }
     return NodeCommandReply()
   }
 
   /// Starts, stops or restarts the node's engine. A stop waits until the engine is down.
-  private mutating func controlEngine(_ verb: String, _ command: inout NodeCommand) throws(NodeCommandReply)
+  private mutating func controlEngine(_ verb: String, _ command: inout NodeCommand) throws(NodeCommandError)
     -> NodeCommandReply
   {
     let host = command.host
@@ -100,7 +100,7 @@ extension World {
     if verb == "stop" || self[host].isUp { return NodeCommandReply() }
     changeFleet { $0.startMachine(host) }
     if self[host].isUp { return NodeCommandReply() }
-    throw command.failureReply(
+    throw command.failure(
       "Job for docker.service failed because the control process exited with error code.\n"
         + "See \"systemctl status docker.service\" and \"journalctl -xeu docker.service\" for details.")
   }

@@ -4,7 +4,7 @@ import SimKernel
 
 /// Simulates `ufw` for incoming IPv4 traffic. Source: ufw 0.36.
 extension World {
-  mutating func runUFW(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  mutating func runUFW(_ command: NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
     let host = command.host
     let words = command.arguments.filter { $0 != "--force" }
     let isOn = faults.contains(.firewall(host, .ufw))
@@ -27,7 +27,7 @@ extension World {
       if direction == "incoming" {
         rules = rules.filter { $0.target != "default" } + [FirewallRule(action: words[1], target: "default")]
       } else if words[1] != "allow" {
-        throw command.unsupportedReply("stopping \(direction) traffic", use: "use `swarmlab chaos block-one-way`")
+        throw command.unsupportedError("stopping \(direction) traffic", use: "use `swarmlab chaos block-one-way`")
       }
       output = "Default \(direction) policy changed to '\(words[1])'\n(be sure to update your rules accordingly)"
     default:
@@ -40,7 +40,7 @@ extension World {
   }
 
   private static func editUFWRules(_ all: inout [FirewallRule], as words: [String], _ command: NodeCommand)
-    throws(NodeCommandReply) -> String
+    throws(NodeCommandError) -> String
   {
     let policy = all.filter { $0.target == "default" }
     let number = words.dropFirst().first.flatMap { Int($0) }
@@ -48,7 +48,7 @@ extension World {
     defer { all += policy }
     if words.first == "delete" || words.first == "insert", let number {
       guard number > 0, number <= all.count else {
-        throw command.failureReply("ERROR: Could not find rule '\(number)'")
+        throw command.failure("ERROR: Could not find rule '\(number)'")
       }
       if words[0] == "delete" { all.remove(at: number - 1) }
       if words[0] == "insert" { all.insert(try parseUFWRule(words.dropFirst(2), command), at: number - 1) }
@@ -71,10 +71,10 @@ extension World {
   }
 
   /// Parses a rule such as `allow 2377/tcp` or `allow from 10.0.0.0/24 to any port 2377 proto tcp`.
-  private static func parseUFWRule(_ given: ArraySlice<String>, _ command: NodeCommand) throws(NodeCommandReply)
+  private static func parseUFWRule(_ given: ArraySlice<String>, _ command: NodeCommand) throws(NodeCommandError)
     -> FirewallRule
   {
-    let refusal = command.unsupportedReply(
+    let refusal = command.unsupportedError(
       "this form", use: "write `ufw allow|deny|reject [from ADDRESS to any port] PORT`")
     var words = given.prefix { $0 != "comment" }
     guard let action = words.popFirst(), ["allow", "deny", "reject"].contains(action), !words.isEmpty else {
@@ -100,7 +100,7 @@ extension World {
       rule.target = transport == "esp" ? transport : (rule.target == "any" ? "1:65535" : rule.target) + "/" + transport
     }
     if rule.filterRules == nil || rule.target.isEmpty || rule.target.contains(" ") {
-      throw command.failureReply("ERROR: Bad port or address")
+      throw command.failure("ERROR: Bad port or address")
     }
     return rule
   }
