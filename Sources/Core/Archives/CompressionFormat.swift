@@ -64,7 +64,7 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
     return head
   }
 
-  /// Passes decompressed chunks to `take` until it returns false.
+  /// Decompresses the bytes and passes each chunk of output to `consume`, stopping early if it returns false.
   private func decode(_ bytes: [UInt8], take: (ArraySlice<UInt8>) -> Bool) throws(DecompressionError) {
     var rest = bytes[...]
     var buffer = [UInt8](repeating: 0, count: 1 << 18)

@@ -1,7 +1,7 @@
 import SimBase
 
 extension TarArchive {
-  /// Reads a tar archive that may be compressed. `plain` is the archive decompressed.
+  /// Parses a tar archive that may be compressed. Also returns the archive's decompressed bytes, as `plain`.
   public static func unpack(
     _ bytes: [UInt8], limit: Int = InputLimits.archiveBytes
   ) throws(ReadError) -> (archive: TarArchive, plain: [UInt8]) {
@@ -10,7 +10,7 @@ extension TarArchive {
     return (try TarArchive(reading: plain), plain)
   }
 
-  /// Whether bytes begin as a tar archive, compressed or not.
+  /// Returns whether the bytes look like the start of a tar archive, compressed or not.
   public static func isArchive(_ bytes: [UInt8]) throws(ReadError) -> Bool {
     do { return isHeader(try CompressionFormat.decompressPrefix(of: bytes, count: 512)) } catch {
       throw ReadError(error.message)

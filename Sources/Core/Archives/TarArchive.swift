@@ -143,7 +143,8 @@ public struct TarArchive: Sendable {
     block.count == 512 && parseOctal(block[148..<156]) == checksum(block)
   }
 
-  /// Parses an archive; nil if it is corrupt or compressed. Accepts sparse files, because stored layers use this.
+  /// Parses an archive; nil if it is corrupt or compressed. Sparse files are accepted, because this initializer
+  /// also reads image layers that are already stored.
   public init?(_ bytes: [UInt8]) { try? self.init(reading: bytes, refusingSparseFiles: false) }
 
   /// Reads an archive that is not compressed.

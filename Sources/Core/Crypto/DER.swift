@@ -4,17 +4,17 @@ import SimBase
 public enum DER {
   /// The OID of the common name (CN) attribute.
   public static let commonName = oid(0x55, 4, 3)
-  /// The extension that says what a key may do.
+  /// The OID of the X.509 key usage extension, which says what a key may be used for.
   public static let keyUsage = oid(0x55, 0x1D, 15)
-  /// The extension that lists a server's names and addresses.
+  /// The OID of the X.509 extension that lists a server's host names and addresses.
   public static let subjectAlternativeName = oid(0x55, 0x1D, 17)
-  /// The extension that says whether a certificate may sign others.
+  /// The OID of the X.509 extension that says whether a certificate may sign other certificates.
   public static let basicConstraints = oid(0x55, 0x1D, 19)
-  /// The extension that names a certificate's own key.
+  /// The OID of the X.509 extension that identifies a certificate's own key.
   public static let subjectKeyIdentifier = oid(0x55, 0x1D, 14)
-  /// The extension that names the key which signed a certificate.
+  /// The OID of the X.509 extension that identifies the key that signed a certificate.
   public static let authorityKeyIdentifier = oid(0x55, 0x1D, 35)
-  /// The extension that lists a certificate's purposes.
+  /// The OID of the X.509 extension that lists a certificate's purposes.
   public static let extendedKeyUsage = oid(0x55, 0x1D, 37)
   /// The extended key usage for TLS client authentication.
   public static let clientAuthentication = oid(0x2B, 6, 1, 5, 5, 7, 3, 2)

@@ -82,7 +82,7 @@ struct Modulus256: Sendable {
   let one: UInt256
   /// -1 / m mod 2^64.
   private let inverse: UInt64
-  /// 2^512 mod m, which takes a number into Montgomery's form.
+  /// The constant 2^512 mod m. Multiplying by it converts a number to Montgomery form.
   private let square: UInt256
 
   init(_ value: UInt256) {

@@ -41,7 +41,7 @@ extension P256 {
 
     var isInfinity: Bool { z.isZero }
 
-    /// The coordinates with `z` one, in Montgomery's form; nil at infinity.
+    /// The affine coordinates (scaled so that `z` is 1), in Montgomery form; nil for the point at infinity.
     var affine: (x: UInt256, y: UInt256)? {
       if isInfinity { return nil }
       let inverse = field.inverse(z)
@@ -109,7 +109,8 @@ extension P256 {
     private static let teeth = 6
     private static let spacing = 43
 
-    /// Entry `j` is the sum of `2^(spacing · k)` times the generator over the bits `k` of `j`; entry 0 is not used.
+    /// A table of precomputed points for fast multiplication of the generator. Entry `j` is the sum of
+    /// `2^(spacing · k)` times the generator over the set bits `k` of `j`. Entry 0 is not used.
     ///
     /// Source: Lim and Lee, *More Flexible Exponentiation with Precomputation* (1994).
     private static let comb: [Point] = {

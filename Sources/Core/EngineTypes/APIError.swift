@@ -26,12 +26,12 @@ public struct APIError: Error, Sendable, Equatable {
     case notImplemented
     /// The node is not in a state to answer.
     case unavailable
-    /// An error that the engine gives no kind.
+    /// An internal error, or any error that the engine does not classify.
     case system
   }
 
   public var cause: Cause
-  /// The text without any prefix.
+  /// The error's description, without the `rpc error: …` prefix that control API errors get in `message`.
   public var text: String
 
   public init(_ cause: Cause, _ text: String) {

@@ -39,7 +39,7 @@ public struct ControlError: Error, Sendable, Equatable {
 
   /// The status code.
   public var code: Code
-  /// The text after `desc = `.
+  /// The error's description, which follows `desc = ` in gRPC's text form.
   public var text: String
 
   public init(_ code: Code, _ text: String) {

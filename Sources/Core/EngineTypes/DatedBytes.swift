@@ -29,25 +29,25 @@ public struct DatedBytes: Sendable, Equatable {
     var form: Form
   }
 
-  /// The bytes without the dates.
+  /// The literal bytes, without the date placeholders.
   public private(set) var bytes: [UInt8] = []
   private var holes: [DatePlaceholder] = []
 
   public init() {}
-  /// Bytes without dates.
+  /// Creates a buffer that holds these bytes and no date placeholders.
   public init(_ bytes: some Sequence<UInt8>) { self.bytes = Array(bytes) }
-  /// Text without dates.
+  /// Creates a buffer that holds this text and no date placeholders.
   public init(_ text: String) { self.init(text.utf8) }
 
   public var isEmpty: Bool { bytes.isEmpty && holes.isEmpty }
 
   public mutating func append(_ more: some Sequence<UInt8>) { bytes.append(contentsOf: more) }
   public mutating func append(_ byte: UInt8) { bytes.append(byte) }
-  /// Adds a date.
+  /// Appends a placeholder that is later rendered as the instant's calendar date.
   public mutating func append(_ instant: Instant, as form: Form) {
     holes.append(DatePlaceholder(offset: bytes.count, instant: instant, form: form))
   }
-  /// Adds bytes with their dates.
+  /// Appends another buffer's bytes and date placeholders.
   public mutating func append(_ other: DatedBytes) {
     for hole in other.holes {
       holes.append(DatePlaceholder(offset: hole.offset + bytes.count, instant: hole.instant, form: hole.form))

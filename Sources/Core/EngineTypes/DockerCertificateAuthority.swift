@@ -15,7 +15,7 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
   private let key: P256.PrivateKey
   private let source: KeySource
 
-  /// What an authority derives its keys from.
+  /// The value from which a certificate authority derives all of its keys.
   public enum KeySource: Sendable, Equatable {
     /// A lab's seed, which is public.
     case seed(UInt64)

@@ -2,7 +2,7 @@ import SimBase
 
 /// One request to an engine, as HTTP carries it.
 public struct EngineRequest: Sendable, Equatable {
-  /// `GET`, `POST`, `DELETE`, `HEAD`, `PUT`.
+  /// The HTTP method: `GET`, `POST`, `DELETE`, `HEAD` or `PUT`.
   public var method: String
   /// Path and query, as on the request line: `/v1.51/nodes?filters=…`.
   public var target: String
@@ -95,7 +95,7 @@ extension EngineClient {
 
 /// A streaming response from an engine.
 public protocol EngineStream: AnyObject {
-  /// Status and headers; an error's body follows as the stream's bytes.
+  /// The response's status and headers. If the status is an error, the error body is read from the stream.
   var head: EngineResponse { get }
   /// Waits for more bytes; nil once the other side has closed.
   func read() -> [UInt8]?
@@ -111,6 +111,6 @@ public protocol EngineStream: AnyObject {
 }
 
 extension EngineStream {
-  /// Blocks like `read()`. This default suits a stream that ends by itself.
+  /// Blocks like `read()`. This default is suitable only for streams that end without the client closing them.
   public func readNow() -> [UInt8]? { read() }
 }

@@ -6,11 +6,11 @@ import SimBase
 public struct ImageReference: Hashable, Sendable {
   /// The registry: `docker.io`, `127.0.0.1:5000`.
   public var domain: String
-  /// The repository within it: `library/nginx`, `stackdemo`.
+  /// The repository's path within the registry: `library/nginx`, `stackdemo`.
   public var path: String
-  /// What follows the colon, if anything.
+  /// The tag after the colon, such as `latest`; nil if there is none.
   public var tag: String?
-  /// What follows the at sign, if anything: `sha256:` and 64 digits.
+  /// The digest after the `@`: `sha256:` and 64 hexadecimal digits; nil if there is none.
   public var digest: String?
 
   /// A failure to parse an image reference.

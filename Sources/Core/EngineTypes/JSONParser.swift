@@ -78,7 +78,7 @@ private struct JSONParser {
     }
   }
 
-  /// The current character, as Go writes it between single quotes.
+  /// The current character, escaped as Go escapes it between single quotes in error messages.
   private var character: String {
     let rest = String(decoding: bytes[offset...].prefix(4), as: UTF8.self)
     return String(rest.unicodeScalars.first.map { String($0) }?.goQuoted.dropFirst().dropLast() ?? "")
@@ -138,7 +138,7 @@ private struct JSONParser {
     }
   }
 
-  /// Steps over a comma (true) or the closing bracket (false).
+  /// Consumes a comma or the closing bracket. Returns true for a comma, which means that another element follows.
   private mutating func consumeSeparator(closing: UInt8, context: String) throws(JSONError) -> Bool {
     skipWhitespace()
     guard offset < bytes.count else { throw .unexpectedEnd }

@@ -7,7 +7,7 @@ import SimBase
 ///       $0.field("Version") { $0.object { $0.field("Index", 7) } }
 ///     }
 public struct JSONWriter: Sendable {
-  /// What has been written so far, dates as instants.
+  /// The output so far, with placeholders where dates were written.
   public private(set) var content = DatedBytes()
   private let escapesHTML: Bool
   private let sortsKeys: Bool

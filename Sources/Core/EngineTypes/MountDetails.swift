@@ -6,7 +6,7 @@ public struct MountDetails: Equatable, Archivable {
   public var subpath = ""
   /// The consistency mode, such as `cached`. It matters only on macOS.
   public var consistency = ""
-  /// The enabled options from `bindSwitches`.
+  /// The names of the Boolean bind-mount options that are turned on, a subset of `bindSwitches`.
   public var switches: [String] = []
   /// Extra tmpfs options: `exec`, `size=10m`.
   public var memoryOptions: [String] = []

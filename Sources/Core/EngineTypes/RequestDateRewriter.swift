@@ -2,8 +2,8 @@ import SimBase
 
 /// Converts the dates in a request to seconds of virtual time, so that the journal holds no wall-clock dates.
 ///
-/// `since` and `until` are Unix seconds in a query, `1795231401.25`; in `filters` also RFC 3339 or a duration such as
-/// `24h`, which already counts from the engine's now and stays as it is.
+/// In a query, `since` and `until` are Unix seconds such as `1795231401.25`. In `filters` they may also be RFC 3339
+/// dates or durations such as `24h`. A duration is relative to the engine's clock, so it is left unchanged.
 ///
 /// Source: moby/moby `api/types/time/timestamp.go` (`GetTimestamp`, `ParseTimestamps`).
 public enum RequestDateRewriter {

@@ -1,6 +1,6 @@
 import SimBase
 
-/// Go's `fmt.Sprintf` for what templates print: `%v %s %d %q %x %t %f %g %c`, with flags, width and precision.
+/// Formats values like Go's `fmt.Sprintf`. Supports `%v %s %d %q %x %t %f %g %c`, with flags, width and precision.
 public func goFormat(_ format: String, _ arguments: [GoValue]) -> String {
   var result = ""
   var rest = Substring(format)

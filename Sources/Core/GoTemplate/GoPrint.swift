@@ -1,7 +1,7 @@
 import SimBase
 
 extension GoValue {
-  /// The value as a template prints it: Go's `%v`, pointers followed once, a nil one `<nil>`.
+  /// The value as a template prints it, using Go's `%v`. A pointer is dereferenced once; a nil pointer prints `<nil>`.
   public var printed: String {
     switch self {
     case .none: "<no value>"
@@ -21,7 +21,7 @@ extension GoValue {
   /// The value as Go's `%v` prints it when nested in another value.
   public var verbV: String { formatted(named: false) }
 
-  /// Formats a nested value like `%v`, or like `%+v` with struct field names if `named` is true.
+  /// Formats a nested value like Go's `%v`, or like `%+v` if `withFieldNames` is true.
   public func formatted(named: Bool) -> String {
     switch self {
     case .none: "<nil>"
@@ -84,7 +84,7 @@ public func formatGoFloat(_ value: Double, exponentFrom limit: Int = 6) -> Strin
   return sign + formatPlainDecimal(digits, exponent)
 }
 
-/// The shortest digits that read back as `value`, and the power of ten of the first.
+/// Returns the shortest decimal digits that parse back to `value`, and the decimal exponent of the first digit.
 private func decimalDigits(_ value: Double) -> (digits: [UInt8], exponent: Int) {
   let text = value.description
   let parts = text.split(separator: "e")

@@ -20,7 +20,7 @@ public indirect enum GoType: Sendable {
   case any
   case pointer(GoType)
   case slice(GoType)
-  /// A map from strings.
+  /// A map with string keys and values of the given type.
   case map(GoType)
   case structure(GoStruct)
   /// A named type and its underlying type.

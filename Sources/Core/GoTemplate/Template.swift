@@ -184,7 +184,7 @@ private struct TemplateExecutor {
     return result
   }
 
-  /// Evaluates a command. `final` is the piped value, passed as the last argument.
+  /// Evaluates a command. `pipedValue` is the previous command's result, which is passed as the last argument.
   private mutating func evaluate(
     _ command: TemplateNode.Command, dot: GoValue, final: GoValue?
   ) throws(TemplateError) -> GoValue {

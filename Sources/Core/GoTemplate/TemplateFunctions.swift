@@ -11,7 +11,7 @@ public protocol TemplateFunctions: Sendable {
 public struct TemplateFunctionError: Error {
   /// The error message as Go words it.
   public var message: String
-  /// Whether the function ran and failed; otherwise its arguments did not fit it.
+  /// True if the function ran and failed; false if it was called with the wrong number or types of arguments.
   public var isCallError: Bool
   /// The index of the invalid argument; nil if the error concerns the whole call.
   public var argument: Int?
@@ -32,9 +32,9 @@ public struct TemplateFunctionError: Error {
 public struct TemplateCall: Sendable {
   /// The function's name.
   public let name: String
-  /// The arguments, a pipe's value last.
+  /// The evaluated arguments. A value piped into the function comes last.
   public let arguments: [GoValue]
-  /// The arguments as they are written, without a pipe's value.
+  /// The source text of each argument, not including a value piped into the function.
   let words: [String]
 
   init(_ name: String, _ arguments: [GoValue], words: [String]) {

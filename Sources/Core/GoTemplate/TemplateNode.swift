@@ -1,4 +1,4 @@
-/// A parsed template: what `--format` prints, as a tree.
+/// A node in the syntax tree of a Go template, such as the one given to `--format`.
 ///
 /// Source: Go `text/template/parse`.
 indirect enum TemplateNode: Sendable {
@@ -9,10 +9,10 @@ indirect enum TemplateNode: Sendable {
   case range(Pipeline, body: [TemplateNode], otherwise: [TemplateNode])
   case breakLoop
   case continueLoop
-  /// `{{template "name" pipeline}}`, and what `block` leaves in its place.
+  /// A call to a named template: `{{template "name" pipeline}}`. A `{{block}}` also parses to this node.
   case call(String, Pipeline?, offset: Int)
 
-  /// Commands joined by `|`, and the variables that their value goes to.
+  /// Commands joined by `|`, and the variables to which the result is assigned.
   struct Pipeline: Sendable {
     var variables: [String] = []
     /// Whether the variables exist already: `=`, not `:=`.

@@ -2,7 +2,7 @@ extension Archive {
   /// Writes a map's changes since an earlier copy or, when reading, applies those changes to the map.
   ///
   /// This lets a store on disk be a snapshot plus deltas; a whole map is its delta from an empty one. `value` writes an
-  /// entry's difference from its old value (or `blank`), and reads it into the existing entry (or a blank one).
+  /// entry's difference from its old value (or `blankValue`), and reads it into the existing entry (or a blank one).
   public mutating func mapChanges<K, V>(
     of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, _ blankKey: K, _ blank: V,
     isSame: (V, V) -> Bool, key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V, V) -> Void

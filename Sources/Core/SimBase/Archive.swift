@@ -14,7 +14,7 @@ public struct Archive: Sendable {
   /// chunks, with the next one last.
   private var sealed: [[UInt8]] = []
   private var sealedCount: Int = 0
-  /// Whether fields are filled from the bytes rather than appended to them.
+  /// Whether the archive is decoding (filling fields from its bytes) rather than encoding.
   public let isReading: Bool
   private var offset = 0
   private var isBroken = false
@@ -31,7 +31,8 @@ public struct Archive: Sendable {
     isReading = true
   }
 
-  /// Creates an archive that reads `exactPieces`. Byte arrays that were shared on writing are shared again.
+  /// Creates an archive that decodes the `exactPieces` of an earlier archive. Byte arrays that were shared when
+  /// writing are shared again.
   public init(readingPieces pieces: [[UInt8]]) {
     self.init(reading: [])
     sealed = pieces.reversed()
@@ -314,7 +315,7 @@ public struct Archive: Sendable {
 
 /// A value that can be serialized by passing its fields, in order, to an `Archive`.
 public protocol Archivable: Sendable {
-  /// A blank value, for an archive to fill.
+  /// Creates a blank value whose fields an archive then fills in while decoding.
   init()
   /// Passes every field to the archive, in an order that never changes within a version.
   mutating func archive(_ a: inout Archive)

@@ -11,9 +11,9 @@ public struct ChunkedList<Element: Sendable>: Sendable {
 
   public init(_ elements: some Sequence<Element>) { for element in elements { append(element) } }
 
-  /// How many elements are kept.
+  /// The number of elements in the list, not counting dropped ones.
   public var count: Int { sealed.count * Self.chunkLimit + open.count }
-  /// The number that the next element will have, counting dropped ones: elements never change their number.
+  /// The sequence number of the next element to be appended. Dropping elements does not renumber the others.
   public var endNumber: Int { dropped + count }
 
   /// Adds an element.
@@ -33,7 +33,7 @@ public struct ChunkedList<Element: Sendable>: Sendable {
     }
   }
 
-  /// The element with this number; nil if it was dropped or is yet to come.
+  /// The element with this sequence number; nil if it was dropped or has not been appended yet.
   public subscript(number number: Int) -> Element? {
     let index = number - dropped
     if index < 0 || index >= count { return nil }

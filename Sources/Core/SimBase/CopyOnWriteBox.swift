@@ -4,7 +4,7 @@
 /// the value. The storage is a one-element array, so the standard library does the copy-on-write and the simulation
 /// state contains no class of ours.
 public struct CopyOnWriteBox<Value: Sendable>: Sendable {
-  /// Invariant: one element.
+  /// The heap storage, which always holds exactly one element.
   private var place: ContiguousArray<Value>
 
   public init(_ value: Value) { place = [value] }

@@ -10,7 +10,7 @@ public struct DecodedTextFile: Sendable, Equatable {
     public let text: String
     /// The line's original bytes.
     public let bytes: [UInt8]
-    /// `\n`, `\r\n` or `\r`; the last line may have none.
+    /// The line ending: `\n`, `\r\n` or `\r`. The last line may have none.
     fileprivate var end: String
   }
 

@@ -1,4 +1,4 @@
-/// Fowler, Noll and Vo's 64-bit hash (FNV-1a): for labels, where a stable and simple hash is wanted.
+/// The 64-bit FNV-1a hash, a simple hash that gives the same result in every process.
 ///
 /// The standard library's `Hasher` is seeded per process, so deterministic code must not use it.
 public enum FNV {
@@ -22,7 +22,7 @@ public enum FNV {
   }
 }
 
-/// A running, order-sensitive hash of a run's events, used to check that two runs are identical.
+/// An order-sensitive hash of all events of a simulation run, used to check that two runs are identical.
 ///
 /// Not cryptographic. It mixes one word at a time, cheap enough for every event of a run.
 public struct TraceHasher: Hashable, Sendable {

@@ -24,7 +24,7 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
   /// Generates a random ID.
   public init(drawnFrom rng: inout SeededRNG) { self.init(rng.next(), rng.next(), rng.next(), rng.next()) }
 
-  /// The ID whose 32 bytes these are. Precondition: there are 32.
+  /// Creates an ID from its raw bytes. Precondition: there are exactly 32 bytes.
   public init(bytes: [UInt8]) {
     precondition(bytes.count == 32, "an ID has 32 bytes, not \(bytes.count)")
     func word(_ start: Int) -> UInt64 { bytes[start..<start + 8].reduce(0) { $0 << 8 | UInt64($1) } }
@@ -64,7 +64,7 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
     return HexID<Other>(drawnFrom: &rng)
   }
 
-  /// The first twelve digits, as lists show them.
+  /// The first twelve digits, as `docker ps` and other listings show them.
   public var short: String { String(description.prefix(12)) }
 }
 

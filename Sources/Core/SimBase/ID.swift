@@ -5,10 +5,10 @@
 /// Source: `control-plane.md` §1.1 (moby/swarmkit `identity/randomid.go`). **Differs from Docker:** the last character is
 /// one of `0…e`, so that an ID fits 128 bits; nothing reads meaning into it.
 public struct ID<Tag>: Hashable, Comparable, Sendable {
-  /// The text read as a number in base 36, its last digit in base 15.
+  /// The ID as a number: its text read in base 36, except for the last character, which is in base 15.
   public let raw: UInt128
 
-  /// The ID with this number; for decoding.
+  /// Creates an ID from its numeric form, when decoding.
   public init(raw: UInt128) { self.raw = raw }
 
   /// Generates a random ID.
@@ -68,6 +68,6 @@ extension ID: CustomStringConvertible {
     }
   }
 
-  /// The first twelve characters, as lists show them.
+  /// The first twelve characters, as Docker's listings show them.
   public var short: String { String(description.prefix(12)) }
 }

@@ -42,7 +42,7 @@ public struct IPv4Address: Hashable, Comparable, Sendable {
 
   public var octets: [UInt8] { [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: raw >> UInt32($0)) } }
 
-  /// `02:42:` and the octets: the hardware address that Docker gives an overlay's endpoint.
+  /// The MAC address that Docker gives an overlay endpoint with this IP address: `02:42:` followed by the octets.
   public var macAddress: String {
     (["02", "42"] + octets.map { hexText([$0]) }).joined(separator: ":")
   }

@@ -2,7 +2,7 @@
 ///
 /// The simulation has no wall-clock dates; the server converts instants to dates using an `Epoch`.
 public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// Nanoseconds since the world began.
+  /// Nanoseconds since the simulation started.
   public var nanoseconds: Int64
 
   public init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
@@ -13,7 +13,7 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
   public static let distantFuture = Instant(nanoseconds: .max)
 
   public static func < (a: Instant, b: Instant) -> Bool { a.nanoseconds < b.nanoseconds }
-  /// The moment `d` after `a`; a sum past the end of time is `distantFuture`.
+  /// Returns the instant `d` after `a`. A sum that overflows gives `distantFuture`.
   public static func + (a: Instant, d: Duration) -> Instant {
     Instant(nanoseconds: a.nanoseconds.saturatingAdd(d.nanoseconds))
   }

@@ -1,8 +1,8 @@
-/// An IP address of either family, as Go compares them: 128 bits, IPv4 in its mapped form.
+/// An IPv4 or IPv6 address, stored in 128 bits as Go stores it. An IPv4 address is held in IPv4-mapped form.
 ///
 /// Source: Go `net.ParseIP`, which takes `::ffff:10.0.0.1` and `10.0.0.1` for the same address.
 public struct NetworkAddress: Equatable, Sendable {
-  /// The address; an IPv4 one below `::ffff:0:0/96`.
+  /// The address as a 128-bit number. An IPv4 address is mapped into `::ffff:0:0/96`.
   public let bits: UInt128
   /// Whether the address was written in IPv4 dotted notation.
   public let isDotted: Bool
@@ -23,7 +23,7 @@ public struct NetworkAddress: Equatable, Sendable {
   /// Compares the addresses, ignoring their notation.
   public static func == (a: NetworkAddress, b: NetworkAddress) -> Bool { a.bits == b.bits }
 
-  /// The address as IPv6 writes it, the longest run of zeros left out. Source: RFC 5952.
+  /// The address in IPv6 notation, with the longest run of zeros shortened to `::`. Source: RFC 5952.
   public var ipv6Text: String {
     let groups = (0..<8).map { (place: Int) in String(UInt16(truncatingIfNeeded: bits >> (112 - 16 * place)), radix: 16)
     }
@@ -110,7 +110,7 @@ public struct NetworkAddress: Equatable, Sendable {
   private static func combineGroups(_ groups: [UInt32]) -> UInt128 { groups.reduce(0) { $0 << 16 | UInt128($1) } }
 }
 
-/// A subnet in CIDR form.
+/// An IPv4 or IPv6 subnet in CIDR form.
 ///
 /// Source: Go `net.ParseCIDR`, `net.IPNet.Contains`.
 public struct NetworkPrefix: Sendable {

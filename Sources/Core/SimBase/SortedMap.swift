@@ -3,7 +3,7 @@
 /// It is kept in sorted chunks of at most 32 entries, so a copy is cheap to take, the first write after a copy
 /// copies one chunk and the list of chunks, and iteration is as fast as an array's. Look-up is by binary search.
 public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
-  /// Keys are stored with their values, so a chunk is one array and copying it retains a single reference.
+  /// A key and its value. They are stored together so that a chunk is one array, and copying it retains one reference.
   fileprivate typealias Entry = (key: Key, value: Value)
 
   /// Invariant: no chunk is empty; keys ascend within a chunk and from chunk to chunk.

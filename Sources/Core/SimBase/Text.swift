@@ -95,7 +95,8 @@ extension StringProtocol {
   }
 }
 
-/// Returns the first known word closest to `word`, ignoring case; nil if none is within an edit distance of `letters`.
+/// Returns the first of the `known` words that is closest to `word`, ignoring case; nil if none is within the given
+/// edit distance.
 public func closestMatch(to word: String, among known: [String], within letters: Int = 2) -> String? {
   let near = known.map { (distance: editDistance(from: $0.lowercased(), to: word.lowercased()), word: $0) }
   return near.min { $0.distance < $1.distance }.flatMap { $0.distance <= letters ? $0.word : nil }

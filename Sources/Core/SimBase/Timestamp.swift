@@ -134,12 +134,12 @@ public struct Epoch: Hashable, Sendable {
 
   public init(zero: Timestamp) { self.zero = zero }
 
-  /// The epoch of everything that runs in process: 2026-01-01T00:00:00Z.
+  /// The epoch of in-process simulations, which have no real clock: 2026-01-01T00:00:00Z.
   public static let fixed = Epoch(zero: Timestamp(year: 2026, month: 1, day: 1))
 
-  /// The date of an instant.
+  /// Converts an instant of virtual time to a calendar date.
   public func date(_ instant: Instant) -> Timestamp { zero + .nanoseconds(instant.nanoseconds) }
-  /// The instant of a date.
+  /// Converts a calendar date to an instant of virtual time.
   public func instant(_ date: Timestamp) -> Instant { .zero + (date - zero) }
 }
 

@@ -3,8 +3,8 @@ import SimBase
 /// A node's simulated disk: named files of encoded records. Unsynced writes survive a process crash but not a power
 /// loss.
 ///
-/// A file is a list of records that grows at its end and can be replaced as a whole (write beside, sync, rename). A write
-/// is buffered until a sync that began after it has ended; the driver waits for that before it sends what depends on it.
+/// A file is a list of records. It can be appended to, or replaced atomically. A write stays buffered until a sync that
+/// began after it completes. The caller waits for that sync before it sends messages that depend on the write.
 public struct Disk: Sendable {
   private struct File: Sendable {
     var records = ChunkedList<[UInt8]>()
@@ -12,7 +12,7 @@ public struct Disk: Sendable {
     var edition: UInt64
     /// How many records would survive a power cut.
     var synced = 0
-    /// What a power cut brings back if the file was replaced and not yet synced.
+    /// The contents that a power loss restores if the file was replaced and not yet synced.
     var before: ChunkedList<[UInt8]>?
   }
 

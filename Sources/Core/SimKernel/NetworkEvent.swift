@@ -16,7 +16,7 @@ public enum NetworkEvent: BitwiseCopyable, Sendable {
   case established(ConnectionID)
   /// A connection attempt fails because nothing listens or the host is unreachable.
   case refused(ConnectionID)
-  /// A message arrives at one side.
+  /// A message arrives at one end of a connection. `message` is the slot that stores its payload.
   case deliver(ConnectionID, message: UInt32, toDialler: Bool)
   /// One end of a connection receives a reset, because the peer has closed or died.
   case reset(ConnectionID, toDialler: Bool)
@@ -28,7 +28,7 @@ public enum NetworkEvent: BitwiseCopyable, Sendable {
 public enum NetworkNotice<Message: Sendable>: Sendable {
   /// A peer connected to one of this host's ports.
   case accepted(ConnectionID, from: HostID)
-  /// A connection this host dialled is up.
+  /// A connection that this host initiated is now established.
   case connected(ConnectionID)
   /// A connection attempt by this host failed.
   case failed(ConnectionID, DialFailure)

@@ -7,7 +7,7 @@ extension SimNetwork {
     var inFlight = 0
     /// Messages waiting for space in the send window or for the link to heal.
     var waiting: [Message] = []
-    /// When the last message from this side arrives: the next may not overtake it.
+    /// The arrival time of the last message sent from this end. Later messages must not arrive before it.
     var lastArrival = Instant.zero
     var isClosed = false
   }
@@ -25,7 +25,7 @@ extension SimNetwork {
     var generation: UInt32 = 0
     var hasTimer = false
 
-    /// The dialler's side, or the acceptor's.
+    /// The end of the connection that initiated it if `isDialler` is true, or else the end that accepted it.
     subscript(isDialler: Bool) -> ConnectionEnd {
       _read { if isDialler { yield dialler } else { yield acceptor } }
       _modify { if isDialler { yield &dialler } else { yield &acceptor } }

@@ -6,7 +6,7 @@ extension SimNetwork {
   struct Connectivity: Sendable {
     var cutHosts = SortedMap<HostID, Bool>()
     var blocked = SortedMap<UInt64, Bool>()
-    /// Ordered pairs of which the first cannot open a connection to the second.
+    /// The ordered pairs of hosts in which the first host cannot open a connection to the second.
     var blockedOneWay: SortedMap<UInt64, Bool> = [:]
     var blockedPorts = SortedMap<UInt64, Bool>()
     /// The blocked ports at which a firewall answers that the host is prohibited.
@@ -16,7 +16,7 @@ extension SimNetwork {
     var firewalls: SortedMap<HostID, [Firewall]> = [:]
     /// Each host's source address, as firewalls see it.
     var addresses: SortedMap<HostID, IPv4Address> = [:]
-    /// Messages and dials that could not pass, by pair of hosts.
+    /// The number of messages and connection attempts that were blocked, for each pair of hosts.
     var stopped = SortedMap<UInt64, UInt64>()
 
     func isConnected(_ a: HostID, _ b: HostID) -> Bool {
@@ -25,7 +25,7 @@ extension SimNetwork {
       return a == b || !(cutHosts.contains(a) || cutHosts.contains(b) || blocked.contains(pairKey(a, b)))
     }
 
-    /// Whether one host can begin an exchange with another.
+    /// Returns whether host `a` can open a connection to host `b`.
     func canInitiate(_ a: HostID, _ b: HostID) -> Bool {
       isConnected(a, b) && (blockedOneWay.isEmpty || !blockedOneWay.contains(directedPairKey(a, b)))
     }

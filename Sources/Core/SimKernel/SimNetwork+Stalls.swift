@@ -19,7 +19,7 @@ extension SimNetwork {
   /// whose leader is Ready 46 s after a one-minute partition.
   private static var longestRetransmissionWait: Duration { .seconds(30) }
 
-  /// Records a connection that timed out in a partition while its dialler still had data to send.
+  /// Records that a connection timed out during a partition while the host that initiated it still had data to send.
   mutating func recordStall(of connection: Connection, at now: Instant) {
     let a = connection.dialler
     let b = connection.acceptor
@@ -47,7 +47,7 @@ extension SimNetwork {
     }
   }
 
-  /// Returns when a connection request arrives over an open path. A blocked request retries at 1, 3, 7 and 15 s.
+  /// Returns when a connection request reaches the listener. A request that was blocked is retried at 1, 3, 7 and 15 s.
   mutating func connectArrivalTime(on connection: Connection, at now: Instant) -> Instant {
     let key = connectivity.directedPairKey(connection.dialler.host, connection.acceptor.host)
     if let stall = stalls[key], stall.end ?? now <= now { stalls[key] = nil }

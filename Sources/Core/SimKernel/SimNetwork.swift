@@ -5,7 +5,7 @@ import SimBase
 /// Connections behave like TCP: messages arrive in order and once, or not at all after a reset. Messages on a cut
 /// link wait until it heals, unless the connection times out first (20 s without progress: gRPC's keep-alive). A
 /// process crash resets its connections at once; a power loss does not. At most `window` messages are in flight in each
-/// direction, and the rest wait at the sender (`backlog`). Latency is base ± jitter per message, drawn from the
+/// direction, and the rest wait in a queue at the sender. Latency is base ± jitter per message, drawn from the
 /// network's own RNG. A host may have added latency or packet loss, and lost messages are retransmitted.
 ///
 /// This file has the socket operations, `+Faults` the fault injection and `+Events` the event handling.
@@ -52,7 +52,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   static var noRouteDelay: Duration { .milliseconds(3_060) }
   /// TCP's initial retransmission timeout. Source: Linux `TCP_RTO_MIN`.
   static var resendDelay: Duration { .milliseconds(200) }
-  /// A message stops being lost once its retransmission timeout reaches this; by then connections time out.
+  /// The retransmission timeout at which a message is no longer dropped. Connections time out by then anyway.
   static var resendLimit: Duration { .seconds(12) }
 
   /// A network without hosts.
@@ -118,7 +118,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     return id
   }
 
-  /// On a shared machine, resolves an address to its exact listener, or else to the wildcard listener.
+  /// Returns the address that accepts connections to `address` when all hosts share one machine: the address itself
+  /// if a host listens on it, or else the wildcard address.
   private func listenAddress(for address: NetAddress) -> NetAddress {
     guard let sharedAddresses, address.isLocal || sharedAddresses.contains(address.ip) else { return address }
     let meant = address.ip == NetAddress.anyIP ? NetAddress(ip: NetAddress.loopbackIP, port: address.port) : address

@@ -48,7 +48,8 @@ public struct Uplink<Message: Sendable>: Sendable {
 }
 
 extension SimNetwork {
-  /// Gives an uplink the current connection counter before its host handles an event.
+  /// Copies the network's connection counter to a host's queue before the host handles an event, so that new
+  /// connection IDs are unique.
   public func prepareUplink(_ uplink: inout Uplink<Message>) { uplink.lastConnection = lastConnection }
 
   /// Performs the network actions that a host has queued.

@@ -2,7 +2,7 @@ import SimBase
 
 /// A YAML parse error.
 public struct YAMLError: Error, Equatable {
-  /// What is wrong: `did not find expected key`.
+  /// A description of the problem, such as `did not find expected key`.
   public let problem: String
   /// The 1-based line of the error; nil if it concerns the whole text.
   public let line: Int?

@@ -8,13 +8,13 @@ struct YAMLScanner {
     var isPossible = false
     /// Whether the token must be a key because it starts at the block's indentation column.
     var isRequired = false
-    /// The number of its first token, counted from the start of the text.
+    /// The index of the candidate key's first token, counted from the start of the text.
     var token = 0
     var mark = YAMLPosition()
   }
 
   var source: YAMLSourceReader
-  /// The tokens found and not yet taken, from `head` on.
+  /// The scanned tokens. Those from index `head` on have not been consumed by the parser yet.
   private var tokens: [YAMLToken] = []
   private var head = 0
   private var taken = 0
@@ -146,7 +146,8 @@ struct YAMLScanner {
 
   // MARK: Levels
 
-  /// Opens a block if the column is deeper than the current one, inserting its start token before token number `token`.
+  /// Opens a block collection if the column is deeper than the current indentation. The block's start token is
+  /// inserted before the token whose index is `token`.
   private mutating func openBlock(_ kind: YAMLToken.Kind, at mark: YAMLPosition, before token: Int? = nil) {
     guard !isInFlow, indent < mark.column else { return }
     outerIndents.append(indent)

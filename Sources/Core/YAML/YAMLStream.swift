@@ -17,7 +17,7 @@ public struct YAMLStream {
   private var anchorCount = 0
   /// A semantic error, deferred until the whole document has been checked for syntax errors.
   private var deferredError: YAMLError?
-  /// How many values there are, and how many of them an alias repeated.
+  /// The number of nodes parsed so far, and how many of them came from expanding aliases.
   private var (weight, repeatedWeight) = (0, 0)
 
   /// Creates a parser for YAML text in UTF-8 or UTF-16.
