@@ -155,7 +155,7 @@ public struct Container: Sendable {
   /// The container's stdout and stderr log.
   public internal(set) var log = ContainerLog()
 
-  /// The container's file system; nil until first accessed, when it still equals the image's.
+  /// The container's file system; nil until it is first accessed. Until then it is identical to the image's.
   var files: FileTree? {
     get { storedFiles.first }
     _modify {

@@ -4,16 +4,16 @@ import Workloads
 /// A container's configuration: the `Config` of Docker's create request and, merged with the image's defaults, of
 /// `docker inspect`.
 public struct ContainerConfig: Equatable, Sendable {
-  /// The host name; empty for the first twelve digits of the ID.
+  /// The container's host name; if empty, the first twelve digits of its ID are used.
   public var hostname = ""
   public var domainname = ""
   /// The user that the container runs as; empty for root.
   public var user = ""
-  /// Whether a client will send input.
+  /// Whether a client will attach to the container's stdin.
   public var attachStdin = false
-  /// Whether a client will read output.
+  /// Whether a client will attach to the container's stdout.
   public var attachStdout = false
-  /// Whether a client will read errors.
+  /// Whether a client will attach to the container's stderr.
   public var attachStderr = false
   /// The ports that the container declares it listens on.
   public var exposedPorts: [ContainerPort] = []
@@ -25,9 +25,9 @@ public struct ContainerConfig: Equatable, Sendable {
   public var stdinOnce = false
   /// Environment variables, as `NAME=value`.
   public var env: [String] = []
-  /// The command; nil for the image's.
+  /// The command to run; nil to use the image's default command.
   public var command: [String]?
-  /// The health check; nil for the image's.
+  /// The health check; nil to use the image's health check.
   public var healthCheck: HealthCheck?
   /// The image reference as the client wrote it.
   public var image = ""
@@ -35,10 +35,10 @@ public struct ContainerConfig: Equatable, Sendable {
   public var volumes: [String] = []
   /// The working directory; empty for `/`.
   public var workingDirectory = ""
-  /// The entrypoint, prepended to the command; nil for the image's.
+  /// The entrypoint, which is prepended to the command; nil to use the image's entrypoint.
   public var entrypoint: [String]?
   public var labels: SortedMap<String, String> = [:]
-  /// The signal that stops the container; nil for the image's, or SIGTERM.
+  /// The signal that stops the container; nil to use the image's stop signal, or else SIGTERM.
   public var stopSignal: String?
   /// Seconds to wait for the container to stop before killing it; negative for no limit, nil for 10 seconds.
   public var stopTimeoutSeconds: Int?

@@ -29,9 +29,9 @@ public struct ContainerLog: Sendable {
 
   /// The number of retained lines.
   public var count: Int { endNumber - firstNumber }
-  /// The number that the next line will have.
+  /// The line number that the next appended line will get.
   public var endNumber: Int { openNumber + open.count }
-  /// The number of the first line that is not packed.
+  /// The line number of the first line that has not been packed into a chunk yet.
   private var openNumber: Int { (dropped + packed.count) * ContainerLog.chunk }
 
   public mutating func append(_ line: LogLine) {

@@ -91,7 +91,8 @@ public struct Endpoint: Equatable, Sendable {
     isUp ? container.derived(generation &* 0x9E37_79B9 &+ networkHash) : nil
   }
 
-  /// Returns the MAC address: the requested one, or while up, one derived from the IP on overlays and random elsewhere.
+  /// Returns the endpoint's MAC address. If none was requested, an endpoint that is up has one derived from its IP
+  /// address on an overlay network, and a random one on other networks.
   ///
   /// Source: measured, a real 28.5.2 engine.
   public func macAddress(in container: ContainerID, isOverlay: Bool) -> String? {

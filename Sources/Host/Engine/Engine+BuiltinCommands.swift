@@ -15,7 +15,7 @@ public struct ProcessRow: Sendable, Hashable {
   /// The user ID.
   public var user = 0
 
-  /// The name that the host, a Debian system, has for the user ID.
+  /// The user name for this user ID on the simulated host, which is a Debian system.
   public var machineUser: String {
     [0: "root", 1: "daemon", 2: "bin", 8: "mail", 33: "www-data", 34: "backup", 65_534: "nobody"][user] ?? String(user)
   }

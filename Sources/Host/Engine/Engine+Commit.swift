@@ -25,7 +25,8 @@ extension Engine {
     return base
   }
 
-  /// Returns a persona's registry image with the given digest; nil if the persona is unknown.
+  /// Returns the registry image of a persona (a simulated image behaviour) with this digest; nil if the persona is
+  /// unknown.
   public func image(ofPersona name: String, tag: String?, digest: String) -> Image? {
     let text = tag.map { "\(name):\($0)" } ?? name
     guard let reference = try? ImageReference(text), let persona = try? config.library.value.persona(for: reference)

@@ -1,8 +1,8 @@
 import Shell
 import SimBase
 
-/// Migration from lab format 5, in which the volume at a node container's `/var/lib/docker` held a copy of what a shell
-/// had last seen there.
+/// Migrates labs saved in storage format 5. In that format, the volume at a node container's `/var/lib/docker` held a
+/// copy of the files that a shell had last seen in that directory.
 extension Engine {
   /// Returns the legacy copy of `/var/lib/docker` if it may have overwritten the node's files, which happened when the
   /// container was restarted. Empties the volume if it is anonymous.

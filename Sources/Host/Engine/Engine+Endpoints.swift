@@ -122,8 +122,8 @@ extension Engine {
     return free
   }
 
-  /// Returns the lowest free offset in a network's IPv6 subnet; 0 if there is not a subnet or a free address was
-  /// requested.
+  /// Returns the lowest free address offset in a network's IPv6 subnet. Returns 0 if the network has no IPv6 subnet, or
+  /// if a specific address was requested and is free.
   private func freeIPv6Offset(on record: NetworkRecord, asked: String) throws(EngineError) -> UInt16 {
     guard let (subnet, gateway) = record.ipv6Config else { return 0 }
     let taken = [gateway.ipv6Text] + networkMembers(of: record.id).compactMap(\.address6)

@@ -1,7 +1,7 @@
 import SimBase
 
 extension Engine {
-  /// The sequence number of the next event. Numbers are stable, and at least the last 256 events are retained.
+  /// The sequence number that the next event will get. Events are never renumbered, and at least the last 256 are kept.
   public var eventEnd: Int { memory.events.endNumber }
 
   /// Returns the retained events starting at sequence number `number`.

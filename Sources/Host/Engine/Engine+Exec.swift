@@ -17,7 +17,7 @@ public struct ExecSpec: Sendable, Hashable {
   public var detachKeys = ""
   /// Environment variables (`NAME=value`) added to the container's.
   public var env: [String] = []
-  /// The working directory; empty for the container's.
+  /// The working directory; empty to use the container's working directory.
   public var workingDirectory = ""
 
   public init(_ command: [String]) { self.command = command }

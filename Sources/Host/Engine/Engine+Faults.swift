@@ -87,7 +87,7 @@ extension Engine {
     updateContainerDeadline(number)
   }
 
-  /// Sets the machine condition of the lab node that this container represents.
+  /// Sets the injected faults, such as clock skew or a full disk, of the lab node that this container represents.
   public mutating func setCondition(_ condition: MachineCondition, ofNode id: ContainerID) {
     memory.nodeConditions[id] = condition == MachineCondition() ? nil : condition
   }

@@ -172,7 +172,8 @@ extension Engine {
 
   // MARK: Checking files out and in around a process step
 
-  /// Checks out a container's file tree with its mounts and generated files refreshed. Return it with `checkInFiles`.
+  /// Takes a container's file tree out of the engine for modification, with its mounts and generated files brought up
+  /// to date. The caller must give it back with `checkInFiles`.
   mutating func checkOutFiles(_ number: ContainerNumber, at now: Instant) -> FileTree {
     let nodeView = checkOutNodeView(of: number)
     var files = nodeView ?? disk.containers[existing: number].files.take() ?? initialFiles(of: number)

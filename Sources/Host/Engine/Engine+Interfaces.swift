@@ -6,8 +6,8 @@ import Workloads
 
 /// Simulates `ip`, `ifconfig`, `route`, `netstat` and `ss` inside a container.
 ///
-/// Source: busybox `networking`, iproute2; measured, a real 28.5.2 engine: names in the order of joining,
-/// `docker_gwbridge` after the first overlay.
+/// Source: busybox `networking`, iproute2; measured on a real 28.5.2 engine, where interfaces are named in the order in
+/// which their networks were joined, and `docker_gwbridge` follows the first overlay.
 extension Engine {
   private struct Interface {
     var name: String

@@ -24,8 +24,8 @@ public enum MachineEvent: Sendable, Equatable {
   case command(ContainerID, id: Int, [String])
 }
 
-/// Node containers: on the laptop's engine, a `docker:dind` container represents a simulated machine. The engine runs
-/// its main process like any other, while `World` simulates the machine itself.
+/// Node containers. On the simulated client machine's engine, each `docker:dind` container represents a lab node. This
+/// engine runs the container's main process like any other, while `World` simulates the node's machine.
 extension Engine {
   /// Whether there are machine events that have not been drained yet.
   public var hasMachineEvents: Bool { !memory.machineEvents.isEmpty }
@@ -112,7 +112,8 @@ extension Engine {
       + volumes.compactMap { if case .folder(let path) = storage(ofVolume: $0.name) { path } else { nil } }
   }
 
-  /// Returns `launch`, or a program that fails as `dockerd` does if an unprivileged container tries to run it.
+  /// Returns the command unchanged, unless an unprivileged container is trying to run `dockerd`. In that case, returns
+  /// a program that fails as `dockerd` would.
   func checkingDaemonPrivileges(_ launch: ResolvedCommand, in number: ContainerNumber) -> ResolvedCommand {
     let container = disk.containers[existing: number]
     guard case .program = launch, !container.host.value.isPrivileged,

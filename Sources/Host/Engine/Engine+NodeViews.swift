@@ -23,7 +23,7 @@ struct NodeFileView: Sendable {
 ///
 /// The node owns the files. Its container gets a view, and writes to the view are recorded and sent to the node.
 extension Engine {
-  /// Gives a container a new view of its node's files.
+  /// Replaces the files that a node container sees with a fresh view of its node's file system.
   public mutating func showNodeFiles(_ files: FileTree, in id: ContainerID) {
     guard let number = disk.numbers[id] else { return }
     let isFirst = !memory.nodeViews.contains(id)
@@ -31,7 +31,7 @@ extension Engine {
     if isFirst { migrateFilesToNode(of: number) }
   }
 
-  /// Returns whether a container's view was created from exactly these files.
+  /// Returns whether a node container's view of its node's file system was created from exactly these files.
   public func showsNodeFiles(_ files: FileTree, in id: ContainerID) -> Bool {
     memory.nodeViews[id]?.source.isCopy(of: files) == true
   }
@@ -61,7 +61,8 @@ extension Engine {
     return container.mounts.filter { !Engine.overlapsDataRoot($0.target) }
   }
 
-  /// Checks out a node's view, with write recording on, for one process step. Returns nil for other containers.
+  /// Takes out a node container's view of its node's files for one process step, and starts recording writes to it.
+  /// Returns nil if the container is not a node.
   mutating func checkOutNodeView(of number: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: number]
     guard var view = memory.nodeViews[container.id] else { return nil }

@@ -6,7 +6,8 @@ import SimServers
 import SimSockets
 import Workloads
 
-/// Identifies a network program in a container. IDs are never reused while an engine runs.
+/// Identifies a simulated network client or server, such as `curl` or nginx, in a container. IDs are never reused while
+/// an engine runs.
 public struct ProgramID: Hashable, Comparable, Sendable {
   public let number: Int
 
@@ -14,7 +15,7 @@ public struct ProgramID: Hashable, Comparable, Sendable {
   public static func < (a: ProgramID, b: ProgramID) -> Bool { a.number < b.number }
 }
 
-/// A request from a program in a container to the simulated network.
+/// A request from a simulated network client or server in a container to the simulated network.
 public enum NetworkCall: Sendable {
   /// The program requests a network action.
   case order(ProgramID, in: ContainerID, NetAction)
@@ -22,7 +23,8 @@ public enum NetworkCall: Sendable {
   case ended(ProgramID)
 }
 
-/// A running network program: a command started by a process, or a container's server.
+/// A simulated network client or server that runs in a container: a command that a process started, such as `curl`, or
+/// the container's own server.
 struct RunningProgram: Sendable {
   enum Role: Sendable, Equatable {
     /// A command whose parent process waits for its output and exit.
@@ -42,9 +44,10 @@ struct RunningProgram: Sendable {
   var directory: String = "/"
 }
 
-/// Running network programs. The engine steps them, and the engine's driver carries their traffic.
+/// Runs simulated network clients and servers ("programs"). The engine steps them, and the code that drives the engine
+/// carries their traffic.
 ///
-/// The driver collects requests with `drainNetworkCalls` and delivers the results with `handleNetworkEvent`.
+/// That code collects requests with `drainNetworkCalls` and delivers the results with `handleNetworkEvent`.
 extension Engine {
   /// Whether there are network calls that have not been drained yet.
   public var hasNetworkCalls: Bool { !memory.networkCalls.isEmpty }
@@ -55,7 +58,7 @@ extension Engine {
     return memory.networkCalls
   }
 
-  /// Delivers a network event, such as a reply or an incoming connection, to a program.
+  /// Delivers a network event, such as a reply or an incoming connection, to a simulated client or server.
   public mutating func handleNetworkEvent(
     _ event: NetEvent, for id: ProgramID, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
@@ -73,7 +76,7 @@ extension Engine {
       ?? false
   }
 
-  /// Returns the program that listens on a container's port, or nil if there is none.
+  /// Returns the simulated server or command that listens on a container's port, or nil if there is none.
   public mutating func listeningProgram(
     of id: ContainerID, on port: ContainerPort, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> ProgramID? {
@@ -97,7 +100,8 @@ extension Engine {
     return isShared || listeningCommand(on: port, of: number) != nil ? nil : any
   }
 
-  /// Returns a service's server program, creating it on first use. Most containers never receive a request.
+  /// Returns the simulated server for the container's service at this index. It is created on first use, because most
+  /// containers never receive a request.
   private mutating func ensureServerProgram(
     _ index: Int, of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> ProgramID {
@@ -220,7 +224,8 @@ extension Engine {
     return id
   }
 
-  /// Steps a program with an event and performs its actions. Returns the inputs for the process that started it.
+  /// Delivers an event to a simulated network client or server and performs its actions. Returns the inputs for the
+  /// process that started it.
   mutating func stepProgram(
     _ id: ProgramID, _ event: NetEvent, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
@@ -295,14 +300,16 @@ extension Engine {
     return []
   }
 
-  /// Returns the context for a container's programs. It captures a copy of the engine, so the caller may retain it.
+  /// Returns the environment in which a container's simulated clients and servers run. It captures a copy of the
+  /// engine, so the caller may retain it.
   func programContext(of number: ContainerNumber) -> ProgramEnvironment {
     programContext(
       of: number, read: { [self] in readFileForProgram($0, in: number) },
       list: { [self] in listDirectory(in: $0, of: number) })
   }
 
-  /// Calls `body` with a non-escaping program context. This avoids the engine copy, which costs more than a response.
+  /// Calls `body` with the environment of a container's simulated clients and servers, which must not escape. This
+  /// avoids copying the engine, which would take longer than serving a request.
   private mutating func withProgramContext(of number: ContainerNumber, to body: (ProgramEnvironment) -> Void) {
     withoutActuallyEscaping({ (path: String) in readFileForProgram(path, in: number) }) { read in
       withoutActuallyEscaping({ (path: String) in listDirectory(in: path, of: number) }) { list in

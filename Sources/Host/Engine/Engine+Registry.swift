@@ -28,7 +28,7 @@ public struct RegistryCall: Sendable {
 
 /// The outcome of a `RegistryCall`.
 public enum RegistryReply: Sendable, Equatable {
-  /// The registry is outside the lab, so its images are generated from personas.
+  /// The registry is outside the lab, so its images are generated from personas (simulated image behaviours).
   case elsewhere
   /// The connection was refused.
   case refused

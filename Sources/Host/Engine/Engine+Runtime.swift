@@ -5,8 +5,8 @@ import Workloads
 
 /// The checks that the container runtime makes on a container's files and settings before starting its process.
 extension Engine {
-  /// Throws for an unknown user or group, a host-wide sysctl, a missing device or subpath, or a stopped namespace
-  /// owner.
+  /// Throws if a container cannot start because of an unknown user or group, a sysctl that is not namespaced, a missing
+  /// device or subpath, or a stopped container whose namespace it would join.
   ///
   /// Source: moby/moby `daemon/oci_linux.go` (`WithUser`).
   mutating func checkRuntimeSettings(of number: ContainerNumber, at now: Instant) throws(EngineError) {
@@ -31,7 +31,7 @@ extension Engine {
   }
 
   /// Returns the capabilities of a user's processes in a container. File permissions are not enforced where the real
-  /// owners are unknown: in an unknown image, and with bind mounts from the laptop.
+  /// owners are unknown: in an unknown image, and with bind mounts from the simulated client machine.
   func capabilities(of user: UserIdentity, in container: Container, _ persona: Persona) -> Capabilities {
     let own = user.userID == 0 ? container.host.value.capabilities : []
     let showsLaptop = config.hostsMachines && container.mounts.contains { $0.kind == .bind }
@@ -49,8 +49,8 @@ extension Engine {
     }
   }
 
-  /// Resolves the user that a process runs as: the requested one, or else the container's. An unknown image accepts any
-  /// user name.
+  /// Resolves the user that a process runs as: the requested user, or else the container's user. If the image is
+  /// unknown to the simulator, any user name is accepted.
   mutating func resolveUser(
     _ asked: String, of number: ContainerNumber, at now: Instant
   ) throws(EngineError) -> UserIdentity {

@@ -53,7 +53,8 @@ extension Engine {
     return kind.parseConfig(in: programContext(of: number))
   }
 
-  /// Returns the startup error of the official nginx in a hardened container, unless its temp paths are reconfigured.
+  /// Returns the error with which the official nginx image fails to start in a container where it cannot write its
+  /// temporary directories; nil if it starts.
   private func nginxStartError(in number: ContainerNumber) -> String? {
     let container = disk.containers[existing: number]
     let host = container.host.value

@@ -87,8 +87,8 @@ extension Engine {
     updateContainerDeadline(number)
   }
 
-  /// Returns the start delay of the first container on an overlay while gossip is blocked: the network sync must time
-  /// out.
+  /// Returns the extra start delay of the first container on an overlay network while gossip is blocked. The start has
+  /// to wait for the network's gossip sync to time out.
   ///
   /// Source: moby/moby `daemon/libnetwork/networkdb/networkdb.go` (`JoinNetwork`); measured, a real 28.5.2 swarm.
   func gossipDelay(of number: ContainerNumber) -> Duration {

@@ -42,7 +42,7 @@ public struct ContainerStats: Sendable, Hashable {
 public struct DiskUsage: Sendable {
   /// The total size of all distinct layers, in bytes.
   public var layers: UInt64 = 0
-  /// Each image with the bytes that it shares with others.
+  /// Each image, with the number of bytes that it shares with other images and the number of containers that use it.
   public var images: [(image: Image, shared: UInt64, containers: Int)] = []
   /// Each container with the bytes of its own files and of its image, newest first.
   public var containers: [(container: Container, own: UInt64, image: UInt64)] = []

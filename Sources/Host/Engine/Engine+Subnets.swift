@@ -73,7 +73,8 @@ extension Engine {
     }
   }
 
-  /// Throws if a config-only network has operator fields, or a `--config-from` network has settings of its own.
+  /// Throws if a config-only network is ingress, internal, attachable or scoped, or if a `--config-from` network has
+  /// settings of its own.
   private func validateConfigNetwork(_ spec: NetworkSpec) throws(EngineError) {
     if spec.isConfigOnly, spec.isIngress || spec.isInternal || spec.isAttachable || !spec.scope.isEmpty {
       throw .network(.operatorFields)

@@ -5,9 +5,9 @@ import SimBase
 /// (`mount`).
 enum VolumeStorage: Equatable {
   case own
-  /// `o=bind`.
+  /// The volume is a bind mount (`o=bind`) of this host directory.
   case folder(String)
-  /// `type=tmpfs`.
+  /// The volume is held in memory (`type=tmpfs`).
   case memory
   case share(NetworkShare)
   /// Mounting the volume fails with this error message.

@@ -14,17 +14,18 @@ public struct EngineConfig: Sendable {
   public var memory: UInt64 = 25_276_510_208
   /// The `dockerd` flags that the engine was started with.
   public var daemon = DaemonFlags()
-  /// The personas of the images that public registries provide.
+  /// The personas (simulated behaviours) of the images that public registries provide.
   public var library = Shared(PersonaLibrary())
   /// The images that are preinstalled on a new machine.
   public var preinstalledImages: [ImageReference] = []
-  /// Whether a lab carries the engine's registry calls and endpoint events. If not, images are generated from personas.
+  /// Whether the engine is part of a lab, which delivers its registry calls and endpoint events. If not, every pulled
+  /// image is generated from a persona.
   public var isConnectedToLab = false
   /// The subnets of the machine's own network, which the engine avoids when allocating subnets.
   public var hostSubnets: [IPv4Subnet] = []
   /// File servers and log collectors that are assumed to be reachable, as `HOST` or `HOST:PORT`.
   public var outsideServers: [String] = []
-  /// Whether `docker:dind` containers are lab nodes. True for the laptop's engine.
+  /// Whether this engine's `docker:dind` containers represent lab nodes. True on the simulated client machine.
   public var hostsMachines = false
   /// The maximum number of node containers.
   public var machineLimit: Int = InputLimits.nodes
@@ -52,7 +53,8 @@ public struct EngineConfig: Sendable {
   /// Creates the config of a small machine with the built-in images.
   public init() {}
 
-  /// Uses the minimal image file systems of lab format 3 and earlier, on top of which such labs stored their changes.
+  /// Switches to the minimal image file systems of storage format 3 and earlier. Labs saved in those formats stored
+  /// their file changes relative to the minimal file systems.
   public mutating func useMinimalImageFiles() {
     var sparse = library.value
     sparse.hasDetailedFiles = false

@@ -4,9 +4,9 @@ import SimBase
 public struct Health: Equatable, Sendable {
   /// The health status of a container that has a health check.
   public enum Status: UInt8, Hashable, Sendable {
-    /// No probe has succeeded yet, and not enough have failed.
+    /// No probe has succeeded yet, and the consecutive failures have not reached the retry limit.
     case starting
-    /// The last probe that counts succeeded.
+    /// A probe has succeeded, and the consecutive failures since then have not reached the retry limit.
     case healthy
     /// The number of consecutive failures reached the retry limit.
     case unhealthy

@@ -82,7 +82,7 @@ public struct HostConfig: Equatable, Sendable {
   /// The log driver. Empty means the daemon's default, which is filled in when the container is created.
   public var logDriver = ""
   public var logOptions: SortedMap<String, String> = [:]
-  /// `bridge`, `host`, `none`, `container:X` or a network; empty and `default` mean `bridge`.
+  /// The network mode: `bridge`, `host`, `none`, `container:X` or a network's name. Empty and `default` mean `bridge`.
   public var networkMode = ""
   /// The published ports; nil represents JSON null.
   public var portBindings: [PortBinding]?
@@ -103,7 +103,7 @@ public struct HostConfig: Equatable, Sendable {
   public var dnsOptions: [String]?
   /// Search domains.
   public var dnsSearch: [String]?
-  /// `host:address` for `/etc/hosts`.
+  /// Extra `/etc/hosts` entries (`--add-host`), each written as `host:address`.
   public var extraHosts: [String]?
   /// Supplementary groups for the container's user.
   public var groupAdd: [String]?
@@ -115,7 +115,7 @@ public struct HostConfig: Equatable, Sendable {
   public var utsMode = ""
   /// User namespace mode.
   public var usernsMode = ""
-  /// Cgroup namespace mode; empty for the engine's.
+  /// The cgroup namespace mode; empty to use the engine's default.
   public var cgroupnsMode = ""
   public var isPrivileged = false
   /// Whether all exposed ports are published.

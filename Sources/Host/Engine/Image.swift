@@ -34,7 +34,7 @@ public struct Image: Sendable, Equatable {
   public internal(set) var digest: String
   /// The name of the persona that simulates the image.
   public internal(set) var persona: String
-  /// The persona's tag, if the persona has several.
+  /// The tag that selects a variant of the image's persona (its simulated behaviour); nil if there are no variants.
   public internal(set) var personaTag: String?
   /// When the image was built. For a pulled image this is before simulated time zero.
   public internal(set) var created: Instant

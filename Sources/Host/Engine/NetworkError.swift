@@ -167,7 +167,7 @@ public enum NetworkError: Sendable, Hashable {
     }
   }
 
-  /// Formats one reason as it is, or several as a bulleted list.
+  /// Formats error reasons for a message: a single reason as plain text, or several as a bulleted list.
   private static func formatReasons(_ reasons: [String]) -> String {
     reasons.count == 1 ? reasons[0] : reasons.map { "* " + $0 }.joined(separator: "\n")
   }

@@ -7,7 +7,7 @@ import Workloads
 public typealias RealProcessID = ExecID
 
 /// A one-time request from a simulated engine to the real Docker engine. Lasting state (pause, limits, removal) is in
-/// `RealContainerPlan`.
+/// `RealContainerDesiredState`.
 public enum RealEngineAction: Sendable {
   /// Finds or pulls an image. The reply is `.fetched` or `.notFetched`.
   case fetch(call: Int, ImageReference, login: String)
@@ -62,7 +62,7 @@ public enum RealEngineReport: Sendable, Equatable {
   case talked(RealProcessID, NetAction)
 }
 
-/// The desired state of a real container.
+/// The desired state of a container that runs on the real Docker engine instead of being simulated.
 public struct RealContainerPlan: Sendable {
   /// A network interface of a real container.
   public struct Interface: Sendable, Hashable {
