@@ -78,9 +78,10 @@ public struct PoolID: Hashable, Sendable {
 
 /// The IPAM allocator of one scope: a swarm has one, and each engine has one for its local networks.
 ///
-/// A network gets the subnet that it requests, unless that overlaps another, or else the **lowest free** subnet of the
-/// predefined pools. An endpoint gets the lowest free address, or in serial mode the next after the last. The network
-/// and broadcast addresses are never allocated, except in a /31 or /32.
+/// A network gets the subnet that it requests, unless that subnet overlaps one in use. With no request it gets the
+/// **lowest free** subnet of the predefined pools. An endpoint gets the lowest free address or, in serial mode, the
+/// next free address after the one allocated last. The network and broadcast addresses are never allocated, except in a
+/// /31 or /32.
 ///
 /// Docker's quirks are reproduced: a subnet with a range is not checked for overlaps, several ranges can share one
 /// subnet, and a range's first address is allocated like any other.

@@ -19,7 +19,7 @@ public struct IntegerAllocator: Sendable {
     case outside(UInt32)
   }
 
-  /// The first and the last number.
+  /// The range of numbers that can be allocated.
   public let range: ClosedRange<UInt32>
   /// How many numbers are in use.
   public private(set) var count = 0
@@ -51,7 +51,8 @@ public struct IntegerAllocator: Sendable {
     markAllocated(number)
   }
 
-  /// Allocates the lowest free number in `part` (default: the whole range), or if `isSerial`, the next from the cursor.
+  /// Allocates the lowest free number in `part`, which defaults to the whole range. With `isSerial`, allocates the next
+  /// free number from the cursor instead.
   public mutating func allocate(in part: ClosedRange<UInt32>? = nil, isSerial: Bool) throws(ReservationError) -> UInt32
   {
     let part = (part ?? range).clamped(to: range)
