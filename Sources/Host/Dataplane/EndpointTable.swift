@@ -9,7 +9,7 @@ import SimSockets
 /// `NetworkView` computes one node's view of one network. A healthy swarm therefore needs no per-node copies of the
 /// table and no gossip messages.
 public struct EndpointTable: Sendable {
-  /// A record and its history.
+  /// An endpoint record with the node that owns it and the times at which it joined, was disabled and left.
   struct Entry: Sendable {
     let owner: HostID
     let record: EndpointRecord

@@ -17,7 +17,7 @@ import SimKernel
 public struct GossipModel: Sendable {
   /// The state of disrupted gossip from one node to an observer.
   enum PeerState: Sendable, Equatable {
-    /// Nothing has been received since `since`. The observer drops the peer at `forgets`.
+    /// The observer has received nothing from the peer since `since`, and drops the peer at the instant `forgets`.
     case silent(since: Instant, forgets: Instant)
     /// The observer had dropped the peer, and receives its full state again at this instant.
     case returning(Instant)
@@ -33,9 +33,9 @@ public struct GossipModel: Sendable {
 
   /// The state of each pair of nodes whose gossip is disrupted. Usually empty.
   private var peerStates = SortedMap<NodePair, PeerState>()
-  /// The nodes that cannot bulk-sync because their gossip port accepts only UDP, and since when.
+  /// The nodes that cannot bulk-sync because their gossip port accepts only UDP, with the time at which that began.
   private(set) var withoutBulk = SortedMap<HostID, Instant>()
-  /// The packet loss of nodes that have some, in percent.
+  /// The packet loss percentage of each node whose link loses packets.
   private var losses: SortedMap<HostID, Int> = [:]
   private var rng: SeededRNG
   /// A counter that increases whenever gossip connectivity changes.
@@ -150,8 +150,8 @@ public struct GossipModel: Sendable {
       }
   }
 
-  /// Returns the instant up to which `observer` knows `owner`'s records; nil if it knows none. `salt` gives each update
-  /// its own delay.
+  /// Returns the instant up to which node `observer` has received the changes to node `owner`'s endpoint records; nil
+  /// if it knows none of those records. `salt` gives each update its own propagation delay.
   func knowledgeCutoff(of observer: HostID, on owner: HostID, salt: UInt64, at now: Instant) -> Instant? {
     if observer == owner { return now }
     if !peerStates.isEmpty, let hearing = peerStates[NodePair(observer: observer, owner: owner)] {
@@ -196,7 +196,7 @@ public struct GossipModel: Sendable {
   /// Returns how long an unresponsive member is suspected before it is declared dead.
   ///
   /// - Parameters:
-  ///   - known: the number of members, including unresponsive ones.
+  ///   - memberCount: the number of members, including unresponsive ones.
   ///   - confirmations: the number of other members that can confirm the suspicion.
   static func suspicionTimeout(known: Int, confirmations: Int) -> Duration {
     let shortest = Duration.milliseconds(4 * max(1_000, thousandthsOfLog10(known)))

@@ -22,7 +22,7 @@ public struct NetworkView: Sendable {
 
   public init() {}
 
-  /// Computes what `observer` knows about a network at `now`.
+  /// Computes the endpoints of a network that node `observer` has learned of through gossip by `now`.
   public init(
     of network: EngineNetworkID, from observer: HostID, _ table: EndpointTable, _ gossip: GossipModel, at now: Instant
   ) {
