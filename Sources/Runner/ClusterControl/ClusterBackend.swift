@@ -15,13 +15,13 @@ package protocol ClusterBackend: SchedulerClock {
   var date: Timestamp { get }
   /// The current nodes, in a stable order. `docker compose up` may add nodes.
   var nodes: [ClusterNode] { get }
-  /// The names of the lab's initial nodes. At the laptop's prompt, `docker` talks to the first of them.
+  /// The names of the lab's initial nodes. In the shell of the simulated client machine, `docker` uses the first one.
   var firstNodeNames: [String] { get }
   var summary: RunSummary { get }
   /// The reason why the backend can no longer be used: the lab is gone, or the user has pressed Ctrl+C.
   var failure: LabError? { get }
 
-  /// Starts an Engine API request to a node's or the laptop's engine.
+  /// Starts an Engine API request to the Docker engine of a node or of the simulated client machine.
   func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineHTTPExchange
   /// Performs a control command, and returns its result.
   func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply
@@ -83,7 +83,7 @@ package struct RunSummary: Sendable, Equatable {
 
   package struct SkippedCommand: Sendable, Equatable {
     package let reason: String
-    /// Whether the skipped command would have changed the cluster, so that later commands may depend on it.
+    /// Whether the skipped command would have changed the cluster. If so, later commands may fail without it.
     package let changesCluster: Bool
 
     package init(_ reason: String, changesCluster: Bool) {

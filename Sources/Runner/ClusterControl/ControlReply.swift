@@ -7,7 +7,7 @@ package enum ControlReply {
   case done
   /// The exit status of a network tool, an experiment or a storm.
   case exitCode(Int)
-  /// Whether a fault or remedy changed anything.
+  /// The result of injecting or healing a fault: whether that changed anything.
   case fault(FaultOutcome)
   /// The table of active faults, with its header row.
   case faultTable([[String]])
@@ -30,7 +30,7 @@ package struct ClockStatus {
   let isPaused: Bool
   /// The target time of a `clock advance` in progress.
   let advancingTo: String?
-  /// How far the simulation has fallen behind its speed; nil if it has kept up.
+  /// How far the simulation has fallen behind the requested clock speed; nil if it has kept up.
   let slipped: String?
   /// The control API's whole reply, which `clock status --json` prints unchanged.
   let json: JSON
@@ -58,7 +58,7 @@ package struct ClockStatus {
 /// The result of `clock rewind` on a running lab.
 package struct RewindResult {
   let clock: ClockStatus
-  /// The time from which the lab was rewound.
+  /// The virtual time that the clock showed before the rewind.
   let origin: String
   /// A description of the first change that was undone, if there was one.
   let firstUndone: String?
@@ -84,7 +84,7 @@ package struct ExplanationReply {
 
   let state: String
   let causes: [String]
-  /// A sentence that says whether waiting or the remedy helps.
+  /// A sentence that says whether the problem will resolve itself or needs the suggested remedy.
   let outlook: String
   let steps: [RemedyCommandLine]
   /// The whole explanation, which `explain --json` prints.

@@ -2,7 +2,7 @@ import NIOConcurrencyHelpers
 import OSSupport
 import SimBase
 
-/// The clocks on which a scheduler's tasks wait.
+/// The two clocks on which a scheduler's tasks wait: the cluster's clock, and a clock for timeouts that never pauses.
 package protocol SchedulerClock: AnyObject {
   /// The current time on the cluster's clock.
   var now: Instant { get }
@@ -14,11 +14,11 @@ package protocol SchedulerClock: AnyObject {
   func idle(until alarm: Instant?, or timeout: Instant?)
 }
 
-/// Runs blocking code as cooperative tasks: one at a time, until it waits.
+/// Runs blocking code as cooperative tasks. Only one task runs at a time, and it runs until it waits.
 ///
-/// The built-in command lines block, so each task has a thread. The next to run is always the one that has waited
-/// longest among those that can, so with a deterministic clock the order is deterministic, and tasks need no locks. The
-/// thread that makes the scheduler is its first task.
+/// The built-in command-line programs block, so each task has a thread. Of the runnable tasks, the one that has waited
+/// longest runs next. With a deterministic clock the order is therefore deterministic, and tasks need no locks. The
+/// thread that creates the scheduler is its first task.
 package final class CooperativeScheduler {
   private struct WaitingTask {
     let resume: BinarySemaphore

@@ -1,4 +1,4 @@
-/// The machine on which a command runs: the laptop or a node.
+/// The machine on which a command runs: the user's client machine (the "laptop") or a swarm node.
 public enum LabLocation: Sendable, Hashable, Comparable {
   /// The machine that hosts the lab, where the user types `swarmlab` commands.
   case laptop

@@ -35,7 +35,7 @@ package struct ExperimentRunOptions: ParsableArguments {
 
   /// Plans the experiment, runs it by calling `run`, and writes its reports. Returns the exit code.
   ///
-  /// `opening` maps a scenario's title and a seed to the command that opens that run as a lab, or to "" for none.
+  /// `openCommand` maps a scenario's title and a seed to the command that opens that run as a lab, or to "" for none.
   package func runAndReport(
     in host: any CLIHost, reading input: ExperimentInputReader, isReal: Bool = false,
     opening: (String, UInt64) -> String,

@@ -3,7 +3,7 @@ import DockerCLI
 import OSSupport
 
 extension ChaosStormOptions {
-  /// Runs `swarmlab chaos storm` at a lab's prompt. It uses separate swarms and no lab time.
+  /// Runs `swarmlab chaos storm` from a lab's simulated shell, on separate swarms, without advancing the lab's clock.
   package static func runStormCommand(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int {
     do {
       let command = try parse(words)

@@ -46,7 +46,7 @@ package struct ChaosStormOptions: ParsableArguments {
     return steps.count == numbers.count && steps.allSatisfy((0...1_000).contains) ? steps : nil
   }
 
-  /// Runs the storms, and returns the exit code. `say` prints a line; `keep` gets each failing storm's shrunk report.
+  /// Runs the storms, and returns the exit code. `saveReport` receives the minimised report of each storm that fails.
   package func runStorms(say: (String) -> Void, keep: (StormReport) throws -> Void) throws -> Int32 {
     var failed = 0
     var idle = 0

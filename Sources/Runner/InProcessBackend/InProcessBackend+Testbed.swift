@@ -108,7 +108,8 @@ extension World {
 }
 
 extension Store {
-  /// Returns a service's desired replica count. For a global service, that is the nodes with a task, and at least 1.
+  /// Returns a service's desired replica count. For a global service, it is the number of nodes with a
+  /// task, at least 1.
   fileprivate func desiredReplicas(of service: Service) -> Int {
     if case .replicated(let replicas) = service.spec.value.mode { return Int(replicas) }
     return max(1, Set(tasks(of: service.id).filter { $0.value.desiredState <= .running }.map(\.value.nodeID)).count)

@@ -108,7 +108,7 @@ package final class InProcessBackend: ClusterBackend {
 private final class SimulatedExchange: EngineHTTPExchange {
   private let id: RequestID
   private let backend: InProcessBackend
-  /// The response as it was when the exchange was closed.
+  /// A copy of the response, saved when the exchange was closed.
   private var last: ResponseBuffer?
 
   init(_ id: RequestID, on backend: InProcessBackend) {

@@ -47,7 +47,8 @@ package enum ParallelSeedRunner {
     return result
   }
 
-  /// Runs `swarmlab experiment` at a lab's prompt, with that prompt's files. It uses separate swarms and no lab time.
+  /// Runs `swarmlab experiment` from a lab's simulated shell, reading that shell's files. The experiment uses separate
+  /// swarms and does not advance the lab's clock.
   package static func runExperimentCommand(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int {
     do {
       let command = try PromptExperimentCommand.parse(words).command

@@ -24,7 +24,8 @@ public struct LabDocument: Sendable, Equatable {
   public var items: [LabItem]
   /// The lab file's original text, for display and for rewriting.
   public var source: DecodedTextFile
-  /// The 1-based numbers of the prose lines: all but the front matter, commands, outputs, checks and notes.
+  /// The 1-based numbers of the lab file's prose lines, which excludes front matter, commands, outputs,
+  /// checks and notes.
   public var prose: [Int] = []
   /// The `##` sections, in file order.
   public var sections: [LabSection] = []
@@ -99,11 +100,11 @@ public struct LabNode: Sendable, Equatable {
 public enum LabItem: Sendable, Equatable {
   /// A command with its expected output.
   case command(LabCommand)
-  /// A file to write, at a path on the laptop or at `node:path`.
+  /// A file to write, at a path on the simulated client machine or at `node:path`.
   case file(LabFileBlock)
   /// An exercise's check: conditions that the cluster's state must meet.
   case check(LabCheck)
-  /// Commands that reach a check's goals.
+  /// The commands that solve an exercise, so that its check passes.
   case solution(LabSolution)
   /// A wrong solution: commands after which a check must still fail.
   case wrong(LabSolution)

@@ -144,7 +144,7 @@ struct LabParser {
     return (line[..<colon].trimmed(), parseScalar(line[line.index(after: colon)...].trimmed()))
   }
 
-  /// A value's text, which is empty for YAML's spellings of null.
+  /// Returns the text of a YAML scalar, or an empty string if the scalar is null.
   private func parseScalar(_ text: String) -> String { YAMLScalar(plain: text) == .null ? "" : removingQuotes(text) }
 
   private func removingQuotes(_ text: String) -> String {

@@ -29,7 +29,8 @@ public struct LabCommandResult: Sendable, Equatable {
   public var status: Int?
   public var verdict: Verdict
 
-  /// Whether `lab bless` writes this output into the file: it differs, or is `swarmlab` output that the file omits.
+  /// Whether `lab bless` should write the actual output into the lab file, because it differs from the expected output
+  /// or is the output of a `swarmlab` command that the file omits.
   public var needsBlessing: Bool {
     verdict == .failed
       || verdict == .passed && OutputMatcher.normalize(expected).isEmpty

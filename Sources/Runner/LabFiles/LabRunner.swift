@@ -3,9 +3,9 @@ import OSSupport
 import Shell
 import SimBase
 
-/// Persists a lab file's progress on a running lab, which outlives the runner.
+/// Stores how far a lab file has been run on a running lab, so that the progress outlives the `LabRunner`.
 package protocol ProgressStore: AnyObject {
-  /// Returns a matcher that maps the lab file's IDs and tokens to this lab's, including those that `text` needs.
+  /// Returns a matcher that maps the IDs and tokens written in the lab file, including any in `text`, to the lab's own.
   func makeOutputMatcher(for text: String) -> OutputMatcher
   /// Records that a lab file's command was run or its file was written. `step` is nil for a file.
   func recordItemRun(_ item: LabItem, _ step: LabCommandResult?)
@@ -34,7 +34,7 @@ package final class LabRunner {
   private var unifier: OutputMatcher = OutputMatcher()
   private var next: Int = 0
   private var steps: [LabCommandResult] = []
-  /// The backend's summary at `close`. Nil before then, and always nil if the runner does not own its prompts.
+  /// The backend's summary, saved by `close`. Nil before then, and always nil if the runner shares its shell sessions.
   private var finalSummary: RunSummary?
   private var ownsPrompts: Bool = false
 
@@ -69,7 +69,7 @@ package final class LabRunner {
     backend.close()
   }
 
-  /// Runs the whole lab and closes the runner. `each` is called after every command.
+  /// Runs the whole lab and closes the runner. `afterCommand` is called with the result of every command.
   package func runToEnd(each: (LabCommandResult) -> Void = { _ in }) -> LabReport {
     while let step = runNextCommand() { each(step) }
     close()
@@ -112,7 +112,7 @@ package final class LabRunner {
     runCommand(command, limit: options.commandTimeout)
   }
 
-  /// Runs a command with the given time limit. `typed` is the user's own text for the command, if any.
+  /// Runs a command with the given time limit. `typed` is the command's text as the user typed it, if the user did.
   package func runCommand(_ command: LabCommand, as typed: String? = nil, limit: Duration?) -> LabCommandResult {
     var bound = currentMatcher(for: command.script)
     let step = runCommand(command, as: typed, at: prompts.session(at: command.place), limit: limit, binding: &bound)
@@ -152,7 +152,7 @@ package final class LabRunner {
 
   // MARK: Checks
 
-  /// Runs a check's commands, and returns the goals that are not met. After `delay`, waits fast-forward a paced clock.
+  /// Runs a check's commands, and returns the unmet goals. After `delay` of wall time, waits are fast-forwarded.
   package func evaluateCheck(_ check: LabCheck, hurryingAfter delay: Duration = .seconds(1)) -> CheckResult {
     // A check runs on copies of the shells and bindings: repeating it must give the same result, and a student may be
     // using the real shell.

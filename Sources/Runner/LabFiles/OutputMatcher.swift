@@ -15,7 +15,7 @@ public struct OutputMatcher: Sendable {
 
   public init() {}
 
-  /// Returns the text with every bound variable replaced by its actual value. Used for a transcript's later commands.
+  /// Returns the text with each expected ID replaced by the actual ID that it has matched. Used for later commands.
   public func substitutingBoundIDs(_ text: String) -> String {
     var result = ""
     for piece in GeneratedIDScanner.splitIntoPieces(of: text) {
@@ -27,7 +27,7 @@ public struct OutputMatcher: Sendable {
     return result
   }
 
-  /// Returns whether the output matches. Variables stay bound up to the first line that does not match.
+  /// Returns whether the output matches. The IDs that were matched before the first differing line stay bound.
   public mutating func matches(expected: [String], actual: [String], isUnordered: Bool = false) -> Bool {
     let wanted = OutputMatcher.normalize(expected)
     let found = OutputMatcher.normalize(actual)
@@ -60,7 +60,7 @@ public struct OutputMatcher: Sendable {
 
   // MARK: Lines
 
-  /// Returns whether two normalised lines match. Binds their variables only if they do.
+  /// Returns whether two normalised lines match. If they do, binds each expected ID in the line to its actual ID.
   private mutating func matchLine(_ wanted: String, _ found: String) -> Bool {
     let saved = self
     if matchPieces(
@@ -98,7 +98,7 @@ public struct OutputMatcher: Sendable {
     }
   }
 
-  /// Matches the expected line after a `...` at every position in the rest of the actual line.
+  /// Returns whether the segments after a `...` wildcard match from some position in the rest of the actual line.
   private mutating func matchAfterWildcard(_ wanted: ArraySlice<LinePiece>, _ found: ArraySlice<LinePiece>) -> Bool {
     var rest = found
     while true {

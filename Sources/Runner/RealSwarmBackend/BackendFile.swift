@@ -4,7 +4,7 @@ import OSSupport
 import SimBase
 import YAML
 
-/// The `--backend` file: how to reach real Docker engines, and the shell commands that inject and undo faults.
+/// The parsed `--backend` file, which lists real Docker engines and the shell commands that inject and undo faults.
 ///
 /// `docs/reference/real-swarm.md` is the reference of the format.
 package struct BackendFile {
@@ -30,7 +30,8 @@ package struct BackendFile {
   /// The file's folder: the base of its relative paths, and the working directory of its commands.
   let folder: String
 
-  /// The faults that may have commands, with the placeholders that those have besides `{node}` and `{address}`.
+  /// The fault types that the file may define commands for, each with its placeholders besides `{node}`
+  /// and `{address}`.
   static let faultKinds: SortedMap<String, [String]> = [
     "kill": [], "power-cut": [], "wipe": [], "freeze": [], "cut": [], "block": ["other", "other-address"],
     "block-port": ["port", "protocol"], "slow": ["milliseconds"], "lossy": ["percent"], "stop": [], "fill-disk": [],

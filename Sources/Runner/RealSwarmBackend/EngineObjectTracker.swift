@@ -17,9 +17,9 @@ final class EngineObjectTracker {
   private let allowsHostAccess: Bool
   private var before: [String: EngineObjectInventory] = [:]
   private var creations: [CreatedObject] = []
-  /// The requests that may still put a node into a swarm.
+  /// The unfinished requests that may still make an engine join a swarm.
   private var joins: [NameTranslatingExchange] = []
-  /// The node IDs that engines had in a pre-existing swarm that they have left, by engine name.
+  /// For each engine that has left a pre-existing swarm, the node ID that it had there, by engine name.
   private var departed: [String: String] = [:]
   private var updatedNodes: Set<String> = []
   /// The engines that the run has put into a swarm, or tried to.

@@ -11,7 +11,7 @@ import YAML
 /// restarted by the swarm; the caller runs another job for what was lost with a node.
 package final class ExperimentShardJob {
   package static let inputPath: String = "/run/secrets/experiment"
-  /// Docker refuses larger secrets.
+  /// The maximum size of the job's input, in bytes. The input is passed as a secret, and Docker refuses larger secrets.
   private static let inputLimit: Int = 500 * 1_024 - 1
 
   private let backend: RealSwarmBackend

@@ -167,7 +167,7 @@ final class FaultInjector {
     for host in wereStopped where !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .seconds(60)) }
   }
 
-  /// Waits until a node's engine responds. Labs do not wait themselves, since a simulated engine responds at once.
+  /// Waits until a node's engine responds. Lab files contain no such wait, since a simulated engine responds at once.
   private func awaitEngine(of host: HostID, for limit: Duration) throws(LabError) {
     let engine = backend.members[host.index].engine
     let deadline = backend.now + limit

@@ -41,7 +41,8 @@ final class RemoteEngine {
     return try endpoint.open(request, waking: scheduler.wakeup)
   }
 
-  /// Sends a request of the backend and waits for the response. It ignores Ctrl+C, so that cleanup can run.
+  /// Sends a request on the backend's own behalf and waits for the response. It ignores Ctrl+C, so that
+  /// cleanup can run.
   func send(_ request: EngineRequest, limit: Duration = .seconds(30)) throws(EngineUnreachableError) -> EngineResponse {
     let exchange = try open(request)
     defer { exchange.close() }

@@ -8,7 +8,7 @@ package protocol ClusterControlSubcommand: ParsableCommand {
 
   /// Formats the reply for standard output. Throws if the command must exit with a status other than 0.
   func outputText(of reply: ControlReply) throws -> String
-  /// Formats the reply for a prompt in a lab file or the dashboard.
+  /// Formats the reply for the simulated shell of a lab file or of a dashboard terminal.
   func promptOutputText(of reply: ControlReply) throws -> String
 }
 

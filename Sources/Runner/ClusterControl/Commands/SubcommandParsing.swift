@@ -2,8 +2,8 @@ import ArgumentParser
 import OSSupport
 
 extension ParsableCommand {
-  /// Parses a command line of which this is the root. For an unknown subcommand the error lists the valid ones, where
-  /// ArgumentParser would only report an unexpected argument.
+  /// Parses a command line with this command as the root command. For an unknown subcommand, the error lists the valid
+  /// subcommands, whereas ArgumentParser would only report an unexpected argument.
   package static func parseCommandLine(_ words: [String]) throws -> any ParsableCommand {
     var words = words
     let start = words.first == "help" ? 1 : 0

@@ -4,7 +4,7 @@ import EngineTransport
 import EngineTypes
 import OSSupport
 
-/// The `swarmlab` command at a prompt in a lab file or the dashboard, where it acts on that prompt's cluster.
+/// The `swarmlab` command inside the simulated shell of a lab file or dashboard. It acts on that shell's cluster.
 package struct SwarmlabAtPromptCommand: ParsableCommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "swarmlab",
@@ -23,7 +23,7 @@ package struct SwarmlabAtPromptCommand: ParsableCommand {
     return verb?.verbs.map { $0._commandName } ?? []
   }
 
-  /// Runs a command line, and returns its exit status. `names` are the values that `--name` may have for this lab.
+  /// Runs a command line, and returns its exit status. `labNames` are the values that `--name` may have for this lab.
   package static func runCommandLine(
     _ words: [String], on backend: any ClusterBackend, named names: [String], for program: any CLIHost & BlockingWaiter,
     onlyLooking: Bool

@@ -16,7 +16,7 @@ final class ExperimentCLIHost: CLIHost {
   private(set) var unsetVariables: [String] = []
   private var errors: [UInt8] = []
 
-  /// Without an `engine`, the host only reads stack files, and records the missing files and variables.
+  /// Creates a CLI host. Without an `engine`, it only reads stack files, and records the missing files and variables.
   init(
     _ input: ExperimentInputReader, variables: SortedMap<String, String>, substitutes: SortedMap<String, [UInt8]> = [:],
     engine: (any EngineClient)? = nil

@@ -40,7 +40,7 @@ package struct ExperimentSpec: Sendable {
   /// Variables for the stack files. They take precedence over the environment.
   package var variables: SortedMap<String, String> = [:]
   package var personas: String?
-  /// Start-up times by image name. The empty name applies to all generic stand-ins.
+  /// The start-up time of containers, by image name. The key "" applies to all images that have no specific simulation.
   package var startups: SortedMap<String, Duration> = [:]
   package var rate: Int = 10
   package var timeout: Duration = .seconds(1)
@@ -50,7 +50,7 @@ package struct ExperimentSpec: Sendable {
   package var scenarios: [FaultScenario] = []
   /// The stack files that the standard rolling update deploys. If empty, it forces an update of the same stack.
   package var updateFiles: [String] = []
-  /// How long to watch a scenario that sets no duration of its own; nil means until the swarm has settled.
+  /// How long to observe a scenario that sets no duration of its own; nil means until the swarm is stable again.
   package var window: Duration?
   package var thresholds: AvailabilityThresholds = AvailabilityThresholds()
   package var seeds: Int?
@@ -80,7 +80,8 @@ package struct AvailabilityProbe: Sendable {
   package var hostHeader: String?
   /// Whether the probe only opens a TCP connection; nil until a trial has shown whether the port speaks HTTP.
   package var onlyConnects: Bool?
-  /// Whether a 3xx or 4xx response counts as lost. On a proxy's route, those come from the proxy, not the application.
+  /// Whether a 3xx or 4xx response counts as a lost request. Behind a reverse proxy, such responses come
+  /// from the proxy.
   package var needsSuccess: Bool = false
   package var rate: Int
   package var timeout: Duration

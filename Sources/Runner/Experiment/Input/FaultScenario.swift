@@ -6,7 +6,8 @@ package struct FaultScenario: Sendable {
   enum Action: Sendable {
     /// Injects a fault, given as the arguments of `swarmlab chaos`.
     case fault([String])
-    /// Cuts off the leader, as many more managers as leave a majority, and a third of the workers.
+    /// Partitions the network, isolating the leader, a third of the workers, and as many other managers as possible
+    /// while the remaining managers keep a majority.
     case partition
     /// Drains the nodes that the selector matches, or if it is nil, the node with the most tasks.
     case drain(String?)
@@ -30,7 +31,7 @@ package struct FaultScenario: Sendable {
     var origin: String?
   }
 
-  /// Random faults, drawn from each run's seed.
+  /// The settings for a scenario of random faults, which are drawn from each run's seed.
   struct RandomFaultSettings: Sendable {
     static let allKinds: [String] = ["kill", "power-cut", "stop", "cut", "freeze", "slow", "lossy", "kill-task"]
 
@@ -74,7 +75,7 @@ extension FaultScenario {
 }
 
 extension FaultScenario.Action {
-  /// Parses a fault's arguments, or `drain NODES`. Only the verb can be validated before the swarm exists.
+  /// Parses a fault's arguments, or `drain NODES`. Only the fault's name is validated, as the swarm does not exist yet.
   init(fault line: String) throws(FaultParser.ParseError) {
     let words = line.replacing(", ", with: ",").split(whereSeparator: \.isWhitespace).map(String.init)
     let verbs = FaultParser.verbs.map(\.word)

@@ -34,7 +34,8 @@ struct StackErrorFormatter {
     return nil
   }
 
-  /// The file and line of the YAML entry whose key path shares the most words with the error, and ends in one of them.
+  /// The file and line of the YAML entry that the error most likely concerns: its key path has the most words in common
+  /// with the error message, and its last key occurs in that message.
   private var locationOfBestMatch: String {
     let words = Set(complaint.split { !($0.isLetter || $0.isNumber || "_-".contains($0)) }.map(String.init))
     var best = (score: 0, place: files[0].path)

@@ -5,7 +5,7 @@ import SimBase
 import SwarmManager
 import World
 
-/// The nodes of an experiment: those that the user asked for, with the names and labels that the stacks' placement expects.
+/// The nodes to create for an experiment, with the host names and labels that the stacks' placement constraints need.
 package struct ClusterPlan: Sendable {
   struct Node: Sendable {
     var name: String
@@ -165,7 +165,8 @@ extension Constraint {
     return nil
   }
 
-  /// Returns whether a planned node satisfies the constraint. Attributes that a plan lacks, such as the ID, always do.
+  /// Returns whether a planned node satisfies the constraint. Returns true for attributes not known yet,
+  /// such as the ID.
   fileprivate func allowsPlanned(_ node: ClusterPlan.Node) -> Bool {
     let actual: String? =
       switch key {

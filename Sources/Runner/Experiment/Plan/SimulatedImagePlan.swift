@@ -19,7 +19,8 @@ package struct SimulatedImagePlan: Sendable {
     let startup: Duration
   }
 
-  /// How long a generic stand-in takes to start listening. It is long enough to reveal a missing health check.
+  /// How long the generic replacement for an unknown image takes to start listening. The delay is long enough to reveal
+  /// a missing health check.
   static let genericStartup: Duration = .seconds(2)
 
   package private(set) var catalog: PersonaCatalog

@@ -71,7 +71,7 @@ package struct ExperimentReport {
     }
   }
 
-  /// A finding aggregated over all runs, with the run that shows it best.
+  /// A weakness that the experiment found, aggregated over all runs, with the run that demonstrates it best.
   struct AggregatedFinding {
     let finding: ExperimentFinding
     let variant: String
@@ -125,7 +125,8 @@ package struct ExperimentReport {
     [.failed, .cannotTell].first { verdict in sections.contains { $0.verdict == verdict } } ?? .passed
   }
 
-  /// Merges the lines of all variants without duplicates. A line that not all variants have gets its variant's name.
+  /// Merges the report lines of all experiment variants, without duplicates. A line that only some variants have is
+  /// labelled with its variant's name.
   func mergeVariantLines(_ lines: (ExperimentPlan) -> [String]) -> [String] {
     var seen = Set<String>()
     return plans.flatMap { plan in

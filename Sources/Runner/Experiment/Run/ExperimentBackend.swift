@@ -39,7 +39,7 @@ package struct ReplicaCounts: Equatable {
     /// The desired number of replicas; nil if no leader is reachable.
     package var desired: Int?
     package var serving: Int = 0
-    /// Tasks that get traffic although their server does not listen yet.
+    /// The number of tasks that receive traffic although their server is not listening yet.
     package var notListening: Int = 0
     package var awaitingHealth: Int = 0
 
@@ -48,7 +48,7 @@ package struct ReplicaCounts: Equatable {
 
   /// The counts of each service, in the order of the requested names.
   package var services: [ServiceCounts]
-  /// The leader, if it has a majority.
+  /// The Raft leader; nil if no leader has a quorum.
   package var leader: HostID?
   package var isUpdating: Bool = false
 

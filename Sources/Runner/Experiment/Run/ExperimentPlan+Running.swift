@@ -4,7 +4,7 @@ extension ExperimentPlan {
   /// Runs every scenario on one seed. The stacks are deployed once if the backend can restore its state, and
   /// otherwise once for each scenario.
   ///
-  /// `prepare` returns a formed swarm of the plan's nodes. `done` is called after each scenario.
+  /// `makeBackend` returns a formed swarm of the plan's nodes. `afterScenario` is called after each scenario.
   package func runAllScenarios(seed: UInt64, prepare: () throws -> any ExperimentBackend, done: () -> Void) rethrows
     -> [ScenarioResult]
   {

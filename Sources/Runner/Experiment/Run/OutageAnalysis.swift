@@ -60,7 +60,7 @@ struct ScenarioImpact {
   }
 }
 
-/// Derives an experiment run's findings from its measured outages. No finding rests on the stack file alone.
+/// Derives an experiment run's findings from its measured outages, never from inspecting the stack file alone.
 struct OutageAnalysis {
   let plan: ExperimentPlan
   let steady: SteadyState

@@ -1,4 +1,4 @@
-/// The way in which a probe's request was lost. Its description is the text that reports show.
+/// The reason why an availability probe's request failed. Reports show its `description`.
 package enum ProbeOutcome: Sendable, Equatable, CustomStringConvertible {
   /// An HTTP response whose status the probe counts as a loss.
   case response(status: Int, phrase: String)

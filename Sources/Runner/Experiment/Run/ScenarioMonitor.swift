@@ -16,12 +16,12 @@ final class ScenarioMonitor {
     let running: any RunningProbe
   }
 
-  /// The node from which the cluster is observed: the first that no fault has hit. Managers come first.
+  /// The node from which the cluster is observed: the first node that no fault has affected, preferring managers.
   private(set) var observer: HostID = HostID(0)
   private(set) var census: ReplicaCounts
   /// The lost requests of each probe.
   private(set) var losses: [[LostRequest]]
-  /// For each service, the times in which a task got traffic before it listened.
+  /// For each service, the intervals in which a task received traffic before its server was listening.
   private(set) var notListeningTimes: [[Outage]]
   /// The last time at which a request was lost, a replica or the leader was missing, or a recovery was in progress.
   private(set) var lastDisruption: Duration = .zero

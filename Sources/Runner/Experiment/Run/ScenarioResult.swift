@@ -82,7 +82,7 @@ package struct ScenarioResult: Sendable, Archivable {
   }
 }
 
-/// The results of one seed: one for each scenario of each variant, in their order.
+/// An experiment's results for one seed: a result for each scenario of each variant, in the order of the plans.
 package struct SeedResult: Sendable, Archivable {
   package var runs: [ScenarioResult] = []
 

@@ -6,7 +6,7 @@ import SimBase
 import SimKernel
 import World
 
-/// Carries out the steps of a scenario from the steady state, and watches until the swarm has settled.
+/// Performs the steps of a fault scenario on a stable cluster, and monitors the swarm until it is stable again.
 final class ScenarioRun {
   /// Called once, just before the first step that is not a shell command.
   var beforeFirstFault: (() -> Void)?
@@ -31,7 +31,8 @@ final class ScenarioRun {
   /// Whether a step has had an effect that `haveFaultsHadEffect` does not count, such as a drain or an update.
   private var hadEffect: Bool = false
 
-  /// How long a scenario is watched after its last step, unless it has settled before or is still recovering.
+  /// How long a scenario is monitored after its last step. Monitoring ends sooner if the swarm is stable, and lasts
+  /// longer if it is still recovering.
   private static let usualWindow: Duration = .minutes(2)
   private static let longestRecovery: Duration = .minutes(15)
   private static let stablePeriod: Duration = .seconds(15)
@@ -184,7 +185,7 @@ final class ScenarioRun {
     }
   }
 
-  /// Moves the probes away from the nodes that active faults affect, and those that the `coming` faults will affect.
+  /// Moves the probes away from the nodes that are affected by active faults or will be affected by `upcomingFaults`.
   private func moveProbesAway(from coming: [Fault]) {
     victims = drained
     for fault in testbed.faultContext.activeFaults.map(\.fault) + coming {

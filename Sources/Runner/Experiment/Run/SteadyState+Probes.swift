@@ -9,7 +9,7 @@ struct ProbeTrial {
 }
 
 extension SteadyState {
-  /// Tries the probes before any fault. Returns the usable probes, and a report line for each that is limited or dropped.
+  /// Tests the probes before any fault. Returns the usable probes, and a report line for each limited or dropped probe.
   func findUsableProbes(_ all: [AvailabilityProbe], on testbed: any ExperimentBackend) throws(ExperimentError) -> (
     probes: [AvailabilityProbe], gaps: [String]
   ) {

@@ -36,7 +36,7 @@ struct SteadyState {
     gaps += testbed.unmodelled.filter { !$0.hasSuffix(SimulationGap.standIn) }
   }
 
-  /// Returns the node to which a probe connects: the first that is not in `victims` and, in host mode, runs a task.
+  /// Returns the node to which a probe connects: the first that is not excluded and, for a host-mode port, runs a task.
   func entryNode(of probe: AvailabilityProbe, sparing victims: Set<HostID>, on testbed: any ExperimentBackend) -> HostID
   {
     let names = testbed.firstNodeNames

@@ -2,10 +2,10 @@ import ClusterControl
 import OSSupport
 import SimBase
 
-/// The state of `lab play`: the position among a lab's steps, and the means to step back or undo ad hoc commands.
+/// The state of `lab play`: it tracks the current step of a lab, steps back, and undoes ad hoc commands.
 ///
-/// The same steps on the same seed give the same history. So going back replays a fresh cluster up to an earlier step,
-/// and so does recovering from ad hoc commands that changed a later result. A running lab is rewound instead.
+/// The same steps on the same seed give the same results. Going back therefore replays a fresh cluster up to an earlier
+/// step, as does recovering from ad hoc commands that changed a later result. A running lab is rewound instead.
 public final class LabPlayback {
   /// The result of playing a step.
   struct Outcome {
@@ -35,7 +35,7 @@ public final class LabPlayback {
   private var hasStrayed = false
   private var prompted: [String] = []
 
-  /// Creates a playback at the first step, on the running lab `live` if given. `fresh` must create an identical
+  /// Creates a playback at the first step, on the running lab `live` if given. `makeRunner` must create an identical
   /// simulated cluster on every call.
   package init(live: LabRunner? = nil, fresh: @escaping () throws -> LabRunner) throws {
     self.live = live
@@ -98,7 +98,7 @@ public final class LabPlayback {
     return true
   }
 
-  /// Runs a presenter's ad hoc command on a machine, or on the one that its prompt names: `worker1# docker ps`.
+  /// Runs a presenter's ad hoc command on the given machine, unless the line names another: `worker1# docker ps`.
   func runAdHocCommand(_ line: String, at place: LabLocation) -> [String] {
     var own = LabCommand(
       line: 0, place: place, script: line, expected: [], expectedLines: 0..<0, isUnordered: false, isRequired: false)

@@ -10,7 +10,7 @@ struct PlaybackStep {
     case command(LabCommand)
     /// Writes a file, whose contents the preceding passage has shown.
     case file(LabFileBlock)
-    /// Starts an exercise. The steps of its solution follow, and then its verdict.
+    /// Starts an exercise. It is followed by the commands of the exercise's solution, and then by a `verdict` step.
     case exercise(LabCheck)
     /// A command of a solution.
     case solution(LabCommand)

@@ -10,7 +10,8 @@ import Shell
 import SimBase
 import Workloads
 
-/// A running built-in program, started by a prompt's shell. It can access only its machine's files and the backend.
+/// A running built-in program, such as `docker`, that a simulated shell has started. It can access only its machine's
+/// files and the cluster backend.
 final class BuiltInProgramProcess {
   let id: ExternalProcessID
   let command: ExternalCommand
@@ -25,7 +26,7 @@ final class BuiltInProgramProcess {
   private var terminals: [CLIStream] = []
 
   private static let inputBuffer: Int = 64 << 10
-  /// The address of the laptop's own Docker.
+  /// The address of the Docker engine on the simulated client machine.
   private static let laptopAddress: String = "unix:///run/laptop.sock"
 
   init(_ id: ExternalProcessID, _ command: ExternalCommand, in shell: ShellDriver) {
@@ -145,9 +146,9 @@ final class BuiltInProgramProcess {
 
   // MARK: Engines
 
-  /// Returns an engine client. On a node it is always the node's own engine. On the laptop it is the node with the
-  /// given address, or else the first node. The laptop uses its own engine if the lab began without nodes, or if
-  /// `docker cp` names a node.
+  /// Returns an engine client. On a node, it connects to that node's engine. On the simulated client machine, it
+  /// connects to the node with the given address, or else to the first node. The client machine uses its own engine if
+  /// the lab began without nodes, or if `docker cp` names a node.
   func makeEngineClient(for address: String?) throws(EngineUnreachableError) -> any EngineClient {
     if address == Self.laptopAddress { return makeEngineClient(of: .laptop) }
     if place != .laptop { return makeEngineClient(of: place) }

@@ -5,8 +5,8 @@ import SimBase
 
 /// The file system that the shells and programs of one machine use.
 ///
-/// For a node it is a local copy, which `syncWithNode` refreshes and `pushLocalWrites` writes back. The laptop's files
-/// exist only here, so a lab file cannot reach the user's real files.
+/// For a node it is a local copy, which `syncWithNode` refreshes and `pushLocalWrites` writes back. The files of the
+/// simulated client machine exist only here, so a lab file cannot reach the user's real files.
 package final class MachineFiles {
   package var tree: FileTree
   /// The error from the last failed attempt to send local writes to the node.

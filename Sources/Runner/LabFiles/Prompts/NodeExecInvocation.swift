@@ -1,7 +1,7 @@
 import Shell
 import SimBase
 
-/// A parsed `docker exec [-it] NODE CMD …` or `docker-machine ssh NODE CMD …`, typed on the laptop for a lab node.
+/// A parsed `docker exec [-it] NODE CMD …` or `docker-machine ssh NODE CMD …`, which runs a command on a lab node.
 struct NodeExecInvocation {
   var node: String
   var command: [String]

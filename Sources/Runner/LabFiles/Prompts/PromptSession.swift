@@ -5,7 +5,7 @@ import Workloads
 
 /// The state of a shell session that is persisted between processes.
 package struct PromptState: Equatable {
-  /// The laptop's files. Nil for a node, which stores its own files.
+  /// The files of the simulated client machine. Nil for a node, which stores its own files.
   package var files: FileTree?
   package var directory: String?
   /// A shell script that restores the session's variables.

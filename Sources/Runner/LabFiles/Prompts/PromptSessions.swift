@@ -1,10 +1,10 @@
 import ClusterControl
 import SimBase
 
-/// The shell sessions of a cluster, one for the laptop and one for each node, and the state that they share.
+/// The shell sessions of a cluster, one for the simulated client machine and one for each node, and their shared state.
 package final class PromptSessions {
   package let backend: any ClusterBackend
-  /// The lab's name, which `--name` may give at a prompt.
+  /// The lab's name, which `swarmlab` commands in these shells accept as the value of `--name`.
   let labName: String?
   /// Returns the persisted state with which a machine's session starts, if there is one.
   package var storedState: (LabLocation) -> PromptState? = { _ in nil }
@@ -15,7 +15,7 @@ package final class PromptSessions {
   var runningPrograms: Int = 0
   var startedPrograms: Int = 0
 
-  /// The virtual time that starting a command costs, and each further program in it. It models a CLI's start-up.
+  /// The virtual time that it takes to start a command, and each further program in it. It models a CLI's start-up.
   package static let startTime: Duration = .milliseconds(40)
 
   package init(on backend: any ClusterBackend, labName: String? = nil) {

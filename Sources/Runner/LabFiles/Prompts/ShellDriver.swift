@@ -2,7 +2,8 @@ import ClusterControl
 import Shell
 import SimBase
 
-/// Runs a shell on a backend. Each program is a scheduler task, so that jobs and pipelines run concurrently.
+/// Runs a simulated shell on a cluster backend. Each program is a scheduler task, so jobs and pipelines
+/// run concurrently.
 package final class ShellDriver {
   let place: LabLocation
   let files: MachineFiles
@@ -17,10 +18,11 @@ package final class ShellDriver {
   private var lastClusterTime: Instant = .zero
   private var isTicking: Bool = false
   private var isClosed: Bool = false
-  /// When a `swarmlab` command last ended, on the timeout clock.
+  /// The time at which a `swarmlab` command last ended, on the backend's `elapsed` clock, which never pauses.
   private var lastVerbEnd: Instant = .zero
 
-  /// The longest pause of a busy shell. Longer waits are sleeps, and follow the cluster's clock.
+  /// The longest wait that counts as a pause of a busy shell. A longer wait is a sleep, and follows the
+  /// cluster's clock.
   private static let longestRest: Duration = .milliseconds(128)
   /// The maximum number of running programs. Each is a thread, and a loop could start them without end.
   private static let programLimit: Int = 1_000

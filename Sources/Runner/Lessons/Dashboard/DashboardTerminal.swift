@@ -95,8 +95,8 @@ final class DashboardTerminal {
     }
   }
 
-  /// Handles Ctrl+C. A second press kills the command; an attached container is left only at the third. `line` is the
-  /// text that was typed but not entered.
+  /// Handles Ctrl+C. A second press kills the command, or a third press if the terminal is attached to a container.
+  /// `line` is the text that was typed but not entered.
   func interrupt(_ line: String) {
     typed = []
     guard promptSession.isBusy else {

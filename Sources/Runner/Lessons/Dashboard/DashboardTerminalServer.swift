@@ -117,7 +117,8 @@ package final class DashboardTerminalServer {
 
   // MARK: The lesson
 
-  /// Sends the page any change that `lab goto`, another page or an edit of the lesson file has made.
+  /// Notifies the page of changes to the lesson or its progress, made by `lab goto`, another page or an
+  /// edit of the file.
   private func sendLessonChanges() {
     if terminals.values.contains(where: \.promptSession.isBusy) { isPaused = session.backend.isPaused }
     let stamps = [FileStamp(session.backend.folder.lessonPath), session.lesson.flatMap { FileStamp($0.path) }]

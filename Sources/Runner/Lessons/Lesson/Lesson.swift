@@ -52,7 +52,8 @@ package struct Lesson: Equatable, Sendable {
     self.init(document, at: path)
   }
 
-  /// Parses the stored copy, or returns nil if it is corrupt. Earlier builds and saved labs have no checksum.
+  /// Parses the lab's stored copy of the lesson, or returns nil if it is corrupt. A copy from an earlier swarmlab
+  /// version or from a saved lab has no checksum.
   private static func parseStoredDocument(in kept: JSON, at path: String) -> LabDocument? {
     guard let text = kept["text"].string else { return nil }
     if let stored = kept["checksum"].string, stored != checksum(of: text, at: path) { return nil }
@@ -94,7 +95,7 @@ package struct Lesson: Equatable, Sendable {
 
   package var isKorean: Bool { id.hasSuffix(".ko.lab.md") }
 
-  /// The built-in lesson that has the same commands in the other language.
+  /// The built-in translation of this lesson, which has the same commands; nil if there is none.
   var translation: Lesson? {
     let other = path == id ? Lesson(builtIn: name + (isKorean ? ".lab.md" : ".ko.lab.md")) : nil
     return other?.commandHash == commandHash ? other : nil

@@ -15,7 +15,7 @@ extension LiveLabSession {
   /// Rewinds the lab to a step, or runs the lesson up to that step, fast-forwarding the clock during waits.
   ///
   /// The session does not know what the student did by hand. So a command that fails with "already exists" is accepted,
-  /// and a solution runs only if its check fails. `tell` is called with a progress line for each action.
+  /// and a solution runs only if its check fails. `reportProgress` is called with a line for each action.
   package func go(to step: LabSection, tell: (String) -> Void) throws(LabError) {
     guard let runner else { return }
     if position > step.firstItem {
@@ -50,7 +50,7 @@ extension LiveLabSession {
     _ = try goBack(before: items.firstIndex { $0.firstLine >= line } ?? items.count)
   }
 
-  /// Rewinds the lab to the last instant at which an earlier item, and no item from `index` on, had been completed.
+  /// Rewinds the lab to the last instant at which some lesson item before `index` was complete and no later item was.
   private func goBack(before index: Int) throws(LabError) -> Instant {
     var progress = progress
     let limit = progress.instants.filter { $0.key >= index }.values.min() ?? .distantFuture

@@ -6,7 +6,8 @@ import SimBase
 
 /// Maps the IDs and tokens in a lesson's text to those of the running lab.
 extension LiveLabSession {
-  /// The ID bindings derived from the most recent output of the lesson's commands.
+  /// A matcher that maps the lesson's IDs to the lab's IDs, derived from the most recent output of the
+  /// lesson's commands.
   var bound: OutputMatcher {
     var unifier = OutputMatcher()
     for (index, command) in (lesson?.commands ?? []).enumerated() {

@@ -45,7 +45,8 @@ package final class LiveLabSession: ProgressStore {
     backend.firstNodeNames = lesson.document.nodes == .bare([]) ? [] : backend.plan.nodes.map(\.name)
   }
 
-  /// Migrates files from lab format 4 and earlier, which stored a node's files with its prompt, onto the node itself.
+  /// Migrates a lab of format 4 or earlier, which stored a node's files with its shell session, by
+  /// moving them to the node.
   private func moveFilesToNodes() throws(LabError) {
     let before = stored
     for (place, state) in before.prompts where place != .laptop {
@@ -66,7 +67,7 @@ package final class LiveLabSession: ProgressStore {
   }
   var done: Set<Int> { progress.done }
 
-  /// The reason why the lab does not fit the lesson; nil if it does.
+  /// The reason why the lab cannot run the lesson; nil if it can.
   var mismatch: String? {
     let isOthers = done.isEmpty && !stored.progress.done.isEmpty
     return lesson?.describeMismatch(with: backend.plan)

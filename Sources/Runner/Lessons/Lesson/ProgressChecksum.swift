@@ -3,9 +3,9 @@ import LabStore
 import OSSupport
 import SimBase
 
-/// The checksum of a `StoredProgress` file. Earlier builds wrote none, and ignore it.
+/// Adds and verifies the checksum of a `StoredProgress` file. Earlier swarmlab versions write none, and ignore it.
 ///
-/// The checksum is the last field of the file's JSON header, so the rest changes only when the prompts' files do.
+/// The checksum is the last field of the file's JSON header, so the rest changes only when the shells' files change.
 package enum ProgressChecksum {
   private static let key: String = "checksum"
 

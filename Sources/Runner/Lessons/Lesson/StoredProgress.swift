@@ -13,7 +13,7 @@ struct StoredProgress: Equatable {
     var lesson = ""
     /// The indices of the completed items.
     var done: Set<Int> = []
-    /// The output of the commands that bind IDs, by their index in `Lesson.commands`.
+    /// The output of the commands that print generated IDs, by the command's index in `Lesson.commands`.
     var printed: [Int: [String]] = [:]
     /// When each item was first completed, by item index. The key `beginning` holds the lesson's start time.
     var instants: [Int: Instant] = [:]

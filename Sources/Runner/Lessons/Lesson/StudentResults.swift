@@ -23,7 +23,7 @@ package struct StudentResults: Equatable, Sendable {
     package var result: String { isPassed ? "passed" : checkCount > 0 ? "failed" : "not checked" }
   }
 
-  /// `Lesson.id` and `Lesson.name` of the lesson that the lab is made for.
+  /// The `Lesson.id` of the lesson for which the student's lab was created.
   package var lessonID: String = ""
   package var lesson: String = ""
   /// The heading of the section that contains the student's next command.
