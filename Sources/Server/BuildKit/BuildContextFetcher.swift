@@ -94,7 +94,8 @@ final class BuildContextFetcher {
     }
   }
 
-  /// Parses a `.dockerignore`. The client applies the patterns, so it never opens ignored files that may be unreadable.
+  /// Parses a `.dockerignore` into patterns. They are sent to the client, so that it never opens an ignored file, which
+  /// may be unreadable.
   private static func parseIgnorePatterns(in file: [UInt8]) -> [String] {
     DecodedTextFile(file).lines.map(\.text).filter { $0.first != "#" }.compactMap { line in
       let sign = line.trimmed().hasPrefix("!") ? "!" : ""

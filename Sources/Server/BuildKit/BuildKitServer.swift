@@ -5,8 +5,8 @@ import SimBase
 public protocol BuildEngine {
   /// The current date on the engine's clock.
   var date: Timestamp { get }
-  /// Sends a request and returns a function that cancels it. `hear` gets the chunks of a successful response, and `end`
-  /// gets the error message, or nil on success.
+  /// Sends a request and returns a function that cancels it. `onChunk` receives the chunks of a successful response,
+  /// and `onEnd` receives the error message, or nil on success.
   func sendRequest(
     _ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (_ refusal: String?) -> Void
   ) -> () -> Void

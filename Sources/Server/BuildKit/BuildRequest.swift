@@ -28,7 +28,8 @@ struct BuildRequest {
     "add-hosts", "build-arg", "context", "force-network-mode", "image-resolve-mode", "label", "no-cache", "platform",
     "target",
   ]
-  /// The metadata key for a result's image config. Clients pass the value on unread, so ours holds the image's ID.
+  /// The metadata key for a result's image config. Clients pass the value back unread, so it stores the
+  /// image's ID here.
   private static let configKey = "containerimage.config"
 
   /// Parses a `BuildKitControlService.Solve` request and the options for its frontend.

@@ -9,7 +9,7 @@ package protocol DashboardHost: HTTPService {
   var plan: LabPlan { get }
   var world: ServedSimulation { get }
   var limiter: ConnectionLimiter { get }
-  /// Virtual seconds per second.
+  /// The clock's speed, in virtual seconds per second of wall time.
   var speed: Double { get }
   var isPaused: Bool { get }
 

@@ -21,7 +21,8 @@ public enum DashboardPage {
   /// The teacher's view of a class.
   package static let teacher: [UInt8] = classPageHTML(scripts: ["address.js", "lesson-names.js", "teacher.js"])
 
-  /// Returns a report page with this history embedded. `history` is JSON in which `<` is escaped.
+  /// Returns a report page with a lab's recorded timeline embedded. `history` is that timeline as JSON,
+  /// with `<` escaped.
   public static func reportHTML(_ history: [UInt8]) -> [UInt8] {
     precondition(!history.contains(UInt8(ascii: "<")), "the history could end its element")
     return buildHTMLDocument(styles: styles, scripts: views + ["report.js"], connecting: "'none'", data: history)

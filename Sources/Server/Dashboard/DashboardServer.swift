@@ -11,9 +11,9 @@ import SimBase
 ///
 /// It belongs to no node, so it survives node failures. In addition to the `OriginGuard` checks, a request needs the
 /// key and must not come from another origin, which includes pages that containers serve on `localhost:8080`. A
-/// confined lab listens on a Unix socket instead, and the class server makes these checks.
+/// sandboxed classroom lab listens on a Unix socket instead, and the class server makes these checks.
 package final class DashboardServer: HTTPService {
-  /// The dashboard's port and key, or nil in a confined lab.
+  /// The dashboard's port and secret key, or nil in a sandboxed classroom lab, which listens on a Unix socket.
   package let address: DashboardAddress?
   /// Whether the page may replace the lab with a new one, which ends this process.
   package var canRenew: Bool = false

@@ -23,7 +23,7 @@ final class HistoryEndpoint {
 
   init(folder: String, loop: any EventLoop) { (self.folder, self.loop) = (folder, loop) }
 
-  /// Queues a request for the history up to an instant.
+  /// Queues a client's request for the lab's timeline up to an instant.
   func sendHistory(_ asker: HTTPConnection, until: Instant) {
     queue.append((asker, until))
     startNextRequest()

@@ -38,7 +38,7 @@ final class LessonRestartHandler {
     }
   }
 
-  /// Answers the pending request with success. Call it when the server stops at the child's request.
+  /// Answers the pending restart request with success. Call it when `swarmlab renew` has asked this server to stop.
   func answerPendingRequest() { asker.take()?.answer(json: [:]) }
 
   private static func runAndCaptureStderr(of words: [String]) throws -> String {

@@ -21,10 +21,10 @@ import World
   import Glibc
 #endif
 
-/// The process that simulates one world for all daemons that share its folder. It exits with the last daemon and
+/// The process that runs one simulation for all daemons that share its folder. It exits with the last daemon and
 /// stores nothing itself: each node's disk is in its `DataRoot`.
 ///
-/// A `LabServer` runs the world and serves the nodes. Daemons send their settings to a separate socket:
+/// A `LabServer` runs the simulation and serves the nodes. Daemons send their settings to a separate socket:
 ///
 /// | Request | Does |
 /// |---|---|
@@ -34,7 +34,7 @@ import World
 public final class DaemonSimulationServer {
   /// The program name (`argv[0]`) with which this process is started.
   public static let programName = "swarmlab-world"
-  /// The socket to which daemons connect, relative to the world's folder.
+  /// The path of the socket to which daemons connect, relative to the folder that they share.
   static let socket = "world.sock"
 
   /// The interval for checking signals and persisting changes that no client waits for.
@@ -174,7 +174,7 @@ extension DaemonSimulationServer: HTTPService {
   package func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) {}
 }
 
-/// Gives nodes what they need from the real machine after each event, and persists them before each response.
+/// Provides nodes with real ports and processes after each event, and persists the nodes before each response.
 extension DaemonSimulationServer: ServedWorldDelegate {
   package func intercept(_ input: JournalInput, accept: @escaping () -> Void) {
     guard case .request(let id, let number, let request) = input, let node = nodes[HostID(number)] else {

@@ -15,7 +15,7 @@ import World
 final class DataRoot {
   /// The engine's UUID.
   let engineID: String
-  /// The node's disk, as it was read or last written.
+  /// The node's persistent state, as of the last read or write.
   private(set) var disk = PersistedNode.new
 
   private let path: String

@@ -32,7 +32,7 @@ final class HostedNode {
   private var settings: DaemonSettings
   private var endpoints: DaemonListeners?
   private var managerPort: ListeningSocket?
-  /// The IDs of the node's stand-in processes, including the spare one.
+  /// The IDs of the real processes that stand in for the node's containers, including one that is spawned in advance.
   private var processes: Set<Int> = []
   /// The instant at which a stopping node gives up waiting for its containers.
   private var stopDeadline: Instant?
@@ -123,7 +123,7 @@ final class HostedNode {
     return stopDeadline.map { $0 <= served.world.now || !node.engine.hasRunningContainers } ?? false
   }
 
-  /// Removes the node from the world and releases its real resources.
+  /// Removes the node from the simulation and releases its real resources.
   func tearDown() {
     persist()
     root.close { log(.error, "the data root is not up to date: \($0)") }

@@ -10,7 +10,7 @@ import SwarmNode
 /// One daemon's client for real legacy plugins on this machine, which are discovered by a socket or a spec file.
 ///
 /// A plugin is activated when a new volume or network names it. A volume plugin may refuse to create a volume, and is
-/// notified of mounts, unmounts and removals. Calls run in order on a separate thread, so they do not block the world.
+/// notified of mounts, unmounts and removals. Calls run in order on a separate thread, so the simulation never waits.
 ///
 /// **Differs from Docker:** a volume's files stay in the simulation, and only `volume create` waits for the plugin.
 ///
@@ -25,7 +25,7 @@ final class LegacyPluginClient {
 
   /// Called when a plugin has been activated.
   var found: (LegacyPlugin) -> Void = { _ in }
-  /// Called with a plugin's error that no request waits for.
+  /// Called with the error message of a plugin call whose result no API request is waiting for.
   var writeError: (String) -> Void = { _ in }
 
   private let folders: [String]

@@ -37,7 +37,7 @@ public struct ControlClient {
     return (answer.body, answer.header("Swarmlab-At") ?? "?")
   }
 
-  /// Sends a POST request and calls `each` for every line of the streamed JSON response.
+  /// Sends a POST request and calls `onLine` for every line of the streamed JSON response.
   package func postStreaming(_ path: String, _ body: JSON, each: (JSON) -> Void) throws(LabError) {
     let request = Self.makeRequest("POST", path, body)
     let stream = try mappingConnectionErrors { () throws(EngineUnreachableError) in try client.open(request) }

@@ -73,7 +73,7 @@ package struct LabInventory {
     addSpecs(objects, machines: Dictionary(newestMembers.map { ($0.value, $0.key) }) { $1 })
   }
 
-  /// Adds the specs. `machines` has the machine's name for each node ID.
+  /// Adds the swarm objects' specs to the inventory. `machines` maps each node ID to its machine's name.
   private mutating func addSpecs(_ objects: [JSON], machines: [String: String]) {
     let names = Dictionary(objects.map { ($0["id"].string ?? "", $0["name"].string ?? "") }) { $1 }
     for object in objects {

@@ -33,7 +33,7 @@ public struct ServerLauncher {
 
   /// Starts the server and waits until clients can connect. After ^C the server continues to start in the background.
   ///
-  /// `progress` receives progress messages, and `remark` receives notices about how the lab was restored.
+  /// `onProgress` receives progress messages, and `onNotice` receives notices about how the lab was restored.
   public func launch(_ hold: LabLock, progress: (String) -> Void, remark: (String) -> Void) throws(LabError) {
     func launchAndProbe() throws(LabError) {
       try launchOnce(hold, progress: progress, remark: remark)

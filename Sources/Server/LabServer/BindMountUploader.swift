@@ -13,9 +13,10 @@ import SimBase
 
 /// Uploads the user's real files into the simulation for bind mounts such as `-v ./stack:/stack`.
 ///
-/// Before a request that may read a bind-mounted laptop folder, the folder is scanned. If it has changed, the server
-/// uploads it in a request of its own, which is journaled, so a replay does not need the laptop's files. Nothing is
-/// written back. System paths such as `/proc` and `/usr` keep the simulated machine's content.
+/// Before a request that may read a bind-mounted folder of the user's machine, the folder is scanned. If
+/// it has changed, the server uploads it in a request of its own, which is journaled, so a replay does
+/// not need the user's files.
+/// Nothing is written back. System paths such as `/proc` and `/usr` keep the simulated machine's content.
 final class BindMountUploader {
   /// For each mount source, the digest of its file metadata at the last upload.
   private var uploadedDigests: [String: [UInt8]] = [:]
@@ -52,7 +53,7 @@ final class BindMountUploader {
     if !hasPrompts { rememberSources(Set(binds.filter(BindMountUploader.isUserPath))) }
   }
 
-  /// Forgets what was uploaded. Call it after a rewind, since the restored world may have other files.
+  /// Forgets what was uploaded. Call it after a rewind, since the restored simulation may have other files.
   func forgetUploads() { uploadedDigests = [:] }
 
   /// Whether a lab file or dashboard terminal has used the lab, so that containers may have an untrusted origin.

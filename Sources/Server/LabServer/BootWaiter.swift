@@ -6,7 +6,7 @@ import SimBase
 /// Runs a lab that has just booted from its disks, at full speed, until engines respond, nodes are Ready and services
 /// have their tasks. Clients are served only afterwards.
 ///
-/// It gives up on what waiting cannot fix: a locked manager, a lost quorum or a failing service.
+/// It gives up on problems that waiting cannot fix: a locked manager, a lost quorum or a failing service.
 struct BootWaiter {
   let server: LabServer
   let plan: LabPlan
@@ -14,7 +14,7 @@ struct BootWaiter {
   /// The wall-clock deadline after which a slow lab opens anyway and finishes booting while it serves clients.
   private let wallLimit: Int64 = WallClock.system.monotonic() + 10_000_000_000
 
-  /// The timeout for nodes, and then for tasks. Engines themselves wait up to 20 s for their swarm.
+  /// How long to wait for the nodes, and then again for the tasks. Engines themselves wait up to 20 s for their swarm.
   private static let timeout = Duration.seconds(30)
   private static let pollInterval = Duration.milliseconds(250)
 

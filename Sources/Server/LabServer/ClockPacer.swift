@@ -4,23 +4,24 @@ import SimBase
 
 /// Maps wall-clock time to virtual time, and virtual time to calendar dates.
 ///
-/// Virtual time is wall time × speed since an anchor. A world that lags by more than 250 ms *slips*: the anchor moves
-/// and the lost time is counted. It does not try to catch up, which would only add lag. While paused, nothing is due.
+/// Virtual time is wall time × speed since an anchor. A simulation that lags by more than 250 ms *slips*: the anchor
+/// moves and the lost time is counted. It does not try to catch up, which would only add lag. While
+/// paused, nothing is due.
 ///
-/// Dates come from an `Epoch`, whose zero is chosen so that the ages that a client computes from the laptop's clock
-/// equal the virtual ages. At speed 1 the zero is fixed, so that two `inspect`s agree. It moves when virtual and wall
-/// time diverge: at a pause, resume, advance, slip or laptop sleep, and continuously at other speeds.
+/// Dates come from an `Epoch`, whose zero is chosen so that the ages that a client computes from the real clock equal
+/// the virtual ages. At speed 1 the zero is fixed, so that two `inspect`s agree. It moves when virtual and wall time
+/// diverge: at a pause, resume, advance, slip or system sleep, and continuously at other speeds.
 struct ClockPacer: Sendable {
-  /// Virtual seconds per second.
+  /// The clock's speed, in virtual seconds per second of wall time.
   private(set) var speed: Double
   private(set) var isPaused = false
-  /// Wall time that the world could not keep up with, in nanoseconds.
+  /// The total wall time that was dropped because the simulation could not keep up, in nanoseconds.
   private(set) var slipped: Int64 = 0
 
   private var wallAnchor: Int64
   private var virtualAnchor: Instant
   private var zero: Timestamp
-  /// The calendar time minus the monotonic time at the anchor. It changes when the laptop sleeps or its date is set.
+  /// The calendar time minus the monotonic time at the anchor. It changes when the system sleeps or its date is set.
   private var dateOffset: Int64
 
   private static let lagLimit: Int64 = 250_000_000

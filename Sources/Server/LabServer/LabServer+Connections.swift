@@ -40,8 +40,8 @@ extension LabServer: HTTPService {
     }
   }
 
-  /// Copies changed laptop files into the bind mounts of containers on the laptop's Docker. Only requests on the
-  /// owner-only socket may trigger this.
+  /// Copies the user's changed files into the bind mounts of containers on the simulated client machine's engine. Only
+  /// requests on the owner-only socket may trigger this.
   private func syncLaptopFiles(before request: EngineRequest, on node: Int) {
     let laptop = plan.nodes.count
     // A node's containers may bind what is mounted into that node, but can name nothing of the laptop themselves.
@@ -93,6 +93,6 @@ extension LabServer: HTTPService {
 }
 
 extension EngineResponsePart {
-  /// Whether a client may treat this output as confirming its request. True for everything except stream chunks.
+  /// Whether a client may treat this response part as confirming its request. True for every part except stream chunks.
   package var acknowledges: Bool { if case .bytes = self { false } else { true } }
 }

@@ -11,7 +11,7 @@ import Simulation
 import Timeline
 import World
 
-/// The routes of the control API that work on copies of the world: rewind, save, scene, specs and explain.
+/// The routes of the control API that work on copies of the simulation: rewind, save, scene, specs and explain.
 extension LabServer {
   /// Starts taking snapshots for rewinds, unless the lab has real containers, which cannot be rewound.
   func enableRewind(in folder: LabFolder) {
@@ -122,7 +122,7 @@ extension LabServer {
     sendErrorResponse(connection, 409, error.description)
   }
 
-  /// Aborts all open requests and waits, which belong to the world that the rewind replaced.
+  /// Aborts all open requests and waits, which belong to the simulation state that the rewind replaced.
   private func abortOpenRequests() {
     let open = replies
     let sleepers = waiting

@@ -24,7 +24,7 @@ extension LabServer {
     syncListeners()
   }
 
-  /// Updates the listeners after a rewind, when the world may have fewer machines or others at the same indices.
+  /// Updates the listeners after a rewind, when the simulation may have fewer machines or others at the same indices.
   func syncMachinesAfterRewind() {
     let same = max(plan.machines.count, zip(machines, world.machines()).prefix { $0.name == $1.name }.count)
     for number in machines.indices.dropFirst(same) { _ = endpoints?.setListeners(number, isOpen: false) }

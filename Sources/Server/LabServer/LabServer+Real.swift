@@ -6,8 +6,8 @@ import NIOCore
 import OSSupport
 import RealContainers
 
-/// Passes the world's actions for real containers to a `RealContainerRuntime`, and submits the runtime's reports as
-/// inputs.
+/// Passes the simulation's actions for real containers to a `RealContainerRuntime`, and submits the
+/// runtime's reports as inputs.
 extension LabServer {
   /// Starts the runtime that runs the lab's containers on a real Docker engine.
   package func startRealRuntime(_ engine: RealEngineClient) {

@@ -13,16 +13,16 @@ import SimBase
 import SwarmNode
 import World
 
-/// Runs a lab's world on one event loop: advances its clock, submits requests and delivers responses.
+/// Runs a lab's simulation on one event loop: advances its clock, submits requests and delivers responses.
 ///
-/// It is not `Sendable`, so the compiler confines it and its world to the loop's thread; other threads use a
+/// It is not `Sendable`, so the compiler confines it and its simulation to the loop's thread; other threads use a
 /// `NIOLoopBound`. The loop orders all inputs, so no lock is needed.
 ///
 /// A *turn* (`processPendingWork`) handles due events, accepts inputs and writes responses. It lasts at most 2 ms or
 /// one event, and then the sockets are polled. An input gets the instant max(last event, paced now). All queued events
 /// up to and including that instant run first, so a replay that knows only the instant behaves identically.
 ///
-/// A request is journaled before the world sees it, and every input before its results are sent. A change is on disk
+/// A request is journaled before it is simulated, and every input before its results are sent. A change is on disk
 /// before it is acknowledged (`LabStore`).
 package final class LabServer {
   package var plan: LabPlan
@@ -78,13 +78,13 @@ package final class LabServer {
   private(set) var replies: [RequestID: ReplyTarget] = [:]
   /// Requests that may have changed the lab, so that their response must wait until the state is on disk.
   private var changes: Set<RequestID> = []
-  /// For each modifying request, the number of outputs that are held back until the state is persisted.
+  /// For each modifying request, the number of response parts that are held back until the state is persisted.
   private var heldOutputCounts: [RequestID: Int] = [:]
   /// The pending binds of listeners for nodes that have restarted.
   private var opening: [EventLoopFuture<any Channel>] = []
   /// The number of clients whose output is queued because they read too slowly.
   package var slowReaderCount = 0
-  /// Port clients that are paused until their data has crossed the simulated network.
+  /// The clients of published ports from which reading is paused until their data has crossed the simulated network.
   var pausedClients: [RequestID: any PortClient] = [:]
   /// Whether a call of `processPendingWork` is already scheduled for the queued inputs.
   private var isTurnDue = false
@@ -100,7 +100,7 @@ package final class LabServer {
   private static let slice = TimeAmount.milliseconds(2)
   private static let batch = 64
 
-  /// A `clock advance` request, which runs the world at full speed up to `target`.
+  /// A `clock advance` request, which runs the simulation at full speed up to `target`.
   struct ClockAdvance {
     let from: Instant
     let target: Instant
@@ -167,7 +167,7 @@ package final class LabServer {
 
   // MARK: Inputs
 
-  /// Submits an input, which the world accepts after the events that are due before it.
+  /// Submits an input, which the simulation accepts after the events that are due before it.
   package func submitInput(_ input: JournalInput) {
     inbox.append(input)
     processPendingWork()
@@ -184,7 +184,7 @@ package final class LabServer {
     }
   }
 
-  /// Allocates a request ID and records where its outputs go.
+  /// Allocates a request ID and records the target to which the request's response is delivered.
   func registerRequest(_ reply: ReplyTarget) -> RequestID {
     lastRequest += 1
     let id = RequestID(lastRequest)
@@ -199,7 +199,7 @@ package final class LabServer {
     return id
   }
 
-  /// Checks a fault and, if it is possible, applies it. No event runs between the two steps.
+  /// Validates a fault and injects it if it is valid. No simulation event runs between the two steps.
   func injectFault(_ fault: [String]) -> FaultCheckResult {
     applyPendingInputs()
     while world.run(until: world.now(), atMost: LabServer.batch) == LabServer.batch {}
@@ -268,7 +268,7 @@ package final class LabServer {
     max(world.now(), min(jump?.target ?? pace.dueInstant(clock), .zero + InputLimits.virtualTime))
   }
 
-  /// Handles due events and delivers their outputs until the slice ends. Returns whether no due event is left.
+  /// Runs due events and delivers their responses until the deadline `end`. Returns whether no due event is left.
   private func runDueEvents(until end: NIODeadline) -> Bool {
     while true {
       let handled = world.run(until: horizon, atMost: LabServer.batch)
@@ -316,7 +316,7 @@ package final class LabServer {
     }
   }
 
-  /// Sends an output to its client, if still connected. An error means that the change could not be persisted.
+  /// Sends a response part to its client, if still connected. `failure` is set if the change could not be persisted.
   private func sendOutput(_ output: EngineResponsePart, _ epoch: Epoch, _ failure: LabError? = nil) {
     guard let reply = replies[output.request] else { return }
     switch output {
@@ -350,7 +350,7 @@ package final class LabServer {
   /// Returns a stream's file descriptor number: 1 for stdout, 2 for stderr.
   private static func fileDescriptor<Stream: RawRepresentable>(of stream: Stream) -> Stream.RawValue { stream.rawValue }
 
-  /// Rejects a request that the world has not received.
+  /// Rejects a request that the simulation has not received.
   package func rejectRequest(_ id: RequestID, _ status: Int, _ message: String) {
     replies[id]?.refuse(status, message)
     unregisterRequest(id)
@@ -362,7 +362,8 @@ package final class LabServer {
     pendingChanges[id] = nil
   }
 
-  /// Finishes a turn: completes advances and waits that are due, refreshes ports, and persists once a second.
+  /// Ends one round of `processPendingWork`: completes the clock advances and waits that are due, refreshes published
+  /// ports, and persists the lab once a second.
   private func finishTurn() {
     let now = world.now()
     if let jump {
@@ -489,12 +490,13 @@ extension LabServer {
 // MARK: The server's own requests
 
 extension LabServer {
-  /// Sends a request and runs the world at full speed until the response arrives. Returns nil after a virtual timeout.
+  /// Sends a request and simulates at full speed until the response arrives. Returns nil after `timeout`
+  /// of virtual time.
   package func sendRequest(_ node: Int, _ request: EngineRequest, timeout: Duration = .seconds(60)) -> EngineResponse? {
     sendRequests([(node, request)], timeout: timeout).first ?? nil
   }
 
-  /// Sends all requests at once and runs the world at full speed until the last response arrives.
+  /// Sends all requests at once and runs the simulation at full speed until the last response arrives.
   func sendRequests(_ requests: [(node: Int, request: EngineRequest)], timeout: Duration) -> [EngineResponse?] {
     let answers = requests.map { node, request in
       let answer = LocalResponseCollector()
@@ -506,7 +508,7 @@ extension LabServer {
     return answers.map { $0.isWhole ? $0.response : nil }
   }
 
-  /// Runs the world at full speed up to `limit`, or until `isDone` returns true.
+  /// Runs the simulation at full speed up to `limit`, or until `isDone` returns true.
   func runAtFullSpeed(to limit: Instant, until isDone: () -> Bool = { false }) {
     deliverOutputs()
     var reported = world.now()

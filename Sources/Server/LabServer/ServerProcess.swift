@@ -83,8 +83,8 @@ public struct ServerProcess: Sendable {
     withExtendedLifetime(hold) {}
   }
 
-  /// Binds all sockets. If the lab's loopback addresses are in use, it moves to a free block, which does not affect the
-  /// history.
+  /// Binds all sockets. If the lab's loopback addresses are in use, the lab moves to a free address block, which does
+  /// not affect the simulation's events.
   private func bindAllSockets(_ listeners: ListenerFactory, _ plan: LabPlan) throws(LabError)
     -> ListenerFactory.BoundSockets
   {

@@ -4,7 +4,7 @@ import OSSupport
 import SimBase
 import Simulation
 
-/// Sends the requests that form a new lab's swarm, running the world at full speed before any client connects.
+/// Sends the requests that form a new lab's swarm, running the simulation at full speed before any client connects.
 struct ServerSwarmSetupClient: SwarmSetupClient {
   let server: LabServer
 

@@ -3,7 +3,7 @@ import HTTP
 import LabStore
 import NIOCore
 
-/// A program on the laptop that is connected to a container's port. The lab's server delivers data to it.
+/// A real program on the user's machine that is connected to a container's port. The lab's server delivers data to it.
 package protocol PortClient: AnyObject {
   /// Delivers bytes from the container to the client.
   func deliver(_ bytes: [UInt8])
@@ -35,7 +35,7 @@ package protocol PortForwardingHost: AnyObject {
   /// Reports that the client has closed its side for writing.
   func closeWriting(_ id: RequestID)
   func hangUp(_ id: RequestID)
-  /// Calls the client's `resume` once all its data has arrived, which a paused clock or a partition delays.
+  /// Calls the client's `resumeSending` once all its data has arrived. A paused clock or a partition delays the call.
   func waitForDelivery(_ caller: any PortClient, _ id: RequestID)
 }
 

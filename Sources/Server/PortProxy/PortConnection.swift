@@ -10,7 +10,7 @@ import OSSupport
   import Glibc
 #endif
 
-/// A TCP connection from the laptop to a container. It relays bytes in both directions until both sides close.
+/// A TCP connection from the user's machine to a container. It relays bytes in both directions until both sides close.
 ///
 /// Output for a slow client is buffered (`OutputQueue`). If the lab is slow to accept data, because it is paused or
 /// partitioned, reading from the client stops. The real connection is accepted before the simulated one, so a refusal

@@ -6,7 +6,7 @@ import NIOHTTP1
 
 /// Reads the first request on a connection to the lab's HTTP proxy, and connects the client to the node that it names.
 ///
-/// The proxy reaches only the lab's nodes, never the internet or programs on the laptop.
+/// The proxy reaches only the lab's nodes, never the internet or programs on the user's machine.
 final class ProxyHandler: ChannelInboundHandler {
   typealias InboundIn = HTTPServerRequestPart
   typealias InboundOut = ByteBuffer

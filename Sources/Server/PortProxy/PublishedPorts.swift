@@ -10,13 +10,13 @@ import OSSupport
   import Glibc
 #endif
 
-/// Opens the lab's published ports on the laptop: on each node's loopback address, and on 127.0.0.1 for the first
-/// running node that has the port.
+/// Opens the lab's published ports on the user's machine: on each node's loopback address, and on 127.0.0.1 for the
+/// first running node that has the port.
 ///
 /// A listener opens and closes with its port in the lab; existing connections continue. The nodes are rescanned when
 /// `publishedPortsRevision` changes, at most 50 times a second and for 1 ms at a time, so that a thousand nodes do not
 /// delay clients. A node is also scanned before a change on it is acknowledged (`refresh`). If a port number is
-/// unavailable on the laptop, another is used, and this is logged once.
+/// unavailable on the user's machine, another is used, and this is logged once.
 package final class PublishedPorts {
   /// Identifies a listener: a port of one node or, if `node` is nil, the port on 127.0.0.1 that all nodes share.
   private struct ListenerKey: Hashable {
@@ -273,7 +273,8 @@ package final class PublishedPorts {
 
   // MARK: Queries
 
-  /// The lowest 20 TCP ports, each with the first node that has it. `place` is its address on the laptop.
+  /// The lowest 20 published TCP ports, each on the first node that has it. `place` is its address on
+  /// the user's machine.
   package var firstHolders: [(port: LabPort, place: String?)] {
     holders.keys.filter { !$0.isUDP }.sorted { $0.number < $1.number }.prefix(20).compactMap { spot in
       destination(of: spot).map { ($0, listeners[spot]?.place) }
@@ -286,7 +287,8 @@ package final class PublishedPorts {
     return ports[port.node].contains(port)
   }
 
-  /// Returns a node's ports with their laptop addresses: the node's own, then 127.0.0.1 if that forwards to this node.
+  /// Returns a node's ports with their addresses on the user's machine: the node's own loopback address, followed by
+  /// 127.0.0.1 if that forwards to this node.
   package func listeningAddresses(of node: Int) -> [(port: LabPort, places: [String])] {
     ports[node].map { port in
       let own = ListenerKey(node: node, number: port.number, isUDP: port.isUDP)

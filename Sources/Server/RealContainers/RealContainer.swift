@@ -2,7 +2,7 @@ import Engine
 import EngineTypes
 import SimBase
 
-/// A lab's container on the real engine, with the sidecar (`plug`) whose network namespace it shares.
+/// A lab's container on the real Docker engine, together with the sidecar container whose network namespace it shares.
 ///
 /// Both are created on first use, and remain until the container is removed in the lab.
 @RealActor final class RealContainer {

@@ -7,7 +7,7 @@ import NIOCore
 import SimBase
 
 /// A client's request that only the real engine can answer, such as one for files, statistics or a build. It does not
-/// change the world, so it is not journaled.
+/// change the simulation, so it is not journaled.
 public struct RealEngineRequest: Sendable {
   /// How a request is handled in a lab with real containers.
   public enum RequestRouting {

@@ -19,8 +19,8 @@ import Workloads
 
   init(_ engine: RealEngineClient) { self.engine = engine }
 
-  /// Returns an image, pulling it if the engine lacks it. If the reference has no digest, the image's ID is used as
-  /// one.
+  /// Returns an image, pulling it if the engine lacks it. If the reference has no digest, the image's ID serves as the
+  /// digest.
   func fetch(_ reference: ImageReference, login: String) async throws -> Image {
     let image = try await findOrPull(reference, login: login)
     try await pinImage("sha256:\(image.id)")

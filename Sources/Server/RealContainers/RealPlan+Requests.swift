@@ -4,7 +4,7 @@ import EngineTypes
 import SimBase
 
 /// Builds the create requests for the real engine. Only the settings listed here are passed on, so that a stack file
-/// written for a disposable node cannot gain access to the laptop.
+/// written for a disposable node cannot gain access to the user's machine.
 extension RealContainerPlan {
   /// The capabilities that affect only the container: Docker's defaults and three more.
   private static let allowedCapabilities = [

@@ -68,7 +68,7 @@ final class GRPCCall {
     }
   }
 
-  /// Calls `ended` and releases all handlers.
+  /// Ends the call locally: passes the error, or nil for success, to the `ended` callback and releases all handlers.
   func end(_ error: GRPCError?) {
     let onEnd = ended
     decode = { _ in }

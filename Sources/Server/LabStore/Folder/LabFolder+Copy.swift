@@ -1,6 +1,6 @@
 import OSSupport
 
-/// Creates a lab from a history (`fork`, `up --from`, `experiment --open`) atomically.
+/// Atomically creates a lab from a recorded run, for `fork`, `up --from` and `experiment --open`.
 ///
 /// The file `copied` is written first and `formed` last. An unlocked folder that has only `copied` is not a lab, and
 /// the next process that takes the `LabFolders` lock removes it.

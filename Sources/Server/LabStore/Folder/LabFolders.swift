@@ -9,7 +9,7 @@ import SimBase
   import Glibc
 #endif
 
-/// The locations of labs on the laptop: each lab has a state folder and a socket folder with a short path.
+/// The locations of labs on the user's machine: each lab has a state folder and a socket folder with a short path.
 ///
 /// State is in `$SWARMLAB_HOME`, else `$XDG_STATE_HOME/swarmlab`, else `~/.local/state/swarmlab`; sockets in
 /// `$XDG_RUNTIME_DIR/swarmlab`, else `swarmlab-UID` in the temporary folder. All are owner-only (mode 0700).
@@ -132,7 +132,7 @@ public struct LabFolder: Sendable {
   public var lessonPath: String { path + "/book" }
   /// The lesson's progress, and the files and variables of the dashboard's terminals.
   public var progressPath: String { path + "/desk" }
-  /// The list of laptop folders that the user's own requests have bind-mounted.
+  /// The file that lists the folders of the user's machine that the user's own requests have bind-mounted.
   package var mountsPath: String { path + "/mounts" }
   /// A backup of `lab.json`, used if that file is damaged.
   var planCopyPath: String { planPath + ".copy" }
@@ -197,7 +197,7 @@ public struct LabFolder: Sendable {
     if !Files.isSocket(sockets.nodeSocketPath(name)) { _ = try readPlan().index(of: name) }
   }
 
-  /// Returns the `DOCKER_HOST` value for the laptop's own Docker in this lab.
+  /// Returns the `DOCKER_HOST` value for the engine on this lab's simulated client machine, which is not a swarm node.
   public func laptopHost() throws(LabError) -> String {
     sockets.dockerHost(LabSockets.laptopName(besides: try readPlan().nodes.map(\.name)))
   }
@@ -238,7 +238,7 @@ public struct LabFolder: Sendable {
     try savePlan(plan)
   }
 
-  /// Writes the plan to `lab.json` and its backup copy, if they differ from it.
+  /// Writes the plan to `lab.json` and to its backup copy, unless they already contain this plan.
   package func savePlan(_ plan: LabPlan) throws(LabError) {
     for path in [planPath, planCopyPath] where (try? Files.read(path)) != plan.json {
       try Files.write(plan.json, to: path)

@@ -10,7 +10,7 @@ import OSSupport
 public enum LabStatus: String, Sendable {
   /// No process holds the lab's lock.
   case stopped
-  /// The lab is being created or its history is being replayed. Its nodes do not respond yet.
+  /// The lab is being created or its journal is being replayed. Its nodes do not respond yet.
   case starting
   /// The lab's nodes respond to requests.
   case running

@@ -31,7 +31,7 @@ public struct LabPlan: Sendable, Equatable {
   public var nodes: [Node]
   /// The number of nodes that become managers, or 0 if the nodes form no swarm.
   public var managers: Int
-  /// Virtual seconds per second.
+  /// The clock's speed, in virtual seconds per second of wall time.
   public var speed: Double
   /// The second byte, k, of the lab's loopback address block 127.k.0.0/16.
   public var block: Int
@@ -85,7 +85,7 @@ public struct LabPlan: Sendable, Equatable {
     throw .unknownNode(name, lab: self.name, known: nodes.map(\.name))
   }
 
-  /// The loopback address that leads to a node.
+  /// Returns the loopback address on the user's machine at which the node with this index can be reached.
   public func loopbackAddress(of node: Int) -> String {
     Loopback.isSingleAddress ? Loopback.localhost : "127.\(block).\(node / 250).\(1 + node % 250)"
   }

@@ -16,7 +16,7 @@ public struct LabSockets: Sendable {
 
   /// The path of the control socket. It cannot collide with a node's socket, since no node name begins with a dot.
   public var control: String { folder + "/" + LabSockets.controlName }
-  /// The dashboard's socket path in a confined lab, which opens no TCP ports.
+  /// The dashboard's socket path in a sandboxed classroom lab, which opens no TCP ports.
   package var page: String { folder + "/" + LabSockets.pageName }
   package var proxy: String { folder + "/" + LabSockets.proxyName }
   /// Returns the path of a node's Engine API socket.
@@ -24,7 +24,7 @@ public struct LabSockets: Sendable {
   /// Returns the `DOCKER_HOST` value for a node's Engine API socket.
   public func dockerHost(_ name: String) -> String { "unix://" + nodeSocketPath(name) }
 
-  /// Returns a name for the laptop's own Docker and its socket that no node uses.
+  /// Returns a name for the simulated client machine and its socket that differs from all the given node names.
   package static func laptopName(besides nodes: [String]) -> String {
     ["host", "laptop", "laptop.docker"].first { !nodes.contains($0) } ?? "host.docker"
   }
@@ -74,7 +74,7 @@ public struct LabSockets: Sendable {
     var ownerExists: Bool { FileIdentity(at: lab)?.description == identity }
   }
 
-  /// Returns whether these sockets are this lab's. While a lab is stopped, another with its name may take the folder.
+  /// Returns whether this lab owns these sockets. While a lab is stopped, a lab of the same name may claim the folder.
   package func belong(to lab: LabFolder) -> Bool { OwnerMarker(at: markPath)?.identifiesLab(lab) == true }
 
   private static func socketNames(_ plan: LabPlan) -> [String] {

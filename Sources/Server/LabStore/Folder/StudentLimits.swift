@@ -1,7 +1,7 @@
 import Engine
 import OSSupport
 
-/// The resource limits of a confined lab, which has an untrusted user. `docs/reference/class.md` lists them.
+/// The resource limits of a sandboxed lab for an untrusted student. `docs/reference/class.md` lists them.
 package enum StudentLimits {
   package static let nodes: Int = 12
   package static let tasks: Int = 300
@@ -12,7 +12,8 @@ package enum StudentLimits {
   /// The maximum output buffered for a client that is not reading.
   package static let unreadBytes: Int = 16 << 20
 
-  /// Limits this process's memory and CPU if the lab is confined. A helper process also exits with its parent.
+  /// Limits this process's memory and CPU if the lab is sandboxed. A helper process is also made to exit
+  /// with its parent.
   package static func limitProcess(for plan: LabPlan, isServer: Bool = false) {
     if !plan.isConfined { return }
     ResourceGuard.start(memoryBytes: 256 << 20, cpuPercent: 25, burstSeconds: 5, endsWithParent: !isServer)

@@ -5,7 +5,7 @@ import SimBase
 /// A content-addressed store: a folder of large byte arrays (blobs), each named by its SHA-256 digest.
 ///
 /// The store retains known blobs and recognises them by their memory address, to avoid hashing them again. It releases
-/// a blob after writing it or, with `comeAgain`, once nothing else uses it.
+/// a blob after writing it or, with `retainsWhileInUse`, once nothing else uses it.
 package final class BlobStore {
   /// The size from which data is stored as a blob, with only its digest in the record.
   package static let minimumSize = 4_097
@@ -82,8 +82,8 @@ package final class BlobStore {
 
   /// Releases the blobs that nothing else references in memory.
   ///
-  /// Returns the size of those that were in use at the previous call. That counts deleted content, but not bytes that
-  /// were only encoded for writing.
+  /// Returns the total size of the released blobs that were still in use at the previous call. That counts deleted
+  /// content, but not bytes that were only encoded for writing.
   @discardableResult
   func releaseUnshared() -> Int {
     var removedBytes = 0

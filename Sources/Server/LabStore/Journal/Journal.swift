@@ -12,7 +12,7 @@ import SwarmNode
 
 /// An input as recorded in the journal.
 package struct JournalRecord: Sendable, Equatable {
-  /// The virtual time at which the world accepted the input.
+  /// The virtual time at which the simulation accepted the input.
   package var instant: Instant
   /// The replay hash just before the input. A replay compares it to find the first divergence.
   package var replayHash: UInt64
@@ -29,7 +29,7 @@ package struct JournalHeader: Sendable, Equatable {
   package var epoch: UInt64 = 0
 }
 
-/// The on-disk log of a lab's inputs. An epoch's initial state, seed and journal determine its whole history.
+/// The on-disk log of a lab's inputs. Together with the initial state and the seed, it determines the whole simulation.
 ///
 /// An epoch lasts from one boot of all machines to the next, and each epoch starts a new journal. A journal holds at
 /// most `InputLimits.historyBytes`; an empty record then marks that later inputs are missing.

@@ -2,7 +2,7 @@ import Engine
 import EngineTypes
 import Shell
 
-/// An external input to a world, as the server journals it.
+/// An external input to the simulation, as the server journals it.
 ///
 /// A fault is stored as its command line, so that new kinds of fault need no new journal format.
 package enum JournalInput: Sendable, Equatable {

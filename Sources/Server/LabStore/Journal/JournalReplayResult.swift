@@ -67,7 +67,7 @@ public struct JournalReplayResult: Sendable {
   /// A notice that the journal lacks the latest inputs, or nil if it is complete.
   public var shortfall: String?
 
-  /// Replays the inputs since the lab's last start in a new world. `path` is a lab's folder or a file in it.
+  /// Replays the inputs since the lab's last start in a new simulation. `path` is a lab's folder or a file in it.
   ///
   /// Throws if the replay diverges from the hashes in the journal.
   public static func replay(_ path: String, report: @escaping (String) -> Void) throws(LabError) -> JournalReplayResult

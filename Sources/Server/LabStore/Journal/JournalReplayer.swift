@@ -4,7 +4,7 @@ import OSSupport
 import SimBase
 import SwarmNode
 
-/// Replays a journal's inputs in a world.
+/// Replays a journal's inputs in a simulation.
 package struct JournalReplayer {
   /// Selects what a replay does if the simulation diverges from the hashes in the journal.
   package enum DivergencePolicy {
@@ -20,7 +20,7 @@ package struct JournalReplayer {
     package var lastRequest: UInt64 = 0
     /// The requests that were still open.
     package var open: [RequestID] = []
-    /// The index of the first input before which the world had diverged, or nil if it never did.
+    /// The index of the first input before which the simulation had diverged, or nil if it never did.
     package var divergedAt: Int?
   }
 
@@ -39,9 +39,9 @@ package struct JournalReplayer {
     self.watch = watch
   }
 
-  /// Runs the world to the end of the journal, or to `reached` if that is later. Outputs are discarded.
+  /// Runs the simulation to the end of the journal, or to `reached` if that is later. Outputs are discarded.
   ///
-  /// `open` lists the requests that are in progress at the start.
+  /// `openRequests` lists the requests that are in progress at the start.
   package func run(
     _ records: [JournalRecord], to reached: Instant, parting: DivergencePolicy = .refused, open: [RequestID] = []
   ) throws(LabError) -> Outcome {

@@ -17,7 +17,7 @@ package final class LabStore {
     var pieces: [[UInt8]]
   }
 
-  /// The server's own part of the persisted state.
+  /// The persisted state that belongs to the server rather than the simulation, such as the clock's settings.
   package var serverState: ServerState
 
   private let world: ServedSimulation
@@ -30,7 +30,7 @@ package final class LabStore {
   private var threadBefore: Int64
   /// Whether the last state write failed. If so, the next write must contain the whole state.
   private var hasFailed = false
-  /// State that has been captured from the world but not yet written.
+  /// State that has been captured from the simulation but not yet written.
   private var parts: [PendingWrite] = []
   /// Whether other threads are writing large blobs.
   private(set) var isStoring = false
@@ -56,14 +56,14 @@ package final class LabStore {
   /// Returns whether the journal has room for a request body of this size.
   package func hasRoom(for size: Int) -> Bool { journal.hasRoom(for: size) }
 
-  /// Frees the blobs that the world no longer references.
+  /// Frees the blobs that the simulation no longer references.
   package func releaseMemory() {
     if isStoring { return }
     state.releaseDeletedBlobs()
     journal.bodies.releaseUnshared()
   }
 
-  /// Journals an input at the world's current instant.
+  /// Journals an input at the simulation's current instant.
   ///
   /// A request is written at once, so that it can be rejected if the write fails. Other inputs wait for `flushJournal`.
   package func recordInput(_ input: JournalInput) throws(LabError) {
@@ -75,7 +75,7 @@ package final class LabStore {
   /// Writes the buffered journal records.
   package func flushJournal() throws(LabError) { try journal.flush() }
 
-  /// Resets the measured CPU cost of the history, so that the next start replays it however long that takes.
+  /// Resets the estimated CPU cost of replaying the journal, so that the next start replays it however long that takes.
   func resetReplayCost() { threadBefore = CurrentProcess.threadTime }
 
   /// Records that the journal lacks an input that the simulation accepted, so it can no longer be replayed.
@@ -109,15 +109,16 @@ package final class LabStore {
     }
   }
 
-  /// An estimate of the memory that the world's persistent state uses.
+  /// An estimate of the memory that the simulation's persistent state uses.
   var stateSize: Int { state.size }
 
-  /// Persists a replaced world and replaces the journal from an offset on. If it throws, the folder is unchanged.
+  /// Persists the state after a rewind, and replaces the journal from an offset on. On failure, the
+  /// folder is unchanged.
   ///
   /// A kill at any point leaves either the old lab or the new one: the new state has `hasGap` until the journal
   /// matches.
   ///
-  /// - Returns: Why the history could not be stored, if only the state was.
+  /// - Returns: The error that prevented storing the journal if only the state was stored; otherwise nil.
   func replaceHistory(from start: Int, by records: [UInt8]) throws(LabError) -> LabError? {
     var marked = serverState
     marked.hasGap = true

@@ -5,9 +5,9 @@ import SimBase
 extension StateFile {
   /// The readable content of a state file.
   package struct Content {
-    /// The server's part of the last record.
+    /// The server's own state, as stored in the last record.
     package var serverState: ServerState = ServerState()
-    /// The world's part of each record, as a list of encoded pieces.
+    /// The simulation state in each record, as a list of encoded pieces.
     package var changes: [[[UInt8]]] = []
     /// A description of the damage that hides later records, or nil if the file is intact.
     package var damage: String?

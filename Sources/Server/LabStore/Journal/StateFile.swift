@@ -7,7 +7,7 @@ import SimBase
   import Glibc
 #endif
 
-/// The server's own persistent state, stored with the world's.
+/// The lab server's own persistent state, which is stored alongside the simulation's state.
 package struct ServerState: Sendable, Equatable {
   /// The number of times that all machines have rebooted from their disks. Each epoch has its own random seed.
   package var epoch: UInt64 = 0
@@ -19,7 +19,7 @@ package struct ServerState: Sendable, Equatable {
   var work: Int64 = 0
   /// Whether the journal lacks inputs because it or the disk was full. If so, it cannot be replayed.
   var hasGap = false
-  /// Virtual seconds per second.
+  /// The clock's speed, in virtual seconds per second of wall time.
   package var speed = 1.0
   /// Whether the virtual clock is paused.
   package var isPaused = false
@@ -72,7 +72,8 @@ package final class StateFile {
 
   deinit { if file >= 0 { close(file) } }
 
-  /// Returns whether a piece holds fields. Such pieces alternate with shared content (`Archive.field(sharing:)`).
+  /// Returns whether the piece at this index of an encoded state holds ordinary fields. Such pieces alternate with
+  /// pieces of shared content (`Archive.field(sharing:)`).
   static func holdsEncodedFields(pieceAt index: Int) -> Bool { index % 2 == 0 }
 
   /// Frees deleted blobs from memory. Once they exceed half of the state's size, the next write compacts the file.

@@ -24,7 +24,8 @@ package enum CrashReporter {
     (SIGVTALRM, "a hang while the lab was opening"),
   ]
 
-  /// Installs the signal handlers. Call it on the world's thread, which gets a signal stack to report stack overflows.
+  /// Installs the signal handlers. Call it on the simulation thread, which gets a signal stack to report
+  /// stack overflows.
   package static func install(for folder: LabFolder) {
     path = strdup(folder.crashesPath)
     for text in [lastInput, lastChange] { strcpy(text, "none") }

@@ -5,8 +5,9 @@ import Simulation
 import World
 
 extension LabOpener {
-  /// Completes a copy (`LabFolder.beginCopy`) with a history that ran in process.
-  /// The new lab's server replays the history and starts paused at `end`.
+  /// Completes a new lab folder (`LabFolder.beginCopy`) with the recorded inputs of a simulation that
+  /// ran in this process.
+  /// The new lab's server replays those inputs and starts paused at `end`.
   package func importHistory(_ history: [TraceRecorder.RecordedInput], end: Instant, traceHash: UInt64) throws(LabError)
   {
     let lab = try open()
@@ -35,7 +36,7 @@ extension LabOpener {
 }
 
 extension JournalInput {
-  /// Converts a world input. Returns nil for the kinds that the journal stores in a different form.
+  /// Converts a simulation input. Returns nil for the kinds of input that the journal stores in a different form.
   fileprivate init?(_ input: Input) {
     switch input {
     case .request(let id, let node, let request): self = .request(id, node: node.index, request)

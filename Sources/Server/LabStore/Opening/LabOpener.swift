@@ -11,11 +11,11 @@ import World
   import Glibc
 #endif
 
-/// Opens a lab's folder by creating a new world or restoring the stored one.
+/// Opens a lab's folder by creating a new simulation or restoring the stored one.
 ///
 /// | Content of the folder | Result |
 /// |---|---|
-/// | nothing, or an unfinished creation | a new world |
+/// | nothing, or an unfinished creation | a new simulation |
 /// | a lab that was stopped | all machines start from their disks, as after a laptop's reboot |
 /// | a killed server that had done little since its last start | the journal is replayed, and the lab continues where it was |
 /// | a killed server with a long or unusable history, or with real containers | all machines start from their disks, as after a power cut |
@@ -44,7 +44,7 @@ package struct LabOpener {
   private let bodies: BlobStore
   let blobs: BlobStore
 
-  /// The highest CPU cost, in nanoseconds, at which a history is replayed instead of discarded.
+  /// The highest CPU cost, in nanoseconds, at which the journal is replayed instead of discarded.
   private static let replayLimit: Int64 = 500_000_000
   /// The replay limit for the first start of a fork or saved lab, which should continue exactly like the original.
   private static let replayLimitOfCopy: Int64 = 60_000_000_000
@@ -210,7 +210,7 @@ package struct LabOpener {
 }
 
 extension StateFile.Content {
-  /// Decodes the world's persisted state from the records.
+  /// Decodes the simulation's persisted state from the records.
   package func decodeWorld(_ plan: LabPlan, _ path: String) throws(LabError) -> PersistedWorld {
     var kept = PersistedWorld(nodes: plan.nodes.count)
     for change in changes where !change.isEmpty && (change.contains([]) || !kept.applyChanges(change)) {

@@ -3,9 +3,9 @@ import SimBase
 
 /// Records where each modifying command began, so that `clock rewind` without a duration can undo the last one.
 ///
-/// A command line makes several requests. It begins with `/_ping`, so the changes from one ping to the next are one
-/// command. So are consecutive changes with the same `EngineRequest.commandHeader`. Each change of another client, such
-/// as curl, is a command by itself.
+/// A docker command makes several requests and begins with `/_ping`, so the changes from one ping to the next count as
+/// one command. Consecutive changes with the same `EngineRequest.commandHeader` also count as one command. Each change
+/// by another client, such as curl, is a command by itself.
 package struct CommandLog {
   /// A position in a lab's history: a virtual instant and the journal's length at that instant.
   struct Position {

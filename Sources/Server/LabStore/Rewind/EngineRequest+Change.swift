@@ -1,9 +1,9 @@
 import EngineTypes
 import SimBase
 
-/// Which requests `clock rewind` counts as changes.
+/// Classifies requests as read-only or as changes that `clock rewind` can undo.
 extension EngineRequest {
-  /// A header with the same value in all requests of one command. The server strips it before the world sees it.
+  /// A header with the same value in all requests of one command. The server strips it before simulating the request.
   package static let commandHeader: String = "Swarmlab-Command"
 
   /// Programs that only read, whatever their arguments.

@@ -25,7 +25,7 @@ package final class Rewinder {
     package let historyError: LabError?
   }
 
-  /// A line of history that the lab can switch to, such as the one that the last rewind abandoned.
+  /// An alternative sequence of inputs that the lab can switch to, such as the inputs that the last rewind discarded.
   private struct Branch {
     var tip: Snapshot
     /// The instant at which the branch diverges from the current history.
@@ -89,19 +89,20 @@ package final class Rewinder {
     try? progress.recordVersionIfChanged(at: position)
   }
 
-  /// Records a client's request before the world accepts it. Returns nil if the request is read-only.
+  /// Records a client's request before the simulation accepts it. Returns nil if the request is read-only.
   package func record(_ request: EngineRequest, isFromBuildKit: Bool = false) -> CommandLog.PendingChange? {
     let change = log.record(request, isFromBuildKit: isFromBuildKit, at: position)
     if change != nil { recordProgressFile() }
     return change
   }
 
-  /// Records an effective fault before it is applied.
+  /// Records a fault as a command that can be undone. Call it just before applying a fault that will have an effect.
   package func record(fault arguments: [String]) {
     log.addCommand("chaos " + arguments.joined(separator: " "), at: position)
   }
 
-  /// Records another kind of change before it is made. Repeats of a summary within 100 ms count as one command.
+  /// Records a change other than a request or fault, before it is made. Changes with the same summary within 100 ms
+  /// count as one command.
   package func record(change summary: String) {
     if let last = log.commands.last, last.summary == summary, served.world.now - last.start.instant < .milliseconds(100)
     {

@@ -45,7 +45,7 @@ public struct SavedLab {
   }
 
   /// Completes a copy (`LabFolder.beginCopy`) by writing the files. For a fork, `original` is the source lab, whose
-  /// list of readable laptop folders is inherited.
+  /// list of readable folders on the user's machine is inherited.
   public func unpack(into folder: LabFolder, original: LabFolder?) throws(LabError) {
     // While this file exists, containers see only the laptop folders that the user mounts from now on.
     if original == nil { try Files.write([], to: folder.progressPath) }

@@ -3,7 +3,7 @@ import SimBase
 import Simulation
 import World
 
-/// A lab at one point of its history. Unchanged data is shared with the current world (copy-on-write).
+/// A lab's state at one point in time. Unchanged data is shared with the running simulation (copy-on-write).
 package struct Snapshot {
   var simulation: Simulation
   /// The journal's length when the snapshot was taken.

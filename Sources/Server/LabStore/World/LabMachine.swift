@@ -1,9 +1,9 @@
 import SimKernel
 import World
 
-/// A machine in a running lab: a planned node, the laptop's own Docker, or a node that was added later.
+/// A machine in a running lab: an initial node, the simulated client machine, or a node that was added later.
 ///
-/// Its index in the list of machines is its node index in the world.
+/// Its index in the list of machines is its node index in the simulation.
 package struct LabMachine: Sendable, Equatable {
   package var name: String
   /// The machine's IP address on the simulated network.
@@ -14,7 +14,7 @@ package struct LabMachine: Sendable, Equatable {
 }
 
 extension LabPlan {
-  /// The machines that a lab begins with, the laptop last.
+  /// The machines that a lab begins with: its nodes, followed by the simulated client machine.
   package var machines: [LabMachine] {
     nodes.map { LabMachine(name: $0.name, address: $0.address) }
       + [LabMachine(name: LabSockets.laptopName(besides: nodes.map(\.name)), address: "", isLaptop: true)]

@@ -13,9 +13,9 @@ import SwarmNode
 import Timeline
 import World
 
-/// The result of checking a `chaos` command line against the current world.
+/// The result of checking a `chaos` command line against the current state of the simulation.
 package enum FaultCheckResult: Equatable {
-  /// The arguments are not a valid fault in any world.
+  /// The arguments do not describe a valid fault, regardless of the cluster's state.
   case misspoken(String)
   /// The fault is valid but cannot be applied now, for example because its node does not exist.
   case impossible(String)
@@ -33,7 +33,7 @@ package protocol ServedWorldDelegate: AnyObject {
 
 /// The simulation that a lab's server runs, shared by the server, its storage and the dashboard.
 ///
-/// Nodes are identified by their index in the world. The class is not final, so that tests can fake the simulation.
+/// Nodes are identified by their index. The class is not final, so that tests can fake the simulation.
 package class ServedSimulation {
   package final var simulation: Simulation
   package final weak var delegate: (any ServedWorldDelegate)?
@@ -47,7 +47,7 @@ package class ServedSimulation {
     self.persisted = persisted
   }
 
-  /// Creates a world whose nodes have just booted, either new or from their persisted disks.
+  /// Creates a simulation whose nodes have just booted, either new or from their persisted disks.
   ///
   /// Each epoch has its own seed, so that no ID is generated twice.
   package init(_ plan: LabPlan, from kept: PersistedWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false) {
@@ -81,7 +81,7 @@ package class ServedSimulation {
     delegate.intercept(input) { self.applyInput(input) }
   }
 
-  /// Handles up to `count` due events and returns how many it handled. If that is fewer, the clock has reached `limit`.
+  /// Runs up to `count` due events and returns how many ran. If fewer than `count` ran, the clock has reached `limit`.
   package func run(until limit: Instant, atMost count: Int) -> Int {
     guard let delegate else { return simulation.run(until: limit, atMost: count) }
     var handled = 0
@@ -107,7 +107,7 @@ package class ServedSimulation {
   /// Shuts down all machines gracefully.
   package func shutDown() { simulation.world.shutDown() }
 
-  /// Returns the hash of the whole history.
+  /// Returns the hash of all simulation events so far, which is equal for identical runs.
   package func traceHash() -> UInt64 { world.traceHash }
 
   /// Returns the part of the trace hash that the journal records with each input.
@@ -139,7 +139,7 @@ package class ServedSimulation {
   /// Returns a value that changes whenever a machine is added, removed, or switched on or off.
   package func machinesRevision() -> Int { world.fleetRevision }
 
-  /// Returns whether a node's engine is running. The laptop's own Docker always counts as running.
+  /// Returns whether a node's engine is running. The simulated client machine's engine always counts as running.
   package func isUp(_ node: Int) -> Bool {
     let host = HostID(node)
     return node < world.plan.nodes.count ? world.node(host).isUp : host == world.laptop
@@ -151,7 +151,7 @@ package class ServedSimulation {
   /// Returns a node's files as its shell sees them.
   package func nodeFiles(_ node: Int) -> FileTree { simulation.world.files(of: HostID(node)) }
 
-  /// Returns the laptop's paths that are bind-mounted into containers on the laptop's own Docker.
+  /// Returns the paths on the user's machine that are bind-mounted into containers on the simulated client machine.
   package func mountedPaths() -> [String] { world.hasLaptop ? world[world.laptop].engine.mountedPaths : [] }
 
   // MARK: Faults
@@ -210,9 +210,9 @@ package class ServedSimulation {
     for input in Self.simulationInputs(input, in: world) { simulation.accept(input) }
   }
 
-  /// Converts a journal input to the world's inputs.
+  /// Converts a journal input to the simulation's inputs.
   ///
-  /// A fault's targets are resolved against the world at that instant, so a replay resolves the same ones.
+  /// A fault's targets are resolved against the cluster's state at that instant, so a replay resolves the same ones.
   private static func simulationInputs(_ input: JournalInput, in world: World) -> [Input] {
     switch input {
     case .request(let id, let node, let request): [.request(id, node: HostID(node), request)]

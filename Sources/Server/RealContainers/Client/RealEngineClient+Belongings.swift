@@ -5,7 +5,7 @@ import SimBase
 /// The lab's resources on the real engine. They carry the lab's labels, and nothing else is listed, stopped or removed.
 extension RealEngineClient {
   static let ownerLabel = "swarmlab.owner"
-  /// The label with a container's ID in the lab.
+  /// The label on a real container whose value is the ID that the container has in the simulation.
   static let containerLabel = "swarmlab.container"
 
   var labels: JSON { ["swarmlab.lab": .string(lab), RealEngineClient.ownerLabel: .string(owner)] }

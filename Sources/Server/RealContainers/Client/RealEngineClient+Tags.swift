@@ -24,8 +24,8 @@ extension RealEngineClient {
     try await tagImage(id, as: "\(ownRepository):\(id.suffix(64).prefix(16))")
   }
 
-  /// Adds the tags that the engine lacks. Returns the names that refer to another image there, which are left
-  /// unchanged.
+  /// Adds the tags that the real engine lacks. Returns the names that already refer to a different image on that
+  /// engine; those tags are left unchanged.
   func addAliases(_ idsByName: [String: String]) async throws -> [String] {
     let images = try await listAllImages()
     var conflicts: [String] = []

@@ -110,7 +110,7 @@ extension EngineResponse {
 extension JSON {
   init(texts: [String]?) { self = texts.map { .array($0.map(JSON.string)) } ?? .null }
 
-  /// Returns this object with the fields of `more` appended.
+  /// Returns this object with the fields of `other` appended.
   func adding(_ more: JSON) -> JSON { .object((fields ?? []) + (more.fields ?? [])) }
 }
 

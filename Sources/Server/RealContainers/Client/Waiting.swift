@@ -4,7 +4,7 @@
   import Glibc
 #endif
 
-/// The actor on which all work for real containers runs, separate from the world's thread.
+/// The actor on which all work for real containers runs, separate from the simulation's thread.
 @globalActor public actor RealActor {
   public static let shared = RealActor()
 }

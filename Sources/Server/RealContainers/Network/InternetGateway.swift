@@ -26,7 +26,7 @@ import World
       && !container.runtime.nodes.contains { $0.address == address }
   }
 
-  /// Performs a container's network action if it is external. Returns false if the world should handle it.
+  /// Performs a container's network action if it is external. Returns false if the simulation should handle it.
   func intercept(_ action: NetAction) -> Bool {
     switch action {
     case .dial(let socket, let target, .tcp) where isExternal(target.ip):

@@ -7,7 +7,7 @@ import SimBase
   import Glibc
 #endif
 
-/// The kinds of `StreamFrameCodec` that the lab and a network sidecar exchange.
+/// The types of frame that the lab and a network sidecar exchange, in the framing of `StreamFrameCodec`.
 enum SidecarFrameKind: UInt8 {
   /// An IP packet.
   case packet

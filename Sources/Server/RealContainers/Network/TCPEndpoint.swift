@@ -1,14 +1,15 @@
 import SimSockets
 
-/// The peer of one TCP connection of a real container. It converts between TCP segments and the world's byte streams.
+/// The peer of one TCP connection of a real container. It converts between TCP segments and simulated byte streams.
 ///
 /// The link to the container preserves order and drops packets only when a queue is full. So only in-order segments are
-/// accepted, and all unacknowledged data is resent after a tick without progress. The world simulates delay and loss.
+/// accepted, and all unacknowledged data is resent after a tick without progress. Delay and loss are
+/// simulated elsewhere.
 ///
 /// Source: RFC 9293 §3.10.
 struct TCPEndpoint {
   private enum Phase {
-    /// The container has sent a SYN, and the world has not yet accepted or refused the connection.
+    /// The container has sent a SYN, and the simulation has not yet accepted or refused the connection.
     case asked
     /// A SYN has been sent to the container.
     case calling
