@@ -13,11 +13,11 @@ public struct ExternalProcessID: Hashable, Comparable, Sendable {
   /// The sequence number of the program within its shell.
   public let number: Int
 
-  /// Earlier programs come first.
+  /// Orders IDs by the order in which their programs were started.
   public static func < (a: ExternalProcessID, b: ExternalProcessID) -> Bool { a.number < b.number }
 }
 
-/// A command that is not a builtin or an applet. The host runs it, or reports that it was not found.
+/// A command that is not a builtin or an applet. The shell's container or node runs it, or reports it as not found.
 public struct ExternalCommand: Sendable, Equatable {
   /// The program's name and arguments.
   public var arguments: [String]
@@ -38,7 +38,7 @@ public struct ExternalCommand: Sendable, Equatable {
   }
 }
 
-/// An event that the host delivers to a shell.
+/// An event that a shell receives from its host, which is the container or node that it runs in.
 public enum ShellInput: Sendable {
   /// Starts the shell.
   case start
@@ -48,14 +48,14 @@ public enum ShellInput: Sendable {
   case bytes([UInt8])
   /// The shell's standard input was closed.
   case endOfInput
-  /// A signal by its number: 15 is TERM.
+  /// The shell received a signal with this number, such as 15 for SIGTERM.
   case signal(Int)
   /// An external program wrote output.
   case wrote(ExternalProcessID, ShellStream, [UInt8])
   /// An external program wants to read standard input. Input is sent only on request, because most programs never read
   /// it and unread input must remain for the shell's next command.
   case wantsInput(ExternalProcessID)
-  /// An external program wants no more input until it asks again, so a writer to its pipe blocks.
+  /// An external program has stopped reading input until it sends `wantsInput` again, so writers to its pipe block.
   case pausesInput(ExternalProcessID)
   /// An external program exited with this status.
   case ended(ExternalProcessID, status: Int)
@@ -65,7 +65,7 @@ public enum ShellInput: Sendable {
   case outOfMemory
 }
 
-/// An action that a shell asks its host to perform.
+/// An action that a shell asks its host, which is the container or node that it runs in, to perform.
 public enum ShellAction: Sendable, Equatable {
   /// Writes bytes to the shell's standard output or standard error.
   case write(ShellStream, [UInt8])

@@ -39,7 +39,7 @@ public struct ShellProcess: Sendable {
     public var zeroSeconds: Int64
     /// The user that the shell runs as.
     public var user: UserIdentity
-    /// The names of the programs that the host provides. They take precedence over applets, and `which` finds them.
+    /// The names of the external programs of the container or node. They override applets, and `which` finds them.
     public var programs: [String]
     /// Whether `timeout` exits with 128 plus the signal number, as busybox's does, instead of GNU's 124.
     public var hasBusybox = false
@@ -53,9 +53,9 @@ public struct ShellProcess: Sendable {
     public var processes = ShellProcess.maxProcesses
     /// The resource limits that differ from the defaults, keyed by Docker's names such as `nofile`.
     public var limits = SortedMap<String, ProcessLimit>()
-    /// The maximum work at one instant, in the units of `WorkBudget`.
+    /// The maximum estimated CPU time that the shell uses at one simulated instant, in nanoseconds (see `WorkBudget`).
     var work = WorkBudget.work
-    /// The host programs that handle signals, and so exit on a fatal signal even as PID 1 of a container.
+    /// The external programs that handle signals, and so exit on a fatal signal even as PID 1 of a container.
     public var mortalPrograms: [String]
 
     public init(
@@ -99,7 +99,7 @@ public struct ShellProcess: Sendable {
   var lastExternal = 0
   /// The number of consecutive preemptions for exhausting the work budget.
   var consecutivePreemptions = 0
-  /// The time of the last step and the budget used at that instant.
+  /// The time of the last step, and how much of the work budget was used at that simulated instant.
   var budgetUsage = BudgetUsage(at: .zero)
   /// The process ID at which scheduling resumes after a preemption.
   var nextToRun: Int?
@@ -203,13 +203,13 @@ public struct ShellProcess: Sendable {
 /// The time, files, random number generator and outbox that a shell uses during one step.
 struct ShellContext {
   let now: Instant
-  /// The work, apart from frames, that has not been charged yet, in the units of `WorkBudget`.
+  /// The estimated CPU time in nanoseconds, excluding frame execution, that is not yet charged to the work budget.
   var work = 0
   var files: FileTree
   var rng: SeededRNG
   var out: Outbox<ShellAction>
 
-  /// Parses a script, charges the cost, and returns the frame that runs it.
+  /// Parses a script, charges the parsing cost to the work budget, and returns the stack frame that runs the script.
   mutating func parseScriptFrame(_ script: String) -> ExecutionFrame {
     work += script.utf8.count * WorkBudget.perParsedByte
     let (commands, error) = ShellParser.parseScript(script)

@@ -47,7 +47,7 @@ enum Applet: String, CaseIterable, Sendable {
     case copy(BlockCopyFilter, from: BlockCopyFilter.FileLocation?, to: BlockCopyFilter.FileLocation?)
     case sleep(Duration)
     case yes([UInt8])
-    /// Another command runs in the applet's place, optionally with different variables, as with `env`.
+    /// Another command runs instead of the applet, optionally with different variables, as with `env`.
     case run([String], ShellVariables?)
   }
 
@@ -184,7 +184,7 @@ struct OptionReader {
   private var operandsSoFar: [String] = []
   private var hasEnded = false
 
-  /// Creates a parser. With `permutes`, options may follow operands; `env` and `xargs` turn that off.
+  /// Creates a parser. If `allowsOptionsAfterOperands` is false, as for `env` and `xargs`, an operand ends the options.
   init(_ words: [String], permutes: Bool = true) {
     self.words = words[...]
     self.permutes = permutes

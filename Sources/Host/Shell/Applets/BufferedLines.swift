@@ -20,7 +20,7 @@ struct BufferedLines: Sendable {
   }
 }
 
-/// Buffers the last lines or bytes of a stream, for `tail` and for `head -n -3`.
+/// Buffers the last lines or bytes of a stream, for `tail` and for `head` with a negative count.
 ///
 /// Older data is dropped in blocks, so an endless stream needs little memory. An unterminated line is kept whole.
 struct TailBuffer: Sendable {

@@ -6,7 +6,7 @@ struct PasteFilter: LineFilter {
   private var isSerial = false
   private var delimiters: [UInt8] = [9]
   private var columns: [BufferedLines] = []
-  /// How many rows were printed.
+  /// The number of rows printed so far.
   private var printed = 0
   /// The number of columns that the lines of standard input are distributed over, as in `paste - -`.
   private var dealt = 1

@@ -1,22 +1,22 @@
 import SimBase
 
-/// The state of a running filter applet and its input files.
+/// The state of a running filter (an applet that transforms a stream, such as `grep`) and of its input files.
 struct RunningFilter: Sendable {
   /// The applet's name, for error messages.
   var name: String
   var filter: any StreamFilter
-  /// Paths; `-` is standard input.
+  /// The paths of the input files; `-` stands for standard input.
   var sources: [String]
   var next = 0
   var hasBegun = false
-  /// The device under `/dev` that is being read.
+  /// The ID of the open device file, such as `/dev/zero`, that is being read; nil if the source is not a device.
   var device: Int?
   /// Input that has not been passed to the filter yet; large files are passed in chunks.
   var unread = ByteQueue()
   /// Whether the current source has been read to its end.
   var isAtEnd = false
   var status = 0
-  /// How many of the sources could be opened.
+  /// The number of input files that were opened successfully.
   var opened = 0
   /// The number of bytes read from each source, in order; nil for a source that is not a regular file.
   var lengths: [Int?] = []
@@ -145,7 +145,7 @@ extension ShellProcess {
     }
   }
 
-  /// Passes the next input to a filter. Returns the open file to wait for if no input is available yet.
+  /// Passes the next input to a filter. If no input is available yet, returns the ID of the open file to wait for.
   private mutating func readFilterInput(
     _ run: inout RunningFilter, _ task: ShellTask, _ context: inout ShellContext, _ sink: inout AppletOutput
   ) -> Int? {

@@ -9,7 +9,7 @@ struct SedFilter: LineFilter {
     case last
     case regex(PosixRegex?)
     case step(first: Int, by: Int)
-    /// `addr,+N`.
+    /// The address `+N`, which ends a range N lines after its first line.
     case following(Int)
   }
 
@@ -57,7 +57,7 @@ struct SedFilter: LineFilter {
   private var commands: [Command]
   private let isQuiet: Bool
   private var number = 0
-  /// The hold space.
+  /// The hold space of `sed`: the buffer that the commands `h`, `g` and `x` use.
   private var hold: [UInt8] = []
   private var hasChanged = false
   private var lastRegex: PosixRegex?
@@ -66,7 +66,8 @@ struct SedFilter: LineFilter {
   private var status = 0
   /// The line read last. It is processed when the next line arrives, so that `$` can recognise the last line.
   private var waiting: (bytes: [UInt8], hasEnd: Bool)?
-  /// The command at which the script resumes on the next line after `n` or `N`; for `N`, also the pattern space.
+  /// Where the script resumes after `n` or `N` has read the next line: the command's index and, for `N`, the pattern
+  /// space to append to.
   private var resumption: (space: [UInt8]?, at: Int)?
   /// The line that the script is currently processing.
   private var working: LineState?

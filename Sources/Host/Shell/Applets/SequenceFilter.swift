@@ -48,7 +48,7 @@ struct SequenceFilter: StreamFilter {
     width = isPadded ? max(String(first).count, String(reached).count) : 0
   }
 
-  /// Always true: `seq` reads no input and prints everything from `finish`.
+  /// Always true: `seq` reads no input and prints all its numbers in `finishOutput`.
   var needsNoMoreInput: Bool { true }
   mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {}
 

@@ -6,7 +6,7 @@ struct AppletOutput: Sendable {
   var err: [UInt8] = []
   /// Pending writes to files, from `tee`, `sort -o`, the `w` command of `sed`, and `>` in `awk`.
   var additions: [FileWrite] = []
-  /// The work that the applet has done apart from printing, in the units of `WorkBudget`.
+  /// The estimated CPU cost of the applet's work apart from printing, in nanoseconds (see `WorkBudget`).
   var work = 0
 
   /// Whether the applet has used up its work budget and must yield until its next time slice.
@@ -32,19 +32,19 @@ struct FileWrite: Sendable {
 
 /// An applet (built-in utility) that processes a stream of input bytes incrementally.
 ///
-/// A filter must stop once `AppletOutput.isOverBudget` is true, and continue when `resume` is called.
+/// A filter must stop once `AppletOutput.isOverBudget` is true, and continue when `resumePendingInput` is called.
 protocol StreamFilter: Sendable {
   /// Whether the filter needs no more input, as when `head` has printed its lines.
   var needsNoMoreInput: Bool { get }
-  /// Whether the filter has unprocessed input. If so, `resume` is called before the filter gets more input.
+  /// Whether the filter has unprocessed input. If so, `resumePendingInput` is called before the filter gets more.
   var hasPendingInput: Bool { get }
   /// The number of bytes that the filter holds in memory.
   var bufferedByteCount: Int { get }
   /// Returns whether the filter keeps watching its files for appended data after reading them, as `tail -f` does.
   func followsFiles(afterOpening opened: Int) -> Bool
-  /// Prints bytes appended to a followed file. `isNext` is true if the previous bytes came from another file.
+  /// Prints bytes appended to a followed file. `isDifferentFile` is true if the previous bytes came from another file.
   mutating func processAppendedBytes(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput)
-  /// Starts a new input file. Standard input is named `-`.
+  /// Tells the filter that a new input file starts. Standard input is named `-`.
   mutating func beginSource(_ source: String, _ sink: inout AppletOutput)
   mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput)
   /// Continues processing buffered input.
@@ -74,7 +74,7 @@ extension StreamFilter {
 protocol LineFilter: StreamFilter {
   /// Buffered input: an incomplete line, or lines that are not yet processed.
   var pendingInput: ByteQueue { get set }
-  /// Processes one line, given without its newline. Only the last line of a file can have `hasEnd` false.
+  /// Processes one line, given without its newline. `hasNewline` can be false only for the last line of a file.
   mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput)
 }
 

@@ -11,7 +11,7 @@ struct XargsFilter: StreamFilter {
   private var isNullSeparated = false
   private var unread = ByteQueue()
   private var words: [String] = []
-  /// The total size of `words` in bytes.
+  /// The total size in bytes of the arguments collected for the next command.
   private var size = 0
   /// The argument being read, or nil between arguments.
   private var current: [UInt8]?

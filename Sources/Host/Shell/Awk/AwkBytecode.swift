@@ -4,7 +4,7 @@
 /// simulation.
 struct AwkBytecode: Sendable {
   var operations: [AwkInstruction] = []
-  /// The index of the first instruction of `BEGIN`; likewise `rules` and `end`. Each section ends with `.end`.
+  /// The index of the first instruction of the `BEGIN` section. Each section ends with an `.end` instruction.
   var begin = 0
   var rules = 0
   var end = 0
@@ -21,7 +21,7 @@ struct AwkBytecode: Sendable {
   }
 }
 
-/// The target of an `awk` assignment. An element's subscript or a field's number is on the stack.
+/// The target of an `awk` assignment. For an array element or a field, the subscript or field number is on the stack.
 enum AwkLValue: Sendable {
   case global(Int)
   case local(Int)
@@ -40,19 +40,19 @@ enum AwkOperator: String, Sendable {
   case less = "<", lessOrEqual = "<=", equal = "==", different = "!=", greater = ">", greaterOrEqual = ">="
 }
 
-/// One instruction of the `awk` stack machine. Operands are listed in brackets, in the order they were pushed.
+/// One instruction of the `awk` stack machine. An "address" operand is the subscript or field number of an `AwkLValue`.
 enum AwkInstruction: Sendable {
   case push(AwkValue)
   case drop
   /// Joins the given number of values into one array subscript.
   case subscriptOf(Int)
-  /// [address] → value
+  /// Pops the target's address and pushes the target's value.
   case load(AwkLValue)
-  /// [value, address] → value
+  /// Pops an address and a value, stores the value in the target, and pushes the value again.
   case store(AwkLValue)
-  /// [operand, address] → new value
+  /// Runs a compound assignment such as `+=`: pops an address and the right operand, and pushes the new value.
   case update(AwkLValue, AwkOperator)
-  /// [address] → the value before, or after
+  /// Runs `++` or `--`: pops an address, and pushes the new value if `isPrefix` is true, otherwise the old value.
   case step(AwkLValue, by: Double, isPrefix: Bool)
   case binary(AwkOperator)
   case join
@@ -62,13 +62,13 @@ enum AwkInstruction: Sendable {
   case truth
   /// Pushes whether the current record matches the regular expression.
   case matchRecord(PosixRegex)
-  /// [subject] or [subject, expression]
+  /// Runs `~` or `!~` on a popped string. The regular expression is popped first if the instruction holds none.
   case match(PosixRegex?, isNegated: Bool)
-  /// [subscript]
+  /// Pops a subscript and pushes whether the array contains it.
   case contains(AwkArrayReference)
 
   case jump(Int)
-  /// [condition]
+  /// Pops a condition, and jumps to the given instruction if the condition is true.
   case jumpIf(Int)
   case jumpUnless(Int)
   case jumpInRange(Int, to: Int)
@@ -79,30 +79,30 @@ enum AwkInstruction: Sendable {
   case walkOn(AwkLValue, end: Int)
   case endWalk
 
-  /// [values…] or, with a file, [values…, path]
+  /// Pops and prints the given number of values. When printing to a file, the path is popped first.
   case print(Int, to: AwkPrintDestination)
   case printFormatted(Int, to: AwkPrintDestination)
   case printRecord
-  /// [subscript]
+  /// Pops a subscript and deletes that element from the array.
   case delete(AwkArrayReference)
   case deleteAll(AwkArrayReference)
 
-  /// [values…] → result
+  /// Pops the given number of arguments, calls a built-in function and pushes the result.
   case builtin(AwkBuiltin, Int)
-  /// [subject] or [subject, separator]; a literal regular expression is stored in the instruction instead.
+  /// Runs `split` on a popped string. A separator is popped first, unless it is absent or a literal regular expression.
   case split(AwkArrayReference, PosixRegex?, hasSeparator: Bool)
-  /// [expression, replacement, address]; the expression is omitted if it is a literal.
+  /// Runs `sub` or `gsub`: pops an address, the replacement and, unless the instruction holds it, the expression.
   case substitute(AwkLValue, PosixRegex?, isGlobal: Bool)
-  /// [subject] or [subject, expression]
+  /// Runs `match` on a popped string. The regular expression is popped first if the instruction holds none.
   case find(PosixRegex?)
   case length(AwkArrayReference)
-  /// [values…], with the arrays that they may name.
+  /// Pops the arguments and calls a user-defined function. The list holds the array, if any, that each argument names.
   case call(Int, [AwkArrayReference?])
   case giveBack
   case fail(String)
 
   case next
-  /// [status]
+  /// Pops an exit status and runs `exit`.
   case exit
   case end
 }

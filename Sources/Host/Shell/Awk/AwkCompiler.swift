@@ -271,7 +271,8 @@ struct AwkCompiler {
     emit(.subscriptOf(subscripts.count))
   }
 
-  /// Returns a literal regular expression as is. For any other expression, emits code to push it and returns nil.
+  /// Returns the regular expression if it is a literal. For any other expression, emits code to push it and returns
+  /// nil.
   private mutating func compilePattern(_ expression: AwkExpression) -> PosixRegex? {
     if case .regex(let regex) = expression { return regex }
     compile(expression)

@@ -39,7 +39,8 @@ extension AwkInterpreter {
     }
   }
 
-  /// Computes integer powers and square roots only, which give identical results on every platform.
+  /// Returns `base` raised to `exponent`. Only integer powers and square roots are supported, because they give
+  /// identical results on every platform.
   private static func power(_ base: Double, _ exponent: Double) -> Double {
     if exponent == 0.5 { return base.squareRoot() }
     guard exponent == exponent.rounded(), exponent.magnitude <= 1_024 else { return .nan }

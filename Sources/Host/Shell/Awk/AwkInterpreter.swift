@@ -376,8 +376,8 @@ struct AwkInterpreter: Sendable {
 
   // MARK: Calls
 
-  /// Calls a function. Each parameter has both a value and an array: the caller's if a variable was passed, or a new
-  /// one.
+  /// Calls a user-defined function. Each parameter gets both a value and an array, because its type is not known yet.
+  /// The array is the caller's if the argument is a variable, and otherwise a new array.
   private mutating func callFunction(_ function: AwkBytecode.Function, _ given: [AwkArrayReference?]) {
     let values = popValues(given.count)
     let known = given.map { array in array.map { arraySlot(of: $0) } }
@@ -438,7 +438,7 @@ struct AwkInterpreter: Sendable {
     }
   }
 
-  /// Compiles a dynamic regular expression. Results are cached, since most programs use the same for every record.
+  /// Compiles a dynamic regular expression. Results are cached, since most programs apply one pattern to every record.
   private mutating func compileCachedRegex(_ text: String) -> PosixRegex? {
     if let known = regexes[text] { return known }
     if regexes.count == 32 { regexes = [:] }

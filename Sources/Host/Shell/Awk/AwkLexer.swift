@@ -23,7 +23,6 @@ struct AwkLexer {
 
   init(_ text: String) { bytes = Array(text.utf8) }
 
-  /// Reads the next token.
   mutating func advance() throws(ParseError) {
     while at < bytes.count {
       if bytes[at] == 32 || bytes[at] == 9 || bytes[at] == 13 {

@@ -7,11 +7,10 @@ struct AwkParser {
 
   var lexer: AwkLexer
   var token: AwkLexer.Token { lexer.token }
-  /// Whether `in` is not an operator here, as in a `for (…)` header. `forbidsGreater` does this for `>` in `print`.
+  /// Whether `in` must not be parsed as an operator at this position, as in a `for (…)` header.
   var forbidsIn = false
   var forbidsGreater = false
-  /// The current nesting depth. Like `joined`, the number of chained operators in the current statement, it is limited
-  /// because each adds a level to a tree that is walked recursively.
+  /// The current nesting depth. It is limited because each level deepens a syntax tree that is walked recursively.
   private var depth = 0
   private var joined = 0
 

@@ -70,8 +70,8 @@ extension FileTree {
     return first == "/" || second == "/" || (first + "/").hasPrefix(second + "/") || second.hasPrefix(first + "/")
   }
 
-  /// Copies in the entries of `other` that differ from `base`. A replaced entry is saved as `PATH.orig`, unless it is
-  /// identical to the entry in `fresh`.
+  /// Copies into this tree the entries of `other` that differ from `base`. An entry that is overwritten is saved as
+  /// `PATH.orig`, unless it is identical to the entry in `pristine`.
   public mutating func mergeChangedEntries(_ other: FileTree, beyond base: FileTree, fresh: FileTree) {
     var changes = FileChanges()
     for case (let path, let entry?) in FileChanges(from: base, to: other).entries {

@@ -4,7 +4,7 @@ import SimBase
 public struct FileEntry: Sendable, Equatable {
   /// The type of an entry, with its data.
   public enum Content: Sendable, Equatable {
-    /// A directory; its children are entries of their own.
+    /// A directory. Its children are stored as separate entries of the file tree.
     case directory
     /// A file with its bytes.
     case file([UInt8])

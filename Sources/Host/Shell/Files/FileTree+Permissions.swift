@@ -1,6 +1,6 @@
 import SimBase
 
-/// Permission checks. A parameter named `real` is a path with all symbolic links resolved.
+/// Permission checks. A parameter named `resolvedPath` is a path with all symbolic links resolved.
 ///
 /// Source: Linux `fs/namei.c` (`generic_permission`, `may_delete`), `fs/attr.c`.
 extension FileTree {

@@ -1,13 +1,13 @@
 import SimBase
 
-/// An in-memory file system with value semantics: the disk of a container, a node or a lab's laptop.
+/// An in-memory file system with value semantics: the disk of a container, a node or the simulated client machine.
 ///
 /// Entries are stored in one sorted map by absolute path, so copies are cheap and listing a directory is a prefix scan.
 /// Paths must be absolute; `.`, `..` and symbolic links are resolved. Permissions are enforced while `user` is set.
 ///
 /// **Differs from Docker:** no inodes, so a hard link is a copy, and an open descriptor does not follow a renamed file.
 public struct FileTree: Sendable, Equatable {
-  /// Invariant: every entry's parent is a directory in the table; the root is always there.
+  /// The entries by absolute path. Invariant: the root exists, and every entry's parent is a directory in this map.
   var entries: SortedMap<String, FileEntry>
   /// The read-only mount points. A path with a `!` prefix is a writable exception below one of them. Not archived.
   public var readOnly: [String] = []
@@ -17,7 +17,7 @@ public struct FileTree: Sendable, Equatable {
   var user: UserIdentity?
   /// The virtual files in `/proc` and `/sys`, which stored entries override. Not archived, and ignored by `==`.
   public var kernel: KernelFiles?
-  /// What was written since `recordWrites`; nil while nothing is recorded. Not archived, and ignored by `==`.
+  /// The paths written since `recordWrites()`; nil while writes are not recorded. Not archived, and ignored by `==`.
   var writeLog: SortedMap<String, WriteKind>?
 
   /// Creates a tree that contains only the root directory.
@@ -25,7 +25,7 @@ public struct FileTree: Sendable, Equatable {
     entries = SortedMap([("/", FileEntry(.directory, mode: 0o755, modified: .zero))])
   }
 
-  /// An empty placeholder, used while the real tree is moved elsewhere.
+  /// An empty tree that fills a variable while its real tree is temporarily moved out.
   static let none = FileTree(entries: SortedMap())
 
   private init(entries: SortedMap<String, FileEntry>) { self.entries = entries }

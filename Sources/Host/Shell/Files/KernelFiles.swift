@@ -3,7 +3,7 @@ public struct KernelFiles: Sendable {
   let isWritable: Bool
   let make: @Sendable () -> FileTree
 
-  /// Creates virtual files that `make` generates. They are writable only in a privileged container.
+  /// Creates virtual files that `make` generates. `isWritable` should be true only for a privileged container.
   public init(isWritable: Bool, _ make: @escaping @Sendable () -> FileTree) {
     self.isWritable = isWritable
     self.make = make

@@ -25,7 +25,7 @@ struct Pipe: Sendable {
   var bytes = ByteQueue()
   var hasReader = true
   var hasWriter = true
-  /// The number of unread bytes at which a writer blocks; nil (unlimited) for a command substitution.
+  /// The number of unread bytes at which a writer blocks; nil if unlimited, as for a command substitution.
   var capacity: Int? = 65_536
 }
 
@@ -48,7 +48,7 @@ struct OpenFileTable: Sendable {
 
   // MARK: Opening and closing
 
-  /// Whether an open file is one of the three that the shell was started with.
+  /// Returns whether an open file is the standard input, output or error that the shell was started with.
   func isStandardStream(_ file: Int) -> Bool {
     switch open[file]?.kind {
     case .input, .output: true
@@ -148,8 +148,8 @@ struct OpenFileTable: Sendable {
     }
   }
 
-  /// Reads one line with its newline, which the last line may lack. With `inParts`, an incomplete line is returned as
-  /// far as it has arrived; otherwise a line longer than the pipe's capacity would block forever.
+  /// Reads one line, including its newline if it has one. With `allowsPartialLine`, returns the received part of an
+  /// incomplete line, since a line longer than the pipe's capacity would otherwise block forever.
   mutating func readLine(_ file: Int, inParts: Bool = false, files: FileTree, rng: inout SeededRNG) -> ReadResult {
     func takeNextLine(_ bytes: inout ByteQueue, hasEnded: Bool) -> ReadResult {
       if let line = bytes.takeLine() { return .bytes(line + [newlineByte]) }

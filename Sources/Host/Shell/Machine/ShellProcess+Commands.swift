@@ -2,7 +2,7 @@ import SimBase
 
 /// Runs expanded commands and applies their redirections.
 extension ShellProcess {
-  /// Runs a command: a function, a builtin, an applet, a script, or a program of the host.
+  /// Runs a command: a function, a builtin, an applet, a script, or a program that the container or node provides.
   mutating func dispatchCommand(
     _ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext, skippingFunctions: Bool = false
   ) {
@@ -24,7 +24,7 @@ extension ShellProcess {
     runExternalProgram(arguments, &task, &context)
   }
 
-  /// Runs a command given by path: a script, an applet in a standard `bin` directory, or a program of the host.
+  /// Runs a command given by path: a script, an applet in a standard `bin` directory, or an external program.
   private mutating func runCommandAtPath(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext)
   {
     let path = task.absolutePath(arguments[0])
@@ -67,7 +67,7 @@ extension ShellProcess {
     task.wait = .external(id)
   }
 
-  /// Returns whether the task's current command is its last, and no parent that waits for it has more to run.
+  /// Returns whether the task is running its last command, and no waiting parent task has further commands to run.
   private func isRunningLastCommand(_ task: ShellTask) -> Bool {
     guard task.frames.allSatisfy(\.isCleanupOnly) else { return false }
     guard let parent = task.parent.flatMap({ tasks[$0] }) else { return true }

@@ -306,7 +306,7 @@ extension ShellProcess {
 
   // MARK: Command completion
 
-  /// Aborts the command after a fatal error: a non-interactive shell exits; an interactive one returns to its prompt.
+  /// Aborts the current command after a fatal error. A non-interactive shell exits; an interactive shell prompts again.
   private mutating func abortCommand(_ task: inout ShellTask, _ context: inout ShellContext) {
     if let place = task.frames.lastIndex(where: { if case .interactive = $0 { true } else { false } }) {
       unwindFrames(&task, to: place + 1)
@@ -335,7 +335,7 @@ extension ShellProcess {
     }
   }
 
-  /// Pops and undoes frames until `count` are left.
+  /// Pops frames, undoing the effects of each, until `count` frames are left.
   mutating func unwindFrames(_ task: inout ShellTask, to count: Int) {
     while task.frames.count > count, let frame = task.frames.popLast() { undoFrame(frame, &task) }
   }

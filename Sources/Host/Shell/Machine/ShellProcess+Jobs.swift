@@ -63,7 +63,7 @@ extension ShellProcess {
     return 0
   }
 
-  /// Runs `kill`. Signals for this shell's processes are delivered here; other targets are passed to the host.
+  /// Runs `kill`. The shell signals its own processes itself, and passes other targets to its container or node.
   mutating func runKill(_ words: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
     var rest = words.dropFirst()
     var signal = 15

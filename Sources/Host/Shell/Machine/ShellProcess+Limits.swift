@@ -22,7 +22,7 @@ extension ShellProcess {
     let letter: String
     let name: String
     let title: String
-    /// The size of the unit that `ulimit` displays, in the kernel's units.
+    /// The number of kernel units (such as bytes) in one unit of the value that `ulimit` displays.
     let unit: Int64
     let usual: ProcessLimit
 

@@ -2,8 +2,8 @@ import SimBase
 
 /// Tracks the memory use of a shell's processes and simulates the OOM killer.
 ///
-/// Allocations are not counted individually. Allocating costs work, which is counted, so memory is measured whenever
-/// enough work has been done since the last measurement for the limit to have been exceeded.
+/// Allocations are not counted individually. Every allocation costs CPU work, which is counted, so memory is measured
+/// whenever the work done since the last measurement could have allocated enough to exceed the limit.
 ///
 /// An applet counts as a separate process and can be killed alone, although it runs in its shell's task. Data that a
 /// subshell inherits is counted once, because the kernel would share it too.
@@ -22,7 +22,7 @@ extension ShellProcess {
   struct MemoryAccounting: Sendable {
     /// The total memory use in bytes at the last measurement.
     var held = 0
-    /// The work that may be done before the next measurement.
+    /// The amount of work, in the units of `WorkBudget`, that may be done before memory is measured again.
     var workLeft = 65_536
     /// Whether a process was OOM-killed since the last call of `takeOOMKillFlag`.
     var hasKilled = false
@@ -39,7 +39,7 @@ extension ShellProcess {
     return memory.hasKilled
   }
 
-  /// Charges a task's work to the budget, and checks memory use when a measurement is due.
+  /// Charges a task's CPU work to the shell's work budget, and checks memory use when a measurement is due.
   mutating func chargeWork(_ context: inout ShellContext) {
     budgetUsage.work += context.work
     memory.workLeft -= context.work

@@ -45,7 +45,7 @@ extension ShellProcess {
     storeTask(task)
   }
 
-  /// Returns a task to the table after it has run, unless it is a child that has ended.
+  /// Stores a task back in the task table after it has run, unless it is a child task that has ended.
   mutating func storeTask(_ task: ShellTask) {
     if case .ended? = task.wait, task.processID != configuration.processID { return }
     tasks[task.processID] = task
@@ -210,7 +210,8 @@ extension ShellProcess {
     terminateTask(of: signal, &task, &context)
   }
 
-  /// Returns the program that receives this signal because it replaced the shell, by `exec` or as the last command.
+  /// Returns the external program that should receive this signal instead of the shell, because the program replaced
+  /// the shell through `exec` or as its last command.
   public func signalRecipient(for signal: Int) -> ExternalProcessID? {
     guard let task = tasks[configuration.processID], case .external(let id)? = task.wait,
       task.frames.allSatisfy(\.isExhausted), task.traps[signal] == nil

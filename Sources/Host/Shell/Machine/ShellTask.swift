@@ -62,7 +62,7 @@ struct ShellTask: Sendable {
   /// The value of `$?`.
   var status = 0
   var lastBackground: Int?
-  /// The children that are still running; `ended` holds the exit statuses of those not yet reaped.
+  /// The process IDs of the child tasks that are still running.
   var running: [Int] = []
   var ended = SortedMap<Int, Int>()
   /// Trap commands by signal number; 0 is EXIT. An empty command ignores the signal.
@@ -127,7 +127,7 @@ enum ExecutionFrame: Sendable {
   /// Waits for a command substitution and reads its output from `reader`.
   case collect(reader: Int, child: Int, PendingExpansion)
   case negate
-  /// The right side of `&&` or `||`.
+  /// Runs the right side of `&&` or `||`, depending on the exit status of the left side.
   case then(ParsedShellCommand, onSuccess: Bool)
   /// Chooses a branch of an `if` after the first clause's condition has run.
   case conditional(ArraySlice<IfClause>, otherwise: ParsedShellCommand?)
@@ -144,19 +144,19 @@ enum ExecutionFrame: Sendable {
   case restoreVariables([SavedVariable])
   /// Continues the task's filter applet.
   case filter
-  /// `yes` prints these lines for ever.
+  /// Runs `yes`, which prints these bytes repeatedly.
   case yes([UInt8])
   /// Runs a command whose arguments are fully expanded.
   case dispatch([String])
   case xargs(XargsBatch)
   case read(PendingReadBuiltin)
   case interactive(pending: String, hasPrompted: Bool)
-  /// Sets `$?`: after a trap, or before the end.
+  /// Sets `$?` to this status, after a trap handler or before the task ends.
   case status(Int)
   /// Ends the task with the status in `$?`.
   case leave
 
-  /// Whether this frame tests the exit status of the command that runs above it.
+  /// Whether this frame uses the exit status of the running command as a condition, as `if` and `&&` do.
   var testsStatus: Bool {
     switch self {
     case .negate, .then, .conditional, .loopCondition: true
@@ -164,7 +164,7 @@ enum ExecutionFrame: Sendable {
     }
   }
 
-  /// Whether this frame has no more commands to run after the frames above it.
+  /// Whether this frame has no commands left to run once the frames above it on the stack have finished.
   var isExhausted: Bool {
     switch self {
     case .leave: true
@@ -202,7 +202,7 @@ struct PendingExpansion: Sendable {
   var answers: [String] = []
 }
 
-/// A variable as it was before a command's own assignment or `local`.
+/// A variable's previous state, saved so that it can be restored after a per-command assignment or `local`.
 struct SavedVariable: Sendable {
   var name: String
   var variable: ShellVariables.Variable?

@@ -3,7 +3,7 @@ import SimBase
 /// A shell's variables: values, and which of them are exported or read-only.
 struct ShellVariables: Sendable {
   struct Variable: Sendable {
-    /// Nil for a name that is exported or read-only but not set.
+    /// The value; nil for a variable that is marked as exported or read-only but is not set.
     var value: String?
     var isExported = false
     var isReadOnly = false
@@ -72,7 +72,7 @@ struct ShellVariables: Sendable {
     SortedMap(table.compactMap { entry in entry.value.isExported ? entry.value.value.map { (entry.key, $0) } : nil })
   }
 
-  /// The names that are set, with their values, in the order of names.
+  /// The names and values of all variables that are set, sorted by name.
   var all: [(name: String, value: String)] {
     table.compactMap { entry in entry.value.value.map { (entry.key, $0) } }
   }

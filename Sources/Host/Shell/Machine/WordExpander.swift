@@ -16,7 +16,7 @@ struct WordExpander {
 
   /// Why an expansion stopped.
   enum ExpansionError: Error {
-    /// The expansion needs a value. Carries the variables as they are at that point, for `${x:=1}$(echo $x)`.
+    /// The expansion needs a value from the shell. Includes the variables assigned so far, for `${x:=1}$(echo $x)`.
     case ask(ValueRequest, ShellVariables)
     case failure(String)
     /// The result would exceed the memory limit.

@@ -2,24 +2,24 @@
 ///
 /// A lab runs on one thread, so a busy shell would block everything else. Work is therefore estimated in nanoseconds of
 /// real time. A shell that exhausts its budget yields and resumes at a slightly later simulated time, so only that
-/// shell slows down. Frames are counted separately.
+/// shell slows down. The number of executed stack frames (`ExecutionFrame`) has a separate limit.
 ///
 /// Memory is limited as the kernel would: by the container's limit, capped at `ShellProcess.maxMemory`. The process
 /// that holds the most is killed.
 enum WorkBudget {
   /// The maximum number of frames that a shell executes at one instant.
   static let frames = 20_000
-  /// The maximum work, apart from frames, that a shell does at one instant.
+  /// The maximum estimated CPU time in nanoseconds that a shell uses at one instant, excluding frame execution.
   static let work = 20_000_000
-  /// The maximum work that an applet does in one time slice before other processes run.
+  /// The maximum estimated CPU time in nanoseconds that an applet uses before other processes run.
   static let timeSlice = 4_000_000
-  /// The fixed cost of an applet processing one line.
+  /// The fixed CPU cost of an applet processing one line, in estimated nanoseconds.
   static let perLine = 250
-  /// The cost of writing one line to a container's log.
+  /// The CPU cost of writing one line to a container's log, in estimated nanoseconds.
   static let perLoggedLine = 200
-  /// The cost of parsing one byte of a script.
+  /// The CPU cost of parsing one byte of a script, in estimated nanoseconds.
   static let perParsedByte = 50
-  /// Returns the cost of copying `count` bytes.
+  /// Returns the CPU cost of copying `count` bytes, in estimated nanoseconds.
   static func copyCost(_ count: Int) -> Int { count / 4 }
 
   /// The maximum depth of the frame stack, which limits recursion. A real process's 8 MiB stack overflows sooner.

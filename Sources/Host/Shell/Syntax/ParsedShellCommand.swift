@@ -79,7 +79,7 @@ struct ShellWord: Sendable {
     return isQuoted || !text.utf8.contains(where: { "*?[{".utf8.contains($0) }) ? text : nil
   }
 
-  /// The text of a word that has nothing to expand and no quotes: reserved words, names.
+  /// The text of a word without quotes or expansions, as reserved words and names must be; otherwise nil.
   var bareText: String? {
     var text = ""
     for part in parts {
@@ -105,7 +105,7 @@ struct ParameterExpansion: Sendable {
   enum Operation: Sendable {
     case plain
     case length
-    /// `${x:-w}`; without the colon, an empty value counts as set.
+    /// The expansion `${x:-word}`, which supplies a default. Without the colon, an empty value counts as set.
     case orElse(ShellWord, colon: Bool)
     case orAssign(ShellWord, colon: Bool)
     case orFail(ShellWord, colon: Bool)

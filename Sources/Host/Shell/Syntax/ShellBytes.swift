@@ -10,7 +10,7 @@ func isNameStart(_ byte: UInt8) -> Bool {
 
 func isNameByte(_ byte: UInt8) -> Bool { isNameStart(byte) || isDigit(byte) }
 
-/// Whether the byte ends a word that is not quoted.
+/// Returns whether the byte is a shell metacharacter, which ends an unquoted word.
 func isMetacharacter(_ byte: UInt8) -> Bool {
   switch byte {
   case 9, 10, 13, 32, UInt8(ascii: "&"), UInt8(ascii: "|"), UInt8(ascii: ";"), UInt8(ascii: "<"), UInt8(ascii: ">"),

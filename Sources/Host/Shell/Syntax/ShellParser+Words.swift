@@ -59,7 +59,7 @@ extension ShellParser {
     }
   }
 
-  /// Parses word parts up to and including the closing quote. With nil, parses to the end, as for a here-document.
+  /// Parses word parts up to and including the closing quote. If `end` is nil, as for a here-document, parses all text.
   mutating func parseQuotedParts(until end: UInt8?) throws(ShellSyntaxError) -> [WordPart] {
     var parts: [WordPart] = []
     while let byte = peek {
@@ -255,7 +255,8 @@ extension ShellParser {
     return String(decoding: bytes[start..<at], as: UTF8.self)
   }
 
-  /// Parses a word up to and including `}` or `other`. Within double quotes, a single quote is a literal character.
+  /// Parses a word up to and including `}` or `terminator`. Within double quotes, a single quote is a literal
+  /// character.
   private mutating func parseBracedWord(
     alsoUntil other: UInt8? = nil, isQuoted: Bool = false
   ) throws(ShellSyntaxError) -> ShellWord {

@@ -1,6 +1,6 @@
 /// Decodes backslash escapes as `echo -e`, `printf` and `$'…'` do.
 enum BackslashEscapes {
-  /// Resolves the backslash escapes in `raw`. `isCut` is true if `\c` ended the text.
+  /// Decodes the backslash escapes in `raw`. `isCut` is true if the text ended early at a `\c` escape.
   static func unescape(_ raw: [UInt8], octalNeedsZero: Bool = false) -> (bytes: [UInt8], isCut: Bool) {
     var bytes: [UInt8] = []
     var at = 0

@@ -7,7 +7,7 @@ struct NFASimulation {
   private let bytes: [UInt8]
   /// For each instruction, the earliest start of a match that has reached it; `Int.max` if none has.
   private var present: [Int]
-  /// Like `present`, for instructions that will be reached after the current multi-byte character.
+  /// Like `activeStarts`, but for the instructions that will be reached after the current multi-byte character.
   private var inside: [Int]
   private var open: [(step: Int, start: Int)] = []
 
@@ -18,7 +18,7 @@ struct NFASimulation {
     inside = present
   }
 
-  /// The longest of the leftmost matches that begin at `start` or later.
+  /// Returns the longest of the leftmost matches that begin at `start` or later.
   mutating func firstMatch(from start: Int) -> Range<Int>? {
     var best: Range<Int>?
     for at in start...bytes.count {

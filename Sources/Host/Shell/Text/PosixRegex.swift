@@ -52,7 +52,7 @@ package struct PosixRegex: Sendable {
     program = RegexProgram(literal: Array(text.utf8), ignoresCase: ignoresCase)
   }
 
-  /// The first match that starts at `start` or later.
+  /// Returns the first match that begins at `start` or later.
   func firstMatch(in bytes: [UInt8], from start: Int = 0) -> Match? {
     var matcher = RegexMatcher(program, bytes)
     return matcher.firstMatch(from: start)

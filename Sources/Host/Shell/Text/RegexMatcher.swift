@@ -34,7 +34,7 @@ struct RegexMatcher {
     marks = Array(repeating: 0, count: program.markCount)
   }
 
-  /// The first match that starts at `start` or later.
+  /// Returns the first match that begins at `start` or later.
   mutating func firstMatch(from start: Int) -> PosixRegex.Match? {
     stepsLeft = RegexMatcher.stepLimitPerLine + (bytes.count - min(start, bytes.count)) * 4
     var at = start
@@ -67,7 +67,8 @@ struct RegexMatcher {
     return PosixRegex.Match(range: range, groups: Array(repeating: nil, count: program.groupCount))
   }
 
-  /// Returns a match at `start`: the first found, the longest if that is required, or one that ends at `wanted`.
+  /// Returns a match that begins at `start`. The match must end at `requiredEnd` if that is given; otherwise it is the
+  /// first match found, or the longest if the expression requires that.
   private mutating func matchByBacktracking(_ start: Int, endingAt wanted: Int?) -> Outcome {
     choices.removeAll(keepingCapacity: true)
     for place in groups.indices { groups[place] = nil }
@@ -157,7 +158,7 @@ struct RegexMatcher {
 }
 
 extension RegexProgram {
-  /// Returns the byte length of the character at `at` if it matches, or nil otherwise.
+  /// Returns the byte length of the character at `offset` if it passes the test, or nil otherwise.
   func matchLength(of single: CharacterTest, _ bytes: [UInt8], _ at: Int) -> Int? {
     guard at < bytes.count else { return nil }
     let byte = bytes[at]

@@ -20,7 +20,8 @@ struct RegexProgram: Sendable {
     /// Tries the first target, and backtracks to the second.
     case split(Int, Int)
     case jump(Int)
-    /// Records where an iteration starts; `moved` rejects an iteration that consumed nothing and would loop forever.
+    /// Records where a loop iteration starts, so that the `moved` instruction can reject an iteration that consumed no
+    /// input and would loop forever.
     case mark(Int)
     case moved(Int)
     case end
