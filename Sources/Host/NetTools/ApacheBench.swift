@@ -8,7 +8,7 @@ import SimSockets
 ///
 /// Source: Apache httpd `support/ab.c`.
 struct ApacheBench: NetProgram {
-  /// One request in flight.
+  /// The state of one HTTP request that is in flight.
   private struct Exchange {
     var start: Instant
     var connected: Instant?

@@ -13,7 +13,7 @@ struct LatencyHistogram {
     sum += microseconds
   }
 
-  /// The time at the given rank, shortest first.
+  /// The recorded time in microseconds at this index, with all times sorted from shortest to longest.
   subscript(place: Int) -> Int64 {
     var rest = min(place, count - 1)
     for (time, count) in counts {
@@ -28,7 +28,7 @@ struct LatencyHistogram {
   /// The median as `ab` computes it: for an odd count, the mean of the middle value and the next.
   var median: Int64 { count > 1 && count % 2 == 1 ? (self[count / 2] + self[count / 2 + 1]) / 2 : self[count / 2] }
 
-  /// The standard deviation of a sample.
+  /// The sample standard deviation of the recorded times, in microseconds.
   var deviation: Int64 {
     if count < 2 { return 0 }
     var squares: Int64 = 0
@@ -76,7 +76,7 @@ struct ApacheBenchReport {
   /// The number of completed requests.
   var done: Int { total.count }
 
-  /// Formats the report for a run that took `time`.
+  /// Formats the report that `ab` prints after a benchmark of the given duration.
   func formatReport(_ options: ApacheBenchOptions, after time: Duration) -> String {
     let bad = wrongLengths + resets
     var lines = [
@@ -134,7 +134,7 @@ struct ApacheBenchReport {
     return lines
   }
 
-  /// Formats `number / divisor`, rounded, as a fixed-point number with `places` decimals.
+  /// Formats `dividend / divisor`, rounded, as a fixed-point number with the given number of decimal places.
   private func formatRatio(_ number: Int64, _ divisor: Int64, _ places: Int) -> String {
     formatFixedPoint((number * 2 / divisor + 1) / 2, places: places)
   }

@@ -17,7 +17,7 @@ struct BusyboxWget: NetProgram {
   private var reader = WebMessageReader(isAnswer: true)
   private var redirections = 0
   private var meter = BusyboxWgetProgressMeter()
-  /// The body to save to the file. Output to standard output is not buffered.
+  /// The response body, buffered until it is saved to the output file. Unused when writing to standard output.
   private var content: [UInt8] = []
   private var deadline: Instant?
 

@@ -142,7 +142,7 @@ extension Curl {
 
   // MARK: The end of a transfer
 
-  /// Ends a transfer with an error. `isGone` means that the connection is already closed.
+  /// Ends a transfer with an error, and closes its connection unless `isConnectionClosed` is true.
   mutating func failTransfer(
     _ fault: CurlError, isGone: Bool = false, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {

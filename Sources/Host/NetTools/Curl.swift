@@ -33,7 +33,7 @@ struct Curl: NetProgram {
     let remote: SocketAddress?
   }
 
-  /// The options of the current operation.
+  /// The options of the current operation. An operation is a group of URLs and options, delimited by `--next`.
   var options: CurlOptions
   /// The remaining operations, which follow `--next`.
   private var later: ArraySlice<CurlOptions>

@@ -15,7 +15,7 @@ struct CurlBodyDestination {
     warning = nil
   }
 
-  /// Creates a destination. `words` are the values of the URL's patterns, which replace `#1`, `#2`… in the file name.
+  /// Creates a destination. `globValues` are the values of the URL's globs, which replace `#1`, `#2`… in the file name.
   init(_ output: CurlOptions.Output, url: WebURL, words: [String]) {
     switch output {
     case .standard:

@@ -86,7 +86,7 @@ struct CurlGlob {
     if !text.isEmpty || parts.isEmpty { parts.append(.text(text)) }
   }
 
-  /// The URL at this index, and the value of each pattern in it. The last pattern varies fastest.
+  /// The expanded URL at this index, and the value that each `[…]` or `{…}` has in it. The last of them varies fastest.
   subscript(index: Int) -> (url: String, words: [String]) {
     var rest = index
     var url = ""

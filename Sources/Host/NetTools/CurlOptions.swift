@@ -154,7 +154,7 @@ struct CurlOptions {
     options.given.filter { ["d", "data-raw", "data-binary", "data-urlencode", "json"].contains($0.name) }
   }
 
-  /// Returns the combined data of `-d` and related options, or nil if there are none. `read` loads a file.
+  /// Returns the combined data of `-d` and related options, or nil if there is none. `readFile` loads an `@file` value.
   func buildRequestData(_ read: (String) -> [UInt8]?) -> [UInt8]? {
     let given = dataGiven
     if given.isEmpty { return nil }

@@ -29,7 +29,7 @@ struct CurlTransferInfo {
 
   var start = Instant.zero
   var end = Instant.zero
-  /// When the last request finished name resolution. Like the times below, nil if it did not get that far.
+  /// When the last request finished name resolution; nil if the request did not get that far.
   var named: Instant?
   var connected: Instant?
   var sent: Instant?

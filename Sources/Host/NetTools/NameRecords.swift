@@ -48,7 +48,7 @@ extension DNSLookupResult {
     }
   }
 
-  /// Formats the records as `nslookup` does. `dot` is appended to host names that lack a trailing dot.
+  /// Formats the records as `nslookup` does. `nameSuffix` is appended to host names that lack a trailing dot.
   func formatRecords(_ question: DNSLookup, dot: String) -> [String] {
     let name = question.wireName
     return values.map { value in

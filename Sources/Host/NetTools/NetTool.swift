@@ -5,7 +5,7 @@ import SimSockets
 ///
 /// They reproduce the output, timing and exit codes of the real tools.
 public enum NetTool {
-  /// The implementation of the tools that a machine has, which determines their options and messages.
+  /// Which implementation of the network tools a machine has. The implementation determines options and messages.
   public enum Flavor: Sendable, Hashable {
     /// busybox's applets, as in Alpine's images.
     case busybox
@@ -22,7 +22,7 @@ public enum NetTool {
   public static let defaultCurlVersion = "8.14.1"
 
   /// Creates the program for a command line, or returns nil if the command is not a network tool. `isTerminal` says
-  /// whether standard output is a terminal, and `curl` is the curl version to report.
+  /// whether standard output is a terminal.
   public static func makeProgram(
     for words: [String], flavor: Flavor, isTerminal: Bool, curl: String = defaultCurlVersion
   ) -> (any NetProgram)? {

@@ -27,7 +27,7 @@ struct NetcatListener: NetProgram {
     var isOver = false
   }
 
-  /// The stand-in for the ephemeral port that busybox `nc` listens on without `-p`.
+  /// The fixed port that simulates the kernel-chosen port on which busybox `nc` listens when `-p` is not given.
   private static let ephemeralPort: UInt16 = 40_961
 
   init(_ options: ToolOptions, flavor: NetTool.Flavor) throws(ToolUsageError) {

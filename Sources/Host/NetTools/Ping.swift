@@ -23,7 +23,7 @@ struct Ping: NetProgram {
 
   private var address: IPv4Address?
   private var account = PingStatistics()
-  /// When the next ping goes out; nil when all are sent.
+  /// The time at which the next echo request is sent; nil once all requests have been sent.
   private var nextPing: Instant?
   /// The time at which `ping` stops waiting for missing replies.
   private var replyDeadline: Instant?

@@ -9,7 +9,7 @@ struct PingStatistics {
   private(set) var longest = Duration.zero
   private var shortest = Duration.zero
   private var sum: Int64 = 0
-  /// The sum of the squares, in microseconds, for the mean deviation.
+  /// The sum of the squared round-trip times (each in microseconds), from which `mdev` is computed.
   private var squares: Int64 = 0
   private var first: Instant?
   private var last = Instant.zero
@@ -48,7 +48,7 @@ struct PingStatistics {
     }
   }
 
-  /// The loss in per cent as C's `%g` prints it: six digits at most, and no zeros at the end.
+  /// The packet loss in percent, formatted as C's `%g`: at most six significant digits, without trailing zeros.
   private var lossText: String {
     if sent == 0 { return "0" }
     let whole = (sent - received) * 100 / sent

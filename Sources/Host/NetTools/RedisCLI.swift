@@ -20,7 +20,8 @@ struct RedisCLI: NetProgram {
   /// The interval between repetitions of the command (`-i`).
   private var pause: Duration? { isInteractive ? nil : options["i"].flatMap { Duration(seconds: $0) } }
 
-  /// The commands to send. The first `greetings` are the `AUTH` and `SELECT` for `-a` and `-n`, which print nothing.
+  /// The commands to send. The first `greetings` entries are the `AUTH` and `SELECT` commands that `-a` and `-n`
+  /// require; their replies are not printed.
   private var queue: [[[UInt8]]] = []
   private var greetings = 0
   private var isWaiting = false
@@ -211,7 +212,7 @@ struct RedisCLI: NetProgram {
     }
   }
 
-  /// Queues the Redis command on one input line, or quits. Nil `words` means that the line has an unclosed quote.
+  /// Queues the Redis command of one input line, or quits. `arguments` is nil if the line has an unclosed quote.
   private mutating func handleCommandLine(_ words: [[UInt8]]?, _ out: inout Outbox<NetAction>) {
     guard let words else {
       out.print("Invalid argument(s)")

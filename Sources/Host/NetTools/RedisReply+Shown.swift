@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 extension RedisReply {
-  /// Formats the reply for a terminal: `(integer) 1`, `1) "a"`. `lead` prefixes every line but the first.
+  /// Formats the reply for a terminal: `(integer) 1`, `1) "a"`. `indent` prefixes every line but the first.
   func formatted(lead: String = "") -> String {
     switch self {
     case .status(let text): return text + "\n"

@@ -29,7 +29,7 @@ struct ToolOptions {
   private(set) var operands: [String] = []
 
   /// Parses arguments. `short` is a getopt string, with a colon after each letter that takes a value. `long` maps each
-  /// long name to its short name and colon. With `stops`, the first operand ends option parsing.
+  /// long option to its getopt letter and colon. With `stopsAtFirstOperand`, the first operand ends option parsing.
   init(
     _ words: ArraySlice<String>, short: String, long: SortedMap<String, String> = [:], stops: Bool = false
   ) throws(ParseError) {
@@ -61,11 +61,11 @@ struct ToolOptions {
     }
   }
 
-  /// The last value of an option; nil where it is not given.
+  /// The value of the last occurrence of an option; nil if the option is absent.
   subscript(name: String) -> String? { given.last { $0.name == name }?.value }
-  /// Whether an option is given.
+  /// Returns whether the command line contains the option.
   func has(_ name: String) -> Bool { given.contains { $0.name == name } }
-  /// Every value of an option, in order.
+  /// Returns the values of all occurrences of an option, in command-line order.
   func allValues(_ name: String) -> [String] { given.filter { $0.name == name }.map(\.value) }
 
   /// Parses a group of short options: `-qc3` is `-q -c 3`.

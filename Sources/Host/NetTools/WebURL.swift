@@ -8,7 +8,7 @@ struct WebURL: Equatable {
   var credentials: String?
   /// The host as it was typed, including the brackets of `[::1]`.
   var host: String
-  /// The port as it was typed; nil where there is none.
+  /// The port text as it appears in the URL; nil if the URL has no port.
   var portText: String?
   /// The path and query, without the fragment; at least `/`.
   var target: String
@@ -55,7 +55,7 @@ struct WebURL: Equatable {
     return next
   }
 
-  /// The URL in its full form, as `Location:` and curl write it.
+  /// The complete URL as text, in the form that curl prints and that a `Location:` header holds.
   var text: String {
     (scheme.isEmpty ? "http" : scheme) + "://" + (credentials.map { $0 + "@" } ?? "") + authority + target
   }
