@@ -13,7 +13,7 @@ public struct PersonaCatalog: Sendable, Equatable {
   /// The personas parsed from `files`.
   public let entries: [PersonaFile.Entry]
 
-  /// Start-up times that replace those of personas, by persona name.
+  /// Overrides for the time that a server takes to start listening, by persona name.
   public var startups: SortedMap<String, Duration> = [:]
   /// Additional images that every node has from the start.
   public var preloaded: [String] = []
@@ -27,7 +27,8 @@ public struct PersonaCatalog: Sendable, Equatable {
     entries = []
   }
 
-  /// Creates a catalog in which these files' images override the built-in ones. Throws on an invalid file or duplicate.
+  /// Creates a catalog in which the images of these files override the built-in images. Throws if a file is invalid or
+  /// an image is defined twice.
   public init(_ files: [PersonaFile], isStrict: Bool = false) throws(YAMLFileError) {
     self.files = files
     self.isStrict = isStrict

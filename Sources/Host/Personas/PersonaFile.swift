@@ -3,7 +3,7 @@ import SimBase
 import Workloads
 import YAML
 
-/// A file of personas: images that a user describes, one or several YAML documents.
+/// A YAML file in which a user defines personas (descriptions of simulated images), one in each YAML document.
 ///
 /// `docs/reference/personas.md` is the reference of the format.
 public struct PersonaFile: Sendable, Equatable {
@@ -17,7 +17,7 @@ public struct PersonaFile: Sendable, Equatable {
     self.text = text
   }
 
-  /// An image as a file describes it.
+  /// One image that a persona file defines.
   public struct Entry: Sendable, Equatable {
     /// The image's configuration and simulated behaviour.
     public var persona: Persona

@@ -210,7 +210,7 @@ struct PersonaParser {
   }
 }
 
-/// The values of a mapping by their keys.
+/// The fields of a YAML mapping, for lookup by key.
 private struct YAMLMappingFields {
   let pairs: [(key: String, value: YAMLField)]
   /// Returns the value of a key. A key with a null value counts as absent.

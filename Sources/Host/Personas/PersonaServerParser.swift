@@ -55,7 +55,7 @@ struct PersonaServerParser {
     return .site(WebSite())
   }
 
-  /// The web servers that `like` can imitate, each with its default access log format.
+  /// The web servers that the `like` key of a persona file can name, each with its default access log format.
   private static let styles: [(word: String, value: (WebServerFlavor, AccessLogFormat?))] = [
     ("nginx", (.nginx, .nginx)), ("apache", (.apache, .common)), ("python", (.python, .python)),
     ("flask", (.flask, .python)), ("go", (.go, nil)), ("spring", (.spring, nil)), ("express", (.express, nil)),

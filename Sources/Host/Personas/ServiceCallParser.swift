@@ -8,7 +8,7 @@ struct ServiceCallParser {
 
   init(_ field: YAMLField) { self.field = field }
 
-  /// Parses a mapping of named calls. They run in order, and each can use the results of earlier ones in templates.
+  /// Parses a mapping of named calls. The calls run in order, and each call's templates can use earlier calls' results.
   func parseCalls(_ scope: Template.Scope, at host: YAMLField? = nil) throws(YAMLFileError) -> [ServiceCall] {
     var scope = scope
     var calls: [ServiceCall] = []

@@ -3,8 +3,8 @@ import YAML
 
 /// Parses the HTTP routes of a persona's web server.
 ///
-/// The order of the file does not matter: `/users/me` comes before `/users/{id}`, that before `/users/*`, and a path with a
-/// method before the same one without.
+/// Routes are sorted by specificity, not by file order: `/users/me` precedes `/users/{id}`, which precedes `/users/*`.
+/// A route with a method precedes a route with the same path and no method.
 struct WebRouteParser {
   static let plainText = "text/plain; charset=utf-8"
 
