@@ -22,7 +22,7 @@ extension [UInt8] {
     append(10)
   }
 
-  /// Appends the bytes unless they are nil, and returns whether it did.
+  /// Appends the bytes if they are not nil. Returns whether they were appended.
   mutating func append(optional bytes: (some Sequence<UInt8>)?) -> Bool {
     guard let bytes else { return false }
     append(contentsOf: bytes)

@@ -28,7 +28,8 @@ extension KnownServers {
     return WebSite(.flask, routes: [WebRoute("GET", "/", .html(page), calls: [count])], log: .python)
   }()
 
-  /// Serves accounts 10000 to 10099, each with a quote if `quotes-service` runs. Account 10000 notifies `vipservice`.
+  /// The account service of the goblog tutorial. It serves accounts 10000 to 10099, each with a quote if
+  /// `quotes-service` is running. A request for account 10000 also notifies `vipservice`.
   ///
   /// **Differs from Docker**: the real service notifies `vipservice` through RabbitMQ.
   ///

@@ -5,7 +5,7 @@ import SimSockets
 /// calls.
 ///
 /// The worker first repeats each startup check, in order, until it succeeds. Then it polls for jobs; an empty result
-/// means that there is none. Each job runs through all `work` calls. A failed call is retried after a pause, so no job
+/// means that there is no job. Each job runs through all `jobCalls`. A failed call is retried after a pause, so no job
 /// is lost while a dependency is down.
 public struct QueueWorker: Hashable, Sendable {
   /// A dependency that must respond before the worker starts.

@@ -67,7 +67,7 @@ struct RedisRequest {
     return number
   }
 
-  /// Parses an argument as an expiry time: a duration in `unit`, or with `isDate` a Unix time in `unit`.
+  /// Parses an argument as an expiry time: a duration in `unit`, or a Unix time in `unit` if `isAbsolute` is true.
   func parseExpiry(_ place: Int, unit: Duration, isDate: Bool = false) throws(RedisError) -> Instant {
     let number = try parseIntegerArgument(place)
     let (duration, overflow) = Int64(number).multipliedReportingOverflow(by: unit.nanoseconds)

@@ -28,7 +28,7 @@ struct RedisPersistenceSettings: Sendable {
     return numbers.count == words.count && numbers.count % 2 == 0 ? numbers : nil
   }
 
-  /// Returns the time from the last dump to the next, given the number of changes; nil if no rule applies.
+  /// Returns the delay between the last snapshot and the next, given the number of changes; nil if no rule applies.
   func dumpDelay(after changes: Int) -> Duration? {
     if changes == 0 { return nil }
     return stride(from: 0, to: saveRules.count, by: 2).filter { saveRules[$0 + 1] <= changes }

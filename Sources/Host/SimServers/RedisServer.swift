@@ -18,14 +18,14 @@ struct RedisServer: Sendable {
     var isAuthenticated = false
     var channels: SortedMap<RedisKey, Bool> = [:]
     var patterns: SortedMap<RedisKey, Bool> = [:]
-    /// Commands between MULTI and EXEC.
+    /// The commands that the client has queued since `MULTI`; nil outside a transaction.
     var transaction: [[[UInt8]]]?
     var isTransactionAborted = false
     /// The commands that are queued behind a blocked command.
     var queuedCommands: [RedisReply] = []
   }
 
-  /// A client that is blocked until one of these lists has an entry.
+  /// A client that is blocked in `BLPOP` or `BRPOP` until one of the lists that it named has an element.
   struct BlockedClient: Sendable {
     var socket: SocketNumber
     var keys: [RedisKey]

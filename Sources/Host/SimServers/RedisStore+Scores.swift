@@ -47,7 +47,8 @@ extension RedisStore {
 
   private typealias Ranked = (member: [UInt8], score: Double)
 
-  /// Returns the members by score, with ties by name. Sorting on demand is enough, as sets in a lab are small.
+  /// Returns the members sorted by score and then by name. Sorting on demand is enough, because simulated sets are
+  /// small.
   private mutating func membersByScore(_ key: RedisKey, at now: Instant, backwards: Bool) throws(RedisError) -> [Ranked]
   {
     let members = try readCollection(.scores, key, at: now).map { (key: $0.key, score: $0.value) }

@@ -29,7 +29,7 @@ struct RedisStore: Sendable {
   static let limit = 64 << 20
   /// An upper bound on memory use. Writes add to it, and it is recomputed only when it exceeds the limit.
   private var estimatedMemory = 0
-  /// When memory was last found full. It is not recomputed until a key is removed or a second has passed.
+  /// When memory was last found to be full. Memory use is not recomputed until a key is removed or a second has passed.
   private var isFullSince: Instant?
 
   var count: Int { entries.count }

@@ -58,7 +58,7 @@ struct RedisList: Sendable {
     front = []
   }
 
-  /// The entries of a range, from the left.
+  /// Returns the elements at these indexes, counted from the left end of the list.
   func slice(_ range: Range<Int>) -> [[UInt8]] { range.map { self[$0] } }
 }
 
@@ -104,7 +104,8 @@ enum RedisValue: Sendable {
   }
 }
 
-/// A Redis collection type, with functions that move it out of a `RedisValue` and wrap it again.
+/// Describes a Redis collection type by two functions: one extracts the collection from a `RedisValue`, and one wraps
+/// it.
 ///
 /// A collection is moved out before it is mutated, so that it is uniquely referenced and not copied.
 struct RedisCollectionType<Collection: Sendable>: Sendable {

@@ -32,7 +32,8 @@ extension ServiceCall {
   }
 
   /// Parses an HTTP request (`GET http://quotes:8080/api/quote`), a Redis command (`INCR hits`) or a `DatabaseServer`
-  /// command (`COUNT votes`). Only `GET` is both a Redis and a database command; the latter takes a table and a key.
+  /// command (`COUNT votes`). `GET` exists in both Redis and the database; it is a database command if it has two
+  /// arguments, a table and a key.
   public init(_ name: String, _ text: String, at host: Template? = nil, otherwise: Template? = nil) throws(ParseError) {
     let parts = text.split(separator: " ", maxSplits: 2).map(String.init)
     guard let first = parts.first else { throw .empty }

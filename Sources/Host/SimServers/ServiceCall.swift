@@ -7,7 +7,7 @@ public struct ServiceCall: Hashable, Sendable {
   enum Request: Hashable, Sendable {
     case web(method: String, url: Template, body: Template?)
     case redis(host: Template, words: [Template])
-    /// One line to a `DatabaseServer`, which replies with one line.
+    /// A one-line command to a `DatabaseServer`, which replies with one line.
     case rows(host: Template, line: Template)
   }
 

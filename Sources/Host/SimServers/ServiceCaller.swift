@@ -4,12 +4,13 @@ import SimSockets
 /// Performs service calls: resolves the host, tries its addresses in order, sends the request and reads one response.
 ///
 /// Each call uses a new connection, so a load balancer distributes calls individually. A call's ID is its socket
-/// number. A call ends with a result, with a failure, or by `cancel`.
+/// number. A call ends with a result, with a failure, or by `cancelCall`.
 struct ServiceCaller: Sendable {
   /// A response parser for the call's protocol.
   private enum ResponseParser: Sendable {
     case web(WebMessageReader)
-    /// With `takesLast`, the result is the entry of a `BLPOP` reply, without the list's name.
+    /// Parses a Redis reply. With `takesLast`, the result is only the element of a `BLPOP` reply, without the list
+    /// name.
     case redis(RedisProtocolParser, takesLast: Bool)
     case line([UInt8])
   }

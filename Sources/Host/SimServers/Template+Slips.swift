@@ -5,7 +5,7 @@ extension Template {
   public struct Scope: Sendable {
     /// The names of path parameters and service call results.
     public var names: [String]
-    /// Whether there is a request; a worker has none.
+    /// Whether request placeholders are available. They are not in a queue worker, which handles no HTTP request.
     public var hasRequest: Bool
 
     public init(names: [String] = [], hasRequest: Bool = true) {

@@ -44,7 +44,8 @@ extension TemplateContext {
     bytes.append(contentsOf: ("{" + fields.joined(separator: ",") + "}\n").utf8)
   }
 
-  /// Writes as many filler bytes as the query's `size` and `unit` request, up to 100 MiB: repeated letters between `|`.
+  /// Writes the filler body of traefik/whoami: repeated letters between two `|` characters. The query parameters `size`
+  /// and `unit` set its length, up to 100 MiB.
   func writeFiller(to bytes: inout [UInt8]) {
     let query = URLEncodedForm.query(of: request?.target ?? "")
     func queryParameter(_ name: String) -> String {

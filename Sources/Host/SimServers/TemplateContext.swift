@@ -88,7 +88,7 @@ struct TemplateContext {
 
   private func namedValue(_ name: String) -> [UInt8]? { results.last { $0.name == name }?.bytes }
 
-  /// A unique request ID of sixteen hexadecimal digits, in place of one that a real program would generate randomly.
+  /// A unique request ID of sixteen hexadecimal digits. It simulates the ID that a real server generates randomly.
   private var requestID: String {
     var hash = FNV.hash(place.hostname)
     for word in [UInt64(number), UInt64(bitPattern: now.nanoseconds)] {

@@ -7,7 +7,7 @@ public struct URLPathPattern: Hashable, Sendable, ExpressibleByStringLiteral {
     case any(String)
   }
 
-  /// The whole path if it has no wildcards. Most paths have none, and are compared directly.
+  /// The whole path if it has no wildcards; otherwise nil. Most patterns have no wildcards and are compared directly.
   private let plain: [UInt8]?
   private let parts: [Part]
   private let isOpen: Bool

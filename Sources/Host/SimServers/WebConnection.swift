@@ -2,9 +2,9 @@ import SimBase
 import SimSockets
 
 extension WebServer {
-  /// A client connection with its received but unanswered requests. An idle one uses almost no memory.
+  /// A client connection with its received but unanswered requests. An idle connection uses almost no memory.
   struct Connection: Sendable {
-    /// The next thing that the server must handle on a connection.
+    /// The next request or parse error that the server must handle on a connection.
     enum PendingWork {
       case request(WebMessage)
       case failure(WebMessageError)
@@ -45,8 +45,8 @@ extension WebServer {
       }
     }
 
-    /// Returns the next request, or after all requests any parse error. An incomplete request at end of input is an
-    /// error.
+    /// Returns the next queued request or, once none is left, any parse error. A request that is incomplete at the end
+    /// of input counts as a parse error.
     mutating func nextPendingWork() -> PendingWork {
       if waiting.isEmpty { parseRequests([]) }
       if !waiting.isEmpty { return .request(waiting.removeFirst()) }

@@ -59,7 +59,8 @@ extension WebServer {
     sendErrorPage(failure.status, filling, socket, into: &out)
   }
 
-  /// Sends a response and writes the access log line. Then closes the connection or crashes, if the site says so.
+  /// Sends a response and writes the access log line. Then closes the connection unless it is kept alive, and simulates
+  /// a crash if the site's configured request count has been reached.
   mutating func sendResponse(
     _ head: WebResponseHead, _ body: [UInt8], _ filling: TemplateContext, _ socket: SocketNumber,
     into out: inout Outbox<NetAction>

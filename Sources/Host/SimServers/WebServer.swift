@@ -89,7 +89,7 @@ struct WebServer: Sendable {
     return connections.removeValue(socket) != nil || isSocket
   }
 
-  /// Sets a connection's timer, unless an earlier one is set. A timer that fires early sets the next one.
+  /// Sets a connection's timer, unless an earlier timer is already set. When that timer fires, it schedules the next.
   private mutating func scheduleTimer(_ socket: SocketNumber, _ instant: Instant) {
     if let armed = deadlines[socket], armed <= instant { return }
     deadlines.set(socket, to: instant)

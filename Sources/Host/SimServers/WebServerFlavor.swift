@@ -54,7 +54,7 @@ public enum WebServerFlavor: UInt8, Hashable, Sendable {
   private static let expressFields: [HeaderField] = [.own, .type, .length, .tag, .date, .connection]
   private static let busyboxFields: [HeaderField] = [.date, .connection, .own, .type]
 
-  /// The `Server` header; nil where there is none.
+  /// The value of the `Server` header; nil if this server sends none.
   var server: String? {
     switch self {
     case .nginx: "nginx/1.29.3"

@@ -8,7 +8,7 @@ import SimSockets
 public struct WebSite: Hashable, Sendable {
   /// The real server whose headers and error pages are imitated.
   public var style: WebServerFlavor
-  /// The `Server` header; nil for the style's default.
+  /// The `Server` header; nil to use the default of the imitated server.
   public var server: String?
   /// The routes; the first match handles a request.
   public var routes: [WebRoute]
@@ -27,7 +27,7 @@ public struct WebSite: Hashable, Sendable {
   /// The kind of reverse proxy that this site is, if any. When `proxy` is set, `routes` and `folder` are ignored.
   public var proxyKind: ProxyKind?
   public var proxy: ProxyConfig?
-  /// Whether this site replaces a running server, in which case an invalid configuration does not stop the container.
+  /// Whether this site comes from a configuration reload. If so, an invalid configuration does not stop the container.
   public var isReloaded: Bool = false
 
   public init(
@@ -69,7 +69,7 @@ public struct WebRoute: Hashable, Sendable {
   public var calls: [ServiceCall]
   /// The response to send.
   public var reply: WebReply
-  /// The response to send if a call fails; nil for the style's 500 page.
+  /// The response to send if a service call fails; nil to send the imitated server's default 500 page.
   public var failure: WebReply?
   /// Whether the route accepts WebSocket connections and echoes their frames.
   public var echoesSocket = false

@@ -167,8 +167,8 @@ struct NginxConfigParser {
     UInt16(listen.arguments.first?.split(separator: ":").last ?? "") ?? 80
   }
 
-  /// Returns routes in nginx's order: exact locations, then prefixes, longest first. A regex beats a prefix without
-  /// `^~`.
+  /// Returns a `server` block's routes in nginx's matching order: exact locations, then prefixes, longest first.
+  /// A regex location takes precedence over a prefix location that lacks `^~`.
   private mutating func buildServerRoutes(of server: Directive, port: UInt16) -> [ProxyRoute] {
     let outer = [http, server.block]
     if server.block.contains(where: { ["return", "rewrite", "if"].contains($0.name) }) {
@@ -210,7 +210,7 @@ struct NginxConfigParser {
     return exact + ordered + regexes + [buildRoute(outer, prefix: nil, port: port)]
   }
 
-  /// Builds the route for the innermost of these nested blocks.
+  /// Builds the route for the innermost of these nested configuration blocks.
   private mutating func buildRoute(_ levels: [[Directive]], prefix: String?, port: UInt16) -> ProxyRoute {
     let own = levels.last ?? []
     func inheritedArguments(_ name: String) -> [[String]] {

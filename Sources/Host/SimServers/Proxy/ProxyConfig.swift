@@ -54,7 +54,8 @@ public struct ProxyConfig: Hashable, Sendable {
     self.error = error
   }
 
-  /// Creates a configuration that is not modelled. Its ports are unknown, so it uses port 0, which matches any port.
+  /// Creates a configuration for a proxy setup that the lab does not model. The proxy's ports are unknown, so the
+  /// configuration listens on port 0, which matches any port.
   init(_ kind: ProxyKind, notModelling what: String) {
     self.init(kind)
     addRoute(ProxyRoute(port: 0, action: .notModelled(what)))
@@ -118,7 +119,7 @@ struct ProxyRoute: Hashable, Sendable {
     /// Responds with a status and a text; without a text, with the proxy's own page for that status.
     case respond(Int, text: String? = nil)
     case redirect(Int, to: String)
-    /// The first of `tries` that exists is served. The last may be a status: `=404`.
+    /// Serves the first path in `tries` that exists, like nginx's `try_files`. The last may be a status such as `=404`.
     case files(root: String, index: [String], tries: [String])
     case notModelled(String)
   }
@@ -178,7 +179,7 @@ extension WebMessage {
   var path: String { String(target.prefix { $0 != "?" }) }
   var query: Substring { target.drop { $0 != "?" } }
 
-  /// The request as nginx matches it: the path's escapes decoded, and its slashes merged.
+  /// A copy of the request with its path normalized as nginx does: escapes are decoded and repeated slashes merged.
   var withNormalPath: WebMessage {
     if !path.contains("%"), !path.includes("//") { return self }
     let decoded = PercentEncoding.decodeText(path)
@@ -213,7 +214,7 @@ extension ProgramEnvironment {
     arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(readTextFile) + arguments
   }
 
-  /// Returns the arguments of the last call of a program in the container's command line or entrypoint script.
+  /// Returns the arguments of a program's last invocation in the container's command line or entrypoint script.
   func arguments(of program: String) -> [String] {
     let words = startupScriptsAndArguments.flatMap {
       $0.replacing("\n", with: "\n;\n").split(separator: "\n").flatMap { splitConfigLine($0) }

@@ -285,7 +285,7 @@ extension WebServer {
     out.post(.close(.own(number)))
   }
 
-  /// Sends the upstream's response to the client, or the proxy's error page if `answer` is nil.
+  /// Sends the upstream's response to the client, or the proxy's error page if `response` is nil.
   private mutating func relayUpstreamResponse(
     _ answer: WebMessage?, failingWith status: Int = 502, of number: Int, in place: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
