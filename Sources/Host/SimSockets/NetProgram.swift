@@ -3,7 +3,7 @@ import SimBase
 
 /// A simulated network program: a command such as `ping` or `curl`, or a container's server.
 ///
-/// The program is a state machine. Its driver delivers events, wakes it at `nextDeadline` and performs its actions. The
+/// The program is a state machine. Its owner delivers events, wakes it at `nextDeadline` and performs its actions. The
 /// first event is `.started`, and none follows the `.exit` action. Events are its only source of network information.
 public protocol NetProgram: Sendable {
   /// When the program must next be woken; nil if it has no timer.
@@ -68,7 +68,8 @@ public struct ProgramEnvironment {
   }
 }
 
-/// Identifies a socket within one program. The program numbers outgoing connections, and its driver incoming ones.
+/// Identifies a socket within one network program. The program chooses the numbers of outgoing connections, and the
+/// code that runs the program chooses those of incoming connections.
 public enum SocketNumber: Hashable, Comparable, Sendable {
   /// A connection that the program opened.
   case own(Int)
@@ -76,7 +77,7 @@ public enum SocketNumber: Hashable, Comparable, Sendable {
   case accepted(Int)
 }
 
-/// An action that a network program asks its driver to perform.
+/// An action that a network program asks its container or machine to perform, such as sending bytes.
 public enum NetAction: Sendable, Equatable {
   /// Resolves a DNS name. The reply is `.resolved`.
   case resolve(DNSLookup)

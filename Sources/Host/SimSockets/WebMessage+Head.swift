@@ -23,7 +23,7 @@ extension WebMessage {
     }
   }
 
-  /// Returns whether a line is a valid status line (if `isAnswer`) or request line.
+  /// Returns whether a line is a valid status line (if `isResponse`) or request line.
   private static func isValidStartLine(_ line: UnsafeBufferPointer<UInt8>, isAnswer: Bool) -> Bool {
     if isAnswer { return line.starts(with: "HTTP/".utf8) && line.count >= 12 && line[8] == 32 }
     guard let method = line.firstIndex(of: 32), let target = line.lastIndex(of: 32), method > 0, target > method + 1,

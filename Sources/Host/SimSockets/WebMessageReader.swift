@@ -44,7 +44,7 @@ public struct WebMessageReader: Sendable {
   /// The received bytes. The unparsed ones begin at `readOffset`.
   private var buffer: [UInt8] = []
   private var readOffset = 0
-  /// How far an incomplete head has been scanned for its end, so that a head arriving byte by byte is not rescanned.
+  /// The offset up to which an incomplete head has been searched for its end, so that no byte is searched twice.
   private var searched = 0
   private var stage = Stage.head
   /// The status code of the current or most recent response; 0 for requests.
@@ -111,8 +111,8 @@ public struct WebMessageReader: Sendable {
     return parts
   }
 
-  /// Marks the connection as closed. Returns the response whose body ends with the connection, or nil if there is none
-  /// or it was cut off.
+  /// Marks the connection as closed. Returns the current response if closing the connection ends its body. Returns nil
+  /// if there is no such response or it was truncated.
   public mutating func finishAtEndOfStream() -> WebMessage? {
     defer { stage = .over }
     return stage == .untilEnd ? message : nil

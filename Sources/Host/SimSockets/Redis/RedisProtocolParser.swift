@@ -13,12 +13,12 @@ public struct RedisProtocolError: Error, Hashable {
 
 /// An incremental parser for the Redis protocol (RESP 2).
 ///
-/// A server's reader also accepts inline commands, as typed into `nc` or telnet, and returns them as arrays.
+/// A server's parser also accepts inline commands, as typed into `nc` or telnet, and returns them as arrays.
 public struct RedisProtocolParser: Sendable {
   private let takesInline: Bool
   private var buffer: [UInt8] = []
 
-  /// Creates a reader. A server sets `takesInline` to accept inline commands.
+  /// Creates a parser. A server sets `takesInline` to accept inline commands, which are plain lines of text.
   public init(takesInline: Bool = false) { self.takesInline = takesInline }
 
   private static let longest = 64 << 20
