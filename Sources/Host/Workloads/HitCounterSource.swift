@@ -2,14 +2,14 @@ import SimBase
 
 /// The page and Redis settings extracted from the Python source of a tutorial's hit counter.
 struct HitCounterSource {
-  /// The page, as a `Template` with `{visits}`.
+  /// The page that the hit counter serves, as `Template` text in which `{visits}` stands for the count.
   let page: String
   let key: String
   /// The Redis host, as a `Template`.
   let host: String
 
-  /// Parses Python source. Returns nil if the program does more than count at `/`, or its page is not one format
-  /// string.
+  /// Parses Python source. Returns nil unless the program only counts visits to `/` and builds its page from a single
+  /// format string.
   init?(_ source: String) {
     let text = source.split(whereSeparator: \.isNewline).filter { !$0.trimmed().hasPrefix("#") }.joined(separator: "\n")
     let routes = text.ranges(of: ".route(")
@@ -40,7 +40,7 @@ struct HitCounterSource {
     return found
   }
 
-  /// Converts a format string to a template with named placeholders. Returns nil unless exactly one is the visit count.
+  /// Converts a Python format string to `Template` text. Returns nil unless exactly one placeholder is the visit count.
   private static func makePageTemplate(_ literal: (text: String, rest: Substring)) -> String? {
     var arguments = literal.rest.split(separator: ",")[...]
     var page = ""

@@ -1,7 +1,7 @@
 /// Line editing and history at a shell's prompt, with the keys of readline and busybox.
 ///
-/// **Differs from Docker:** no completion or search, every character counts as one column, and the history ends with
-/// the terminal.
+/// **Differs from Docker:** there is no completion or search, every character counts as one column, and the command
+/// history is lost when the terminal closes.
 struct LineEditor: Sendable {
   /// The line's characters, each as its bytes.
   private var line: [[UInt8]] = []
@@ -9,7 +9,7 @@ struct LineEditor: Sendable {
   /// The bytes of an incomplete escape sequence.
   private var escape: [UInt8] = []
   private var history: [[[UInt8]]] = []
-  /// How many entries back in the history the current line is. `draft` holds the line that was being typed before.
+  /// How many entries back in the command history the displayed line is; 0 for the line that is being typed.
   private var recalled: Int = 0
   private var draft: [[UInt8]] = []
 

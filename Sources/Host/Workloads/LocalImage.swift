@@ -20,7 +20,7 @@ public struct LocalImage: Sendable {
   public enum Behaviour: Hashable, Sendable {
     /// The image's command is a known program with this name.
     case command(String)
-    /// The image contains a program that was recognized as that of a known image.
+    /// The image contains a program file that was recognized as the program of the known image `like`.
     case program(String, like: String)
     /// The image's name resembles that of a known image.
     case name(like: String)
@@ -75,11 +75,11 @@ public struct LocalImage: Sendable {
 }
 
 extension Persona {
-  /// Adapts this base image's persona to an image built on it. Returns how the behaviour was chosen, or nil if the
-  /// image has no command.
+  /// Adapts this persona, which describes a base image, to an image built on that base. Returns how the behaviour was
+  /// chosen, or nil if the built image has no command.
   ///
-  /// The command is tried first, then the program's content, then the image's name. If the command is a script, the
-  /// last two can still identify what the script starts.
+  /// The behaviour is inferred from the command first, then from the program's content, then from the image's name.
+  /// If the command is a script, the content and the name can still identify the server that the script starts.
   public mutating func adaptToImage(_ image: LocalImage, with library: PersonaLibrary) -> LocalImage.Behaviour? {
     let words = applyingEntryPoint((image.config.entrypoint ?? []) + (image.config.command ?? []))
     let plain = LocalImage.unwrapCommand(words)
@@ -141,8 +141,8 @@ extension Persona {
     }
   }
 
-  /// Adopts another persona's main program and services. Interpreters run that program too, because scripts in their
-  /// languages are not simulated.
+  /// Copies the main program and services of another persona. Interpreters such as `python` then run that program too,
+  /// because scripts in their languages are not simulated.
   private mutating func adoptBehaviour(from likeness: Persona) {
     if let program = likeness.binaries.first?.program { fallbackProgram = program }
     addServices(likeness.services)

@@ -1,8 +1,9 @@
 import SimBase
 
-/// The administration commands available on a node, and the advice printed for commands that it lacks.
+/// The administration commands that a simulated node supports, and the hints printed for commands that it lacks.
 public enum NodeAdminCommands {
-  /// The commands that `World` runs, because they affect more than the node's container.
+  /// The commands that are forwarded to `World`, the simulation of the whole lab, because they affect more than the
+  /// node.
   static let names: [String] = [
     "exportfs", "firewall-cmd", "halt", "journalctl", "poweroff", "reboot", "service", "shutdown", "systemctl", "ufw",
   ]

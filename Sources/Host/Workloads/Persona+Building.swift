@@ -14,7 +14,7 @@ extension Persona {
     }
   }
 
-  /// This persona as used in build steps: servers, package managers and compilers all exit immediately with success.
+  /// A variant of this persona for build steps, in which servers, package managers and compilers exit at once with 0.
   public var forBuilding: Persona {
     var persona = self
     let nothing = SimulatedProgram(ending: .exit(0))

@@ -8,9 +8,10 @@ extension Persona {
   public struct EntryPoint: Equatable, Sendable {
     /// The program that the script prepends.
     public var program: String
-    /// Non-option arguments that also trigger this: subcommands such as `serve`, and file suffixes such as `.conf`.
+    /// The non-option arguments that also make the script prepend the program: subcommands such as `serve`, and file
+    /// suffixes such as `.conf`.
     public var words: [String]
-    /// Whether any first argument that is not a command in the image triggers this, such as a URL for curl.
+    /// Whether the script prepends the program for any first argument that is not a command, such as a URL for curl.
     public var takesAnyWord: Bool
 
     public init(_ program: String, words: [String] = [], takesAnyWord: Bool = false) {

@@ -3,7 +3,8 @@ import SimServers
 import SimSockets
 
 extension Persona {
-  /// Returns a container's services, each on the port that its arguments, environment or files set, or on its default.
+  /// Returns a container's services. Each has its default port, unless the container's arguments, environment or files
+  /// configure another.
   public func services(in context: ProgramEnvironment) -> [PersonaService] {
     services.map { service in
       guard let port = service.port else { return service }
@@ -31,8 +32,8 @@ extension Persona {
     return .traefik(major: major)
   }
 
-  /// Returns the services of a proxy with this configuration: the same server on each port, and as a worker so that it
-  /// starts without a request.
+  /// Returns the services of a reverse proxy with this configuration: the same server on each port, and once more
+  /// without a port, so that the proxy starts before it receives a request.
   public func services(for config: ProxyConfig, isReloaded: Bool) -> [PersonaService] {
     guard var site = proxySite else { return [] }
     (site.proxy, site.isReloaded, site.log) = (config, isReloaded, config.logsRequests ? site.log : nil)

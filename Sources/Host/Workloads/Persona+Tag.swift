@@ -3,7 +3,7 @@ import SimBase
 extension Persona {
   /// Returns this persona adjusted for an image tag, with the tag's version and the tools of its variant.
   ///
-  /// **Differs from Docker:** a variant also has the tools of the default variant.
+  /// **Differs from Docker:** a tag variant such as `alpine` also has the tools of the image's default variant.
   func adjustedForTag(_ tag: String?) -> Persona {
     guard let tag else { return self }
     var persona = self

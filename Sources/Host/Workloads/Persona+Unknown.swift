@@ -4,8 +4,8 @@ import SimBase
 // Fallback behaviour for programs that an image has but the lab does not model.
 
 extension Persona {
-  /// Returns whether the engine can run a command for the shell: the image has the tool, or the image is unknown and
-  /// the command starts a recognized server.
+  /// Returns whether the engine can run this command on behalf of a shell: either the image has the tool, or the image
+  /// is unknown and the command starts a recognized server.
   public func canStart(_ words: [String]) -> Bool {
     has(tool: words.first.map(LocalImage.baseName) ?? "") || startsServer(words)
   }
@@ -34,7 +34,8 @@ extension Persona {
     return Shared(SimulatedProgram(prologue: [.writeError(text)], ending: .exit(2), onStop: .none))
   }
 
-  /// Returns the simulation of a script that a shell passes to an interpreter. The main command serves; others exit.
+  /// Returns the simulation of a script that a shell passes to an interpreter. The script acts as a server if it is the
+  /// container's main command, and otherwise exits.
   func program(ofScriptIn command: ExternalCommand, _ files: FileTree, isMain: Bool) -> Shared<SimulatedProgram>? {
     guard let script = scriptArgument(in: command.arguments) else { return nil }
     let path = FileTree.absolutePath(script, from: command.directory)
@@ -47,7 +48,7 @@ extension Persona {
     program.value.ending == .serve && (program == fallbackProgram || binaries.contains { $0.program == program })
   }
 
-  /// Returns this persona with each of its server programs replaced by `other`.
+  /// Returns this persona with each of its server programs replaced by `replacement`.
   public func replacingServers(_ other: Shared<SimulatedProgram>) -> Persona {
     var persona = self
     persona.fallbackProgram = other

@@ -84,7 +84,7 @@ public struct Persona: Equatable, Sendable {
   public var toolbox = Toolbox.debian
   /// Tools in addition to the toolbox, such as `curl`.
   public var extraTools: [String] = []
-  /// Whether every command is accepted and behaves like the first binary. Set for unknown images.
+  /// Whether the image accepts every command and runs it like its first binary. This is true for unknown images.
   public var runsAnything = false
   /// Whether the persona is used for a build step.
   var isForBuilding: Bool = false
@@ -167,8 +167,8 @@ public enum LaunchError: Error, Hashable, Sendable {
 }
 
 extension Persona {
-  /// Resolves a command line in this image. An unknown program is assumed to serve if `isMain` says that it is the
-  /// container's main process, and otherwise to succeed and exit.
+  /// Resolves a command line to a simulated program or a shell command of this image. An unknown program acts as a
+  /// server if `isMain` is true (it is the container's main process), and otherwise exits successfully.
   public func resolveCommand(_ words: [String], isMain: Bool = true) throws(LaunchError) -> ResolvedCommand {
     let words = applyingEntryPoint(words)
     guard let first = words.first else { throw .notOnPath("") }

@@ -21,7 +21,8 @@ extension PersonaLibrary {
       SimulatedProgram(prologue: [.pause(.seconds(1)), .print("done")], ending: .exit(0), onStop: .none)),
   ]
 
-  /// Creates an image whose script is simulated directly, without a shell, because a storm starts thousands of them.
+  /// Creates the persona of an image whose script is simulated directly instead of in a shell, because a storm starts
+  /// thousands of such containers.
   private static func makeLabScriptPersona(_ name: String, tag: String, script: String, _ program: SimulatedProgram)
     -> Persona
   {

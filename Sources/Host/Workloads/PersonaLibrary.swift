@@ -23,13 +23,13 @@ public struct PersonaLibrary: Sendable {
   public var own: [Persona]
   /// Whether unknown repositories are rejected, as Docker Hub would reject them.
   public var isStrict: Bool
-  /// Whether images have detailed file systems, rather than the minimal ones of labs before format 4.
+  /// Whether images have detailed file systems. False for labs saved before format 4, whose images have minimal files.
   public var hasDetailedFiles = true
 
   /// Overrides of the server startup time, by persona name.
   public var startups: SortedMap<String, Duration> = [:]
 
-  /// Creates a library of the built-in personas plus the user-defined ones in `own`.
+  /// Creates a library of the built-in personas and the given user-defined personas.
   public init(own: [Persona] = [], isStrict: Bool = false) {
     self.own = own
     self.isStrict = isStrict

@@ -68,7 +68,7 @@ public struct ProcessStartOptions: Sendable {
   public var hasTerminal = false
   /// The container's stop signal, which requests a shutdown in addition to SIGTERM, SIGINT and SIGQUIT.
   public var stopSignal = Signal.terminate
-  /// Whether a server that a script started with `exec` receives the script's signals. False in lab format 1.
+  /// Whether a server that a script started with `exec` receives the script's signals. False in labs saved in format 1.
   public var signalsSuccessor = true
   /// Whether the process runs in a node container.
   public var isMachine: Bool = false
@@ -113,7 +113,7 @@ public struct SimulatedProcess: Sendable {
   }
 
   private var program: ProgramExecution?
-  /// The shell's state, as an array of at most one element.
+  /// The state of the process's shell; empty if it has no shell. An array stores the large value out of line.
   private var commands: [EmbeddedShell] = []
   private let isInit: Bool
   private let isMain: Bool
@@ -178,7 +178,7 @@ public struct SimulatedProcess: Sendable {
   /// The shell and its subprocesses, with their command lines; empty for a persona's program.
   public var processes: [(processID: Int, command: String)] { commands.first?.shell.processes ?? [] }
 
-  /// The memory usage in bytes, as measured at its last large increase. A persona's program uses none.
+  /// The memory usage in bytes at the last measurement, which follows each large increase. It is 0 without a shell.
   public var heldMemory: Int { commands.first?.shell.lastMeasuredMemory ?? 0 }
   /// The current memory usage in bytes, measured on each access.
   public var countedMemory: Int { commands.first?.shell.currentMemory ?? 0 }

@@ -2,7 +2,7 @@ import SimBase
 
 /// One step of a simulated program.
 public enum ProgramStep: Hashable, Sendable {
-  /// Prints a line. `{n}` is replaced by the round number, from 1, and `{hostname}` by the container's host name.
+  /// Prints a line, replacing `{n}` by the 1-based loop iteration and `{hostname}` by the container's host name.
   case print(String)
   /// Prints a line on standard error.
   case writeError(String)
@@ -90,8 +90,9 @@ extension SimulatedProgram {
 
 /// The execution state of a running `SimulatedProgram`.
 ///
-/// A run is executing steps (possibly paused), serving with no deadline, stopping with its exit scheduled, or finished.
-/// A round without a pause takes one millisecond, because simulated time could not advance otherwise.
+/// The program is executing steps (possibly paused), serving with no deadline, stopping with its exit scheduled, or
+/// finished. A loop iteration without a pause takes one millisecond, because simulated time could not advance
+/// otherwise.
 public struct ProgramExecution: Sendable {
   private let program: Shared<SimulatedProgram>
   /// The index of the next step in the prologue followed by the rounds.
