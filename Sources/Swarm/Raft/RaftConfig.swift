@@ -8,16 +8,18 @@ import SimBase
 public struct RaftConfig: Sendable {
   /// The interval between a member's ticks.
   public var tick = Duration.seconds(1)
-  /// Ticks without a leader after which a follower may campaign: it draws `electionTicks ..< 2 * electionTicks` anew at
-  /// every change of role or term. A leader checks at the same interval that a majority still responds.
+  /// The minimum number of ticks without a leader before a follower starts an election. The actual timeout is drawn
+  /// from `electionTicks ..< 2 * electionTicks` at every change of role or term. A leader checks every `electionTicks`
+  /// ticks that a majority still responds.
   public var electionTicks = 10
   /// Ticks between a leader's heartbeats.
   public var heartbeatTicks = 1
-  /// The most bytes of entries in one append, and of entries applied per `RaftReady`. A larger entry travels alone.
+  /// The maximum total size of the entries in one append message, and of those applied per `RaftReady`. An entry that
+  /// is larger than this is sent in a message of its own.
   public var maxBytesPerMessage = 65_535
-  /// The most appends to one follower that are sent and not yet acknowledged.
+  /// The maximum number of unacknowledged append messages to one follower.
   public var maxInflightMessages = 256
-  /// How many applied entries stay in the log behind a snapshot, for followers that are a little slow.
+  /// The number of applied entries that stay in the log after a snapshot, so that slow followers can still catch up.
   public var keptEntries: UInt64 = 500
   /// A deliberate Raft bug, so that a test can verify that randomized fault testing detects it.
   package var plantedBug: RaftPlantedBug?
@@ -36,6 +38,6 @@ public struct RaftConfig: Sendable {
 
 /// The deliberate Raft bugs that a test can enable.
 package enum RaftPlantedBug: Sendable, CaseIterable {
-  /// The vote is left out of the durable state, so that a member that restarts may vote twice in one term.
+  /// The member's vote is not persisted, so that after a restart the member may vote twice in one term.
   case voteIsNotPersisted
 }

@@ -12,7 +12,7 @@ public struct RaftEntry<Payload: Sendable>: Sendable {
   public let kind: RaftEntryKind
   /// The payload's encoded size in bytes, which counts towards the message size limit.
   public let size: Int
-  /// The command for the state machine; for a membership change, the driver's information about the member.
+  /// The command for the state machine. In a membership change, it holds the member's metadata, such as its address.
   public let payload: Shared<Payload>?
 
   public init(term: UInt64, index: UInt64, kind: RaftEntryKind, size: Int = 0, payload: Shared<Payload>? = nil) {
@@ -34,11 +34,11 @@ public struct RaftEntry<Payload: Sendable>: Sendable {
 
 /// The kind of a Raft log entry.
 public enum RaftEntryKind: Hashable, Sendable {
-  /// A command proposed by the driver.
+  /// An ordinary command for the state machine.
   case normal
   /// A no-op: a new leader's first entry, or the replacement for a membership change proposed too early.
   case empty
-  /// A change of the members, which takes effect when it is applied.
+  /// A membership change, which takes effect when the entry is applied.
   case change(RaftMembershipChange)
 }
 

@@ -2,21 +2,21 @@ import SimBase
 
 /// An input to the Raft state machine.
 public enum RaftInput<Payload: Sendable>: Sendable {
-  /// The member's deadline was reached, so it ticks.
+  /// The member's `nextDeadline` has been reached, so its logical clock advances by one tick.
   case wake
-  /// A message has arrived. The driver calls `RaftNode.disposition(of:)` first.
+  /// A message from another member has arrived. Check it with `RaftNode.disposition(of:)` before passing it in.
   case message(RaftMessage<Payload>)
-  /// The driver proposes a log entry; `size` is its encoded size in bytes.
+  /// Proposes a log entry; `size` is its encoded size in bytes.
   case propose(Shared<Payload>, size: Int)
-  /// The driver wants a member added, removed or updated.
+  /// Proposes adding, removing or updating a member.
   case proposeChange(RaftMembershipChange, Shared<Payload>?, size: Int)
-  /// The driver wants another member to lead.
+  /// Asks the leader to transfer leadership to the given member.
   case transferLeadership(to: RaftID)
-  /// The driver wants this member to lead, without waiting for its timeout.
+  /// Starts an election immediately, without waiting for the election timeout.
   case campaign
-  /// A message to this member could not be sent.
+  /// Reports that a message to the given member could not be sent.
   case unreachable(RaftID)
-  /// A snapshot has reached this member, or could not.
+  /// Reports whether a snapshot was delivered to the given member.
   case snapshotSent(to: RaftID, succeeded: Bool)
 }
 

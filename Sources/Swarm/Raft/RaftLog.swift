@@ -1,16 +1,17 @@
 import SimBase
 
-/// A member's log in memory: the entries after its snapshot and some before it, and how far they are durable, committed
-/// and applied.
+/// A Raft member's in-memory log, with the indexes up to which it is persisted, committed and applied. It holds all
+/// entries after the latest snapshot, and some entries before it.
 ///
-/// Entries are kept in chunks, so that the first write after a copy of the world copies one chunk and not ten thousand
-/// entries. What etcd keeps apart as "stable" and "unstable" is one list here, with a mark between them.
+/// Entries are kept in chunks, so that the first write after the simulation's state is copied copies one chunk and not
+/// ten thousand entries. etcd's separate "stable" and "unstable" entries are one list here, split at `firstUnsaved`.
 ///
 /// Invariants: `firstIndex - 1 <= applied <= committed <= lastIndex`; a committed entry never changes.
 ///
 /// Source: etcd-io/raft `log.go`, `log_unstable.go`, `storage.go` (`MemoryStorage`).
 struct RaftLog<Payload: Sendable>: Sendable {
-  /// Every chunk but the last has `chunkSize` entries; the first begins at `base`.
+  /// The entries, in chunks. Every chunk but the last has `chunkSize` entries, and the first starts at log index
+  /// `base`.
   private var chunks: [[RaftEntry<Payload>]] = []
   private var base: UInt64
   /// The index of the first entry that has not been compacted, even if the log is empty.
@@ -25,7 +26,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   private(set) var isSnapshotPending = false
   /// The highest index known to be durable on a majority.
   private(set) var committed: UInt64
-  /// The highest index that the driver has applied.
+  /// The highest log index that has been applied to the state machine.
   private(set) var applied: UInt64
   /// The index of the first entry that has not been returned in a `RaftReady` for persisting.
   private(set) var firstUnsaved: UInt64
@@ -158,20 +159,20 @@ struct RaftLog<Payload: Sendable>: Sendable {
     return lastAgreed
   }
 
-  /// Raises the commit index; it never falls.
+  /// Raises the commit index to `index`. Does nothing if the commit index is already that high.
   mutating func commitUp(to index: UInt64) {
     if index <= committed { return }
     precondition(index <= lastIndex, "commit index \(index) is beyond the log's end \(lastIndex): was the log lost?")
     committed = index
   }
 
-  /// Records that the driver has applied the log up to `index`.
+  /// Records that the entries up to `index` have been applied to the state machine.
   mutating func markAppliedUp(to index: UInt64) {
     precondition(index >= applied && index <= committed, "applied \(index) is not in \(applied)...\(committed)")
     applied = index
   }
 
-  /// Records that all entries have been handed to the driver to persist.
+  /// Records that all entries have been returned in a `RaftReady` to be persisted.
   mutating func markAllSaved() { firstUnsaved = lastIndex + 1 }
 
   /// Replaces the whole log by the leader's snapshot, which is then to be persisted and applied.
@@ -191,7 +192,8 @@ struct RaftLog<Payload: Sendable>: Sendable {
     applied = max(applied, index)
   }
 
-  /// Stores a local snapshot and drops all but the last `kept` entries before it. Returns false if it is outdated.
+  /// Stores a local snapshot and drops the entries that it covers, except for the last `entryCount` of them. Returns
+  /// false if the snapshot is outdated.
   mutating func compact(to snapshot: RaftSnapshot<Payload>, keeping kept: UInt64) -> Bool {
     if isSnapshotPending || snapshot.index <= self.snapshot?.index ?? 0 { return false }
     precondition(snapshot.index <= applied, "a snapshot at \(snapshot.index) of a state machine at \(applied)")

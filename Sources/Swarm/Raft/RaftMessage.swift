@@ -12,7 +12,8 @@ public struct RaftMessage<Payload: Sendable>: Sendable {
 
   /// The type and content of a Raft message.
   public enum Kind: Sendable {
-    /// RequestVote, with the end of the candidate's log. A leadership transfer overrides the voter's leader lease.
+    /// RequestVote, with the candidate's last log index and term. If `isTransfer` is true, the election is part of a
+    /// leadership transfer, and voters answer even if they have recently heard from a leader.
     case vote(lastIndex: UInt64, lastTerm: UInt64, isTransfer: Bool)
     /// The response to a vote request.
     case voteReply(isGranted: Bool)
@@ -22,7 +23,7 @@ public struct RaftMessage<Payload: Sendable>: Sendable {
     case appendReply(index: UInt64)
     /// Rejects the append at `index`, and suggests retrying at `hintIndex`, whose term is `hintTerm` (0 if unknown).
     case appendRejection(index: UInt64, hintIndex: UInt64, hintTerm: UInt64)
-    /// The leader's heartbeat, with the commit index limited to what the follower has.
+    /// The leader's heartbeat. `commit` is the leader's commit index, capped at the follower's last replicated entry.
     case heartbeat(commit: UInt64)
     /// The response to a heartbeat.
     case heartbeatReply
@@ -30,7 +31,7 @@ public struct RaftMessage<Payload: Sendable>: Sendable {
     case snapshot(RaftSnapshot<Payload>)
     /// Asks the recipient to start an election immediately, as part of a leadership transfer.
     case timeoutNow
-    /// A follower's request that the leader yield to this member.
+    /// A follower's request that the leader transfer leadership to the given member.
     case transferLeadership(to: RaftID)
   }
 

@@ -56,8 +56,8 @@ extension RaftNode {
 
   // MARK: Campaigning
 
-  /// Starts an election, unless this member is the leader, is not eligible, or has an unapplied membership change,
-  /// which would make it count the votes of the wrong voters.
+  /// Starts an election, unless this member is already the leader or is not eligible. No election starts while a
+  /// membership change is unapplied either, because the member would count votes against an outdated set of voters.
   mutating func campaignIfAllowed(isTransfer: Bool, _ rng: inout SeededRNG) {
     if role == .leader || !isPromotable || log.hasUnappliedChange { return }
     becomeCandidate(&rng)

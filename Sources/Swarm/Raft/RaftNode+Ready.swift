@@ -12,7 +12,7 @@ extension RaftNode {
 
   private var softState: RaftSoftState { RaftSoftState(role: role, leader: leader) }
 
-  /// Whether a new `RaftReady` is available, which requires that the previous one was advanced.
+  /// Whether `takeReady()` has new work to return. It is false until `advance` has been called for the previous batch.
   public var hasReady: Bool {
     if outstanding != nil { return false }
     return softState != reportedSoftState || hardState != savedHardState || log.isSnapshotPending
@@ -59,7 +59,7 @@ extension RaftNode {
     log.entries(from: log.firstUnsaved, through: log.lastIndex, maxBytes: .max) ?? []
   }
 
-  /// Reports that the driver has persisted, sent and applied everything in the last `RaftReady`.
+  /// Reports that the caller has persisted, sent and applied everything in the last `RaftReady`.
   public mutating func advance(rng: inout SeededRNG) {
     guard let done = outstanding else { preconditionFailure("nothing is outstanding to advance over") }
     outstanding = nil
@@ -83,8 +83,8 @@ extension RaftNode {
 
   /// Starts an election immediately if this is the only member, at the first start or after a restart.
   ///
-  /// As in swarmkit, that is decided once, after the first batch that names any member. If a membership change is still
-  /// to be applied then, the campaign is refused and the timeout decides.
+  /// As in swarmkit, this is checked only once, after the first `RaftReady` that names any member. If a membership
+  /// change is still unapplied then, no election starts until the election timeout.
   private mutating func campaignIfAlone(_ rng: inout SeededRNG) {
     if !campaignsIfAlone || membership.members.isEmpty { return }
     campaignsIfAlone = false
@@ -133,7 +133,7 @@ extension RaftNode {
 
   /// Returns a snapshot at the applied index with the given state as payload, or nil if nothing was applied yet.
   ///
-  /// Nothing changes here: the driver persists it and then calls `compact(to:)`.
+  /// This does not change the node: the caller persists the snapshot and then calls `compact(to:)`.
   public func makeSnapshot(_ payload: Shared<Payload>?, size: Int) -> RaftSnapshot<Payload>? {
     guard log.applied > 0, let term = log.term(at: log.applied) else { return nil }
     return RaftSnapshot(
@@ -142,7 +142,7 @@ extension RaftNode {
 
   /// Stores a persisted snapshot and drops the log entries before it, except for `config.keptEntries`.
   ///
-  /// Returns false, and does nothing, if a newer one has come from the leader meanwhile.
+  /// Returns false, and does nothing, if a newer snapshot has arrived from the leader meanwhile.
   @discardableResult
   public mutating func compact(to snapshot: RaftSnapshot<Payload>) -> Bool {
     log.compact(to: snapshot, keeping: config.keptEntries)

@@ -53,7 +53,7 @@ extension RaftNode {
     peers[place].progress.sentCommit = commit
   }
 
-  /// Sends a follower its missing entries, or a snapshot if they were compacted. If `evenEmpty` is true, an append
+  /// Sends a follower its missing entries, or a snapshot if they were compacted. If `evenIfEmpty` is true, an append
   /// without entries is sent to carry the commit index. Returns whether anything was sent.
   @discardableResult
   mutating func sendAppend(to place: Int, evenEmpty: Bool = true) -> Bool {
@@ -93,7 +93,8 @@ extension RaftNode {
 
   // MARK: Leader message handling
 
-  /// Advances the commit index to a majority's entry of the current term (Raft §5.4.2). Returns whether it advanced.
+  /// Advances the commit index to the highest entry that a majority has replicated, if that entry is from the current
+  /// term (Raft §5.4.2). Returns whether the commit index advanced.
   @discardableResult
   mutating func advanceCommitIndex() -> Bool {
     guard let agreed = RaftQuorum.committedIndex(peers.lazy.map { $0.progress.match }), agreed > log.committed else {

@@ -11,10 +11,10 @@ extension RaftNode {
   /// Whether this member is the leader.
   public var isLeader: Bool { role == .leader }
 
-  /// Whether the driver may propose: this member leads and has applied all that was in its log.
+  /// Whether proposals may be made: this member is the leader and has applied the entries that it was elected with.
   ///
-  /// It becomes true in the `advance` over the last of those entries, and false with the `RaftReady` that says that
-  /// this member no longer leads. While it hands the lead over, or was removed, it is false too.
+  /// It becomes true in the `advance` call for the last of those entries, and false with the `RaftReady` that reports
+  /// the loss of leadership. It is also false during a leadership transfer, and after this member has been removed.
   ///
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`signalledLeadership`, `caughtUp`).
   public var isReadyForProposals: Bool { isReadyToLead && mayPropose }
@@ -32,12 +32,12 @@ extension RaftNode {
     role == .leader ? peerIndex(of: voter).map { peers[$0].progress } : nil
   }
 
-  /// The entry at this index; nil if it is not in the log any more or not yet.
+  /// Returns the log entry at `index`, or nil if that entry has been compacted or does not exist yet.
   public func entry(at index: UInt64) -> RaftEntry<Payload>? {
     index >= log.firstIndex && index <= log.lastIndex ? log[index] : nil
   }
 
-  // MARK: What the driver decides before a message reaches Raft
+  // MARK: Checking a message before it reaches Raft
 
   /// Decides whether an incoming message is passed to Raft, dropped or rejected.
   ///
@@ -64,7 +64,7 @@ public struct RaftStatus: Hashable, Sendable {
   public let applied: UInt64
 }
 
-/// How the driver must handle an incoming Raft message.
+/// How the caller of a `RaftNode` must handle an incoming Raft message.
 public enum RaftMessageDisposition: Hashable, Sendable {
   /// Pass the message to `RaftNode.step`.
   case step

@@ -2,27 +2,27 @@ import SimBase
 
 /// One member of a Raft cluster, which agrees with the other members on a replicated log.
 ///
-/// It does no I/O. Its caller, the *driver*, feeds it inputs and, while `hasReady`, takes a `RaftReady`, processes its
-/// fields in order, and calls `advance`. At most one `RaftReady` is outstanding; messages may arrive meanwhile.
+/// It does no I/O. Its caller feeds it inputs and, while `hasReady` is true, takes a `RaftReady`, processes its fields
+/// in order, and calls `advance`. At most one `RaftReady` is outstanding; messages may arrive meanwhile.
 ///
-/// **Roles.** A *follower* answers. One that has not heard from a leader for its election timeout (10 to 19 ticks,
-/// drawn anew at every change of role or term) becomes a *candidate* of the next term; one that a majority votes for
-/// becomes *leader*, appends an empty entry of its term, and with that commits all that came before. A leader that has
-/// not heard from a majority for 10 ticks steps down (CheckQuorum). While a member has a live leader it ignores vote
-/// requests (the lease), unless they belong to a leadership transfer.
+/// **Roles.** A *follower* only responds to messages. If it has not heard from a leader for its election timeout (10 to
+/// 19 ticks, drawn anew at every change of role or term), it becomes a *candidate* in the next term. A candidate that
+/// wins a majority becomes the *leader* and appends an empty entry, whose commit also commits all earlier entries. A
+/// leader that has not heard from a majority for 10 ticks steps down (CheckQuorum). While a member has a live leader it
+/// ignores vote requests (the leader lease), unless they belong to a leadership transfer.
 ///
 /// **Disruption.** There is no PreVote, as swarmkit has none: a member that was cut off and campaigned in vain comes
 /// back with a higher term, answers the leader's heartbeat with it, and so forces an election.
 ///
-/// **Membership.** One change at a time, which takes effect where it is applied. A change proposed while another is not
-/// applied becomes an empty entry. A member with committed but unapplied changes does not campaign. Removal does not
-/// stop anyone: the driver of a removed member does.
+/// **Membership.** Members change one at a time, and a change takes effect on each member when that member applies it.
+/// A change proposed while another is unapplied becomes an empty entry. A member with committed but unapplied changes
+/// does not campaign. A removed member does not stop by itself: its caller must stop it.
 ///
 /// **Time.** Each node ticks once a second, at its own phase. A paused node gets one tick when it resumes, as with a Go
 /// ticker, and then continues at its phase.
 ///
-/// **Differs from Docker:** the phase is drawn, where a ticker starts with its process. Read-only requests, learners,
-/// joint consensus and batching of disk writes (`AsyncStorageWrites`) are missing: swarmkit uses none of them.
+/// **Differs from Docker:** the tick phase is random, whereas a Go ticker starts with its process. Read-only requests,
+/// learners, joint consensus and batched disk writes (`AsyncStorageWrites`) are missing: swarmkit uses none of them.
 ///
 /// Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)", cited as
 /// "Raft §"; etcd-io/raft v3.6 `raft.go`, `rawnode.go`; moby/swarmkit `manager/state/raft/raft.go`.
@@ -38,7 +38,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   // Volatile state, which a crash loses.
   var role = RaftRole.follower
   var leader: RaftID?
-  /// The voters, ascending by ID, and what the leader knows of each.
+  /// The voting members in ascending order of ID, each with its replication progress as tracked by the leader.
   var peers: [Peer] = []
   /// The responses to this candidate's vote request. Only each voter's first response counts.
   var votes: [(voter: RaftID, isGranted: Bool)] = []
@@ -47,7 +47,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   var heartbeatElapsedTicks = 0
   var electionTimeoutTicks = 0
   var transferee: RaftID?
-  /// No membership change may be proposed until this entry is applied.
+  /// The log index that must be applied before another membership change may be proposed.
   var pendingChangeIndex: UInt64 = 0
   /// The member list as of the last applied entry.
   var membership: RaftMembership<Payload>
@@ -65,7 +65,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   var savedHardState = RaftHardState()
   var reportedSoftState = RaftSoftState(role: .follower, leader: nil)
   var outstanding: PendingReady?
-  /// Whether the driver may propose: this member leads and has applied its whole log.
+  /// Whether this member is the leader and has applied its whole log, so that proposals may be made.
   var isReadyToLead = false
 
   struct Peer: Sendable {
@@ -79,7 +79,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     let index: UInt64?
   }
 
-  /// The `RaftReady` that the driver has taken and for which it has not called `advance` yet.
+  /// A record of the `RaftReady` that the caller has taken and for which it has not called `advance` yet.
   struct PendingReady: Sendable {
     let ownPromises: [SelfAcknowledgement]
     let lastIndex: UInt64
@@ -104,7 +104,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   /// Creates the first member of a new cluster. Its log starts with its own membership, and it campaigns immediately.
   ///
-  /// `payload` is what its membership change carries.
+  /// `payload` is the member's metadata, which is stored in that first membership entry.
   public static func bootstrap(
     _ id: RaftID, payload: Shared<Payload>?, size: Int = 0, config: RaftConfig = RaftConfig(), at now: Instant,
     rng: inout SeededRNG
@@ -122,7 +122,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   /// Creates a member that a leader has just added. Its log is empty until the leader replicates to it.
   ///
-  /// `members` is what the leader's answer to the join listed.
+  /// `members` is the member list from the leader's response to the join request.
   public static func makeJoiningMember(
     _ id: RaftID, members: [RaftMember<Payload>], config: RaftConfig = RaftConfig(), at now: Instant,
     rng: inout SeededRNG
@@ -146,7 +146,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     log.commitUp(to: durable.commit)
     becomeFollower(term: durable.hardState.term, of: nil, &rng)
     vote = durable.hardState.vote
-    // Load the removed members now, so that the driver does not contact them while the log is replayed.
+    // Load the removed members now, so that the caller does not contact them while the log is replayed.
     if log.committed >= log.firstIndex {
       for index in log.firstIndex...log.committed {
         if case .change(let change) = log[index].kind, change.action == .remove {
@@ -156,7 +156,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     }
   }
 
-  /// The time of the next tick, when the driver must call `step(.wake, …)`. Never nil.
+  /// The time of the next tick, when the caller must call `step(.wake, …)`. Never nil.
   public var nextDeadline: Instant? { nextTick }
 
   /// Processes an input. Its effects appear in the next `RaftReady`.
@@ -240,8 +240,9 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// Whether the leader was in contact so recently that vote requests are ignored.
   private var isInLease: Bool { leader != nil && electionElapsedTicks < config.electionTicks }
 
-  /// Replies to an append or heartbeat from an earlier term, so that the stale leader learns the current term; with
-  /// CheckQuorum it would ignore vote requests. Other stale messages are dropped.
+  /// Replies to an append or heartbeat from an earlier term, so that the stale leader learns the current term. That
+  /// leader would not learn it from vote requests, which it ignores under CheckQuorum. Other stale messages are
+  /// dropped.
   private mutating func replyToStaleLeader(_ message: RaftMessage<Payload>) {
     switch message.kind {
     case .append, .heartbeat: send(.appendReply(index: 0), to: message.from)

@@ -8,7 +8,7 @@ public struct RaftHardState: Hashable, Sendable {
   public var term: UInt64
   /// The candidate that the member voted for in `term`.
   public var vote: RaftID?
-  /// The highest log index known to be committed. This is a hint: losing it costs time, not safety.
+  /// The highest log index known to be committed. Losing this value in a crash delays recovery but is safe.
   public var commit: UInt64
 
   /// Creates the initial state: term 0, no vote and nothing committed.
@@ -25,7 +25,7 @@ public struct RaftHardState: Hashable, Sendable {
 public enum RaftRecord<Payload: Sendable>: Sendable {
   /// The ID of the member that owns the log. This is always the first record.
   case owner(RaftID)
-  /// The term, vote and commit index from here on.
+  /// A new term, vote and commit index, which replace those of earlier records.
   case hardState(RaftHardState)
   /// A log entry, which replaces the entry at its index and discards all later entries.
   case entry(RaftEntry<Payload>)
@@ -53,7 +53,7 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
   /// Creates empty persisted state for a member.
   public init(owner: RaftID) { self.owner = owner }
 
-  /// The last entry's index, or the snapshot's.
+  /// The index of the last log entry, or of the snapshot if there are no entries.
   public var lastIndex: UInt64 { entries.last?.index ?? snapshot?.index ?? 0 }
 
   /// The commit index, limited to the entries that survived a crash.
@@ -86,7 +86,7 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
     }
   }
 
-  /// Adds the records that a `RaftReady` asks to be persisted.
+  /// Applies the write-ahead log records of a `RaftReady` to this state.
   public mutating func persist(_ records: [RaftRecord<Payload>]) {
     for record in records {
       let isKnown = applyRecord(record)

@@ -1,8 +1,10 @@
 /// The leader's view of one follower's log, with the flow control state for that follower.
 ///
-/// - `probe`: where the logs agree is not known; one append at a time, the next when it is answered or a heartbeat is.
-/// - `replicate`: they agree; appends are sent ahead, up to a window of unanswered ones.
-/// - `snapshot`: the log no longer reaches back far enough; nothing is sent until the snapshot's fate is known.
+/// - `probe`: the leader does not know where the logs agree. It sends one append, and the next only after a reply to
+///   that append or to a heartbeat.
+/// - `replicate`: the logs agree. Appends are pipelined, up to a limit of unacknowledged appends.
+/// - `snapshot`: the entries that the follower needs are compacted. Nothing is sent until the snapshot arrives or
+///   fails.
 ///
 /// Source: etcd-io/raft `tracker/progress.go`, `tracker/inflights.go`.
 public struct RaftProgress: Hashable, Sendable {
@@ -23,9 +25,9 @@ public struct RaftProgress: Hashable, Sendable {
   public internal(set) var next: UInt64
   /// Whether the follower has responded since the leader's last quorum check.
   public internal(set) var isRecentlyActive = false
-  /// The index of the snapshot that is on its way; 0 if none is.
+  /// The log index of the snapshot that is being sent to the follower; 0 if none is being sent.
   public internal(set) var pendingSnapshot: UInt64 = 0
-  /// The last entries of the unanswered appends, oldest first.
+  /// The index of the last entry in each unacknowledged append message, oldest first.
   public internal(set) var inflight: [UInt64] = []
   /// Whether appends are paused until the follower responds.
   var isFlowPaused = false
@@ -100,7 +102,8 @@ public struct RaftProgress: Hashable, Sendable {
     inflight.removeFirst(inflight.firstIndex { $0 > index } ?? inflight.count)
   }
 
-  /// Lowers `next` to at most `hint + 1` after the append at `index` was rejected. Returns false if that is stale.
+  /// Lowers `next` to at most `hint + 1` after the follower rejected the append at `index`. Returns false if the
+  /// rejection is stale.
   mutating func recordRejection(at index: UInt64, hint: UInt64) -> Bool {
     if state == .replicate {
       if index <= match { return false }

@@ -6,9 +6,9 @@ enum RaftQuorum {
   enum VoteResult: Hashable, Sendable {
     /// The election is undecided.
     case pending
-    /// A majority has said yes.
+    /// A majority of voters has granted its vote.
     case won
-    /// A majority can no longer say yes.
+    /// So many voters have refused that a majority is no longer possible.
     case lost
   }
 

@@ -2,42 +2,45 @@ import SimBase
 
 /// A batch of work for a Raft node's caller: state to persist, messages to send and entries to apply, in that order.
 ///
-/// First `records` are persisted (`mustSync` says whether they have to be on the disk before going on). When they are
-/// durable, `messages` are sent, so that a crash cannot undo a vote or acknowledgement. Then the state machine follows:
-/// `snapshot` replaces it, `softState` reports the role, `committed` is applied entry by entry. Then the driver calls
-/// `RaftNode.advance`, and may take the next one.
+/// The caller first persists `records`, and waits for the disk if `mustSync` is set. Only then does it send `messages`,
+/// so that a crash cannot undo a vote or acknowledgement. Next it updates the state machine: it loads `snapshot`,
+/// handles the role change in `softState`, and applies `committed` entry by entry. Finally it calls `RaftNode.advance`,
+/// after which it may take the next batch.
 ///
 /// Source: etcd-io/raft `node.go` (`Ready`); moby/swarmkit `manager/state/raft/raft.go` (`Run`).
 public struct RaftReady<Payload: Sendable>: Sendable {
-  /// 1. A leader's snapshot to persist, and after the messages to load into the state machine.
+  /// A snapshot from the leader. The caller persists it first, and loads it into the state machine after sending
+  /// `messages`.
   public let snapshot: RaftSnapshot<Payload>?
-  /// 2. The term, vote and commit index to persist, if they changed.
+  /// The term, vote and commit index, if they changed. The caller persists them after `snapshot`.
   public let hardState: RaftHardState?
-  /// 3. Entries to persist. They replace any existing entries from their first index on.
+  /// The entries to persist after `hardState`. They replace any existing entries from their first index on.
   public let entries: [RaftEntry<Payload>]
-  /// Whether the driver must wait for the disk sync. A changed commit index alone does not need one.
+  /// Whether the caller must wait for the disk sync. A changed commit index alone does not require a sync.
   public let mustSync: Bool
-  /// 4. Messages to send once the snapshot, hard state and entries are persisted.
+  /// The messages to send once the snapshot, hard state and entries are persisted.
   public let messages: [RaftMessage<Payload>]
-  /// 5. The role and leader, if they changed. A leader that steps down cancels its pending proposals before applying
-  /// anything. Such a proposal may still be committed, and is then applied as if another leader had proposed it.
-  public let softState: RaftSoftState?
-  /// 6. Entries to apply, oldest first.
-  public let committed: [RaftEntry<Payload>]
-  /// Whether `committed` removes the leader that this follower follows.
+  /// The role and leader, if they changed. The caller handles them after `messages` and before `committed`.
   ///
-  /// Swarmkit then asks it to campaign, in the middle of applying; Raft refuses, as the change is not applied yet, and
-  /// the followers wait out their timeouts. A driver that asks after `advance` gets its campaign, which the others'
-  /// leases still ignore.
+  /// A leader that steps down cancels its pending proposals before applying anything. Such a proposal may still be
+  /// committed, and is then applied as if another leader had proposed it.
+  public let softState: RaftSoftState?
+  /// The committed entries, oldest first. The caller applies them as its last step.
+  public let committed: [RaftEntry<Payload>]
+  /// Whether the committed entries remove this follower's current leader from the cluster.
+  ///
+  /// Swarmkit then asks the follower to campaign while it is still applying the entries. Raft refuses, because the
+  /// change is not applied yet, so the followers wait for their election timeouts. A campaign requested after `advance`
+  /// does start, but the other members ignore it until their leader leases expire.
   public let removesLeader: Bool
-  /// Whether `committed` removes this member itself, which is then to stop and wipe its disk.
+  /// Whether the committed entries remove this member itself. The caller must then stop it and erase its Raft data.
   public let removesSelf: Bool
 
   /// The WAL records to persist, in the order of writing.
   ///
-  /// **Differs from Docker:** etcd writes the entries before the hard state. Here a torn write can never keep a
-  /// membership change and lose the commit index that proves the change before it, so that no member wakes up two
-  /// changes behind.
+  /// **Differs from Docker:** etcd writes the entries before the hard state; here the hard state comes first. So a torn
+  /// write cannot keep a membership change while losing the commit index of the previous change, which would leave a
+  /// restarted member two changes behind.
   public var records: [RaftRecord<Payload>] {
     var records: [RaftRecord<Payload>] = []
     if let snapshot { records.append(.snapshot(snapshot)) }

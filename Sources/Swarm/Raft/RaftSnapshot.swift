@@ -1,6 +1,6 @@
 import SimBase
 
-/// An entry in the Raft member list: an ID and the driver's metadata.
+/// An entry in the Raft member list: a member's ID and its metadata.
 public struct RaftMember<Payload: Sendable>: Sendable {
   public let id: RaftID
   /// The metadata from the member's latest membership change, such as its node ID and address.
@@ -14,7 +14,7 @@ public struct RaftMember<Payload: Sendable>: Sendable {
 
 /// The Raft cluster's current members and the IDs of its removed members.
 ///
-/// This is the driver's address list, not Raft's set of voters: a joining manager receives it in the join response,
+/// This is the managers' address list, not Raft's set of voters: a joining manager receives it in the join response,
 /// before its log names any voters. Removed IDs are kept forever, so that a removed member can be notified.
 ///
 /// Source: moby/swarmkit `manager/state/raft/membership/cluster.go`.

@@ -20,7 +20,8 @@ public enum RaftWAL {
 
   /// An error in reading a write-ahead log file.
   public enum ReadError: Error, Hashable, Sendable {
-    /// The file is empty or was torn before its owner record, and counts as missing.
+    /// The file is empty, or was cut off before the end of its first record, which names the owner. It counts as
+    /// missing.
     case noOwner
     /// The magic bytes are missing, or the version is unknown.
     case notAWAL
