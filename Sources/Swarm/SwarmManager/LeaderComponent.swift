@@ -34,9 +34,9 @@ public protocol LeaderComponent: Sendable {
 extension LeaderComponent {
   /// Does nothing, for components without deadlines.
   public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {}
-  /// Does nothing, for components that decide at each event.
+  /// Does nothing by default, for components that handle each store event individually.
   public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {}
-  /// Does nothing, for components that learn of their writes by events.
+  /// Does nothing by default, for components that see their own writes only as store events.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {}
   /// Nil, for components without deadlines.
   public var nextDeadline: Instant? { nil }

@@ -3,8 +3,8 @@ import SwarmModel
 
 /// The reason why a network, service or task could not be allocated.
 ///
-/// The user never sees these: the object just stays unallocated, its tasks stay NEW, and a manager's log has the text.
-/// `explain` may show it. Source: moby/swarmkit `manager/allocator/network.go`, moby/moby
+/// Docker never shows these errors to the user: the object stays unallocated, its tasks stay NEW, and the message goes
+/// to a manager's log. `swarmlab explain` may show it. Source: moby/swarmkit `manager/allocator/network.go`, moby/moby
 /// `daemon/libnetwork/cnmallocator/networkallocator.go`.
 public enum AllocationError: Error, Sendable, Equatable {
   /// The service publishes ports through the routing mesh, but there is no ingress network.

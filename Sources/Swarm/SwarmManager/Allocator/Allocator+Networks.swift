@@ -3,7 +3,7 @@ import SwarmModel
 import SwarmStore
 
 extension Allocator {
-  /// Allocates a network that just appeared. A second ingress network is left alone.
+  /// Allocates a newly created network. A second ingress network is not allocated.
   mutating func handleNetworkCreated(_ id: NetworkID, _ tx: inout Transaction) {
     guard let network = tx.store.networks[id]?.value, !networks.isAllocated(id) else { return }
     if network.spec.isIngress && ingress != nil { return }
@@ -44,7 +44,7 @@ extension Allocator {
     unallocatedNetworks[network.id] = nil
   }
 
-  /// Retries the next failed network after `id`, and queues the rest.
+  /// Retries the first network after `id` whose allocation failed earlier, and queues a retry of the remaining ones.
   mutating func retryNetworks(after id: NetworkID?, _ tx: inout Transaction) {
     for (candidate, _) in unallocatedNetworks.from(id ?? NetworkID(raw: 0)) where candidate != id {
       if !networks.isAllocated(candidate) { allocateNetwork(candidate, &tx) }

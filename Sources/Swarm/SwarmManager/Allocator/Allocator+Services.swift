@@ -11,7 +11,7 @@ extension Allocator {
     return !wantsPorts && !hasPorts || ports.hasPorts(service, atStart: atStart)
   }
 
-  /// Allocates a service that just appeared.
+  /// Allocates the ports and virtual IPs of a newly created service.
   mutating func handleServiceCreated(_ id: ServiceID, _ tx: inout Transaction) {
     guard let service = tx.store.services[id]?.value, !isAllocated(service) else { return }
     allocateService(service, existingOnly: false, &tx)
@@ -48,7 +48,7 @@ extension Allocator {
     ports.release(&service)
   }
 
-  /// Retries the next failed service after `id`, and queues the rest.
+  /// Retries the first service after `id` whose allocation failed earlier, and queues a retry of the remaining ones.
   mutating func retryServices(after id: ServiceID?, _ tx: inout Transaction) {
     for (candidate, failed) in unallocatedServices.from(id ?? ServiceID(raw: 0)) where candidate != id {
       if !isAllocated(failed.service) { allocateService(failed.service, existingOnly: false, &tx) }

@@ -72,7 +72,7 @@ extension Allocator {
     }
   }
 
-  /// Retries the failed tasks that arrived after position `place`.
+  /// Retries the tasks whose allocation failed earlier, starting after the given position in their queue.
   mutating func retryTasks(after place: UInt64?, _ tx: inout Transaction) {
     var place = place
     var ready: Shared<Service>?
@@ -90,7 +90,7 @@ extension Allocator {
     }
   }
 
-  /// Ends the work for a commit, and queues the tasks that failed in it for the next retry.
+  /// Ends the allocation work for one store commit, and queues the tasks whose allocation failed for the next retry.
   mutating func finishAllocationRound(retried: Bool, at now: Instant) {
     if retried {
       lastRetry = now
@@ -101,7 +101,7 @@ extension Allocator {
 
   /// Gives a task its service's endpoint and an address on each network, and makes it PENDING. Returns any error.
   ///
-  /// `ready` caches the last service found to be allocated, because tasks arrive grouped by service.
+  /// `lastAllocatedService` caches the last service found to be allocated, because tasks arrive grouped by service.
   private mutating func allocateTask(
     _ entry: PendingTaskQueue.Entry, _ tx: inout Transaction, _ ready: inout Shared<Service>?
   ) -> AllocationError? {

@@ -6,8 +6,8 @@ import SwarmStore
 /// Allocates subnets to networks, virtual IPs and published ports to services, and IP addresses to tasks and nodes.
 /// A fully allocated task moves from NEW to PENDING.
 ///
-/// **What it decides, and when.** Each change that concerns it becomes a piece of work, done in order when the
-/// allocator may write, on the store as it is then:
+/// **What it decides, and when.** Each relevant store change queues a unit of work. The units run in order, against the
+/// current store, whenever the allocator may write:
 ///
 /// - A network is allocated as soon as it appears: the lowest free subnet, its gateway, a VXLAN id per subnet.
 /// - A service's ports and virtual addresses follow each change of the service. Its tasks wait for them.
@@ -15,7 +15,7 @@ import SwarmStore
 ///   commit is complete, queued tasks get an address on each network, their service's endpoint, and become PENDING.
 /// - A node has an address on ingress and on every overlay of its live tasks. It follows each change of the node or of
 ///   a task on it.
-/// - What a removed object or an ended task held is free at once.
+/// - The resources of a removed object or an ended task are freed immediately.
 ///
 /// **A failure** is only logged and leaves the object unchanged: a task stays NEW without an error. It is retried at
 /// the end of a commit, if something was freed since the last attempt or over five minutes have passed. A node's
@@ -42,7 +42,7 @@ import SwarmStore
 public struct Allocator: LeaderComponent {
   /// The time after which the next commit retries failed allocations. Source: `retryInterval`.
   public static let retryInterval = Duration.minutes(5)
-  /// The status message of a task that has all it needs. Source: `allocatedStatusMessage`.
+  /// The status message of a fully allocated task. Source: swarmkit's `allocatedStatusMessage`.
   public static let allocatedMessage = "pending task scheduling"
 
   /// A queued unit of allocator work. Objects that no longer exist when it runs are skipped.
@@ -79,12 +79,13 @@ public struct Allocator: LeaderComponent {
   var ingress: NetworkID?
   /// The tasks to allocate at the end of this commit, in order of arrival.
   var pendingTasks = PendingTaskQueue()
-  /// The tasks whose allocation failed at the end of this commit.
+  /// The tasks whose allocation failed while the current store commit was being handled.
   var failedNow = PendingTaskQueue()
   /// The tasks whose allocation failed earlier and will be retried.
   var unallocated = PendingTaskQueue()
   var unallocatedNetworks = SortedMap<NetworkID, AllocationError>()
-  /// Services whose allocation failed, as the attempt left them: it may have released their earlier allocations.
+  /// The services whose allocation failed, each with its error. The service is kept as the failed attempt left it,
+  /// because the attempt may have released its earlier allocations.
   var unallocatedServices = SortedMap<ServiceID, (service: Service, reason: AllocationError)>()
   var lastRetry = Instant.zero
   var somethingWasFreed = false
@@ -183,7 +184,7 @@ public struct Allocator: LeaderComponent {
 
   func isRetryDue(at now: Instant) -> Bool { somethingWasFreed || now - lastRetry > Allocator.retryInterval }
 
-  /// Pushes work ahead of the rest of the queue, last in, first out.
+  /// Adds work to a stack that runs before the rest of the queue. The work that was pushed last runs first.
   mutating func pushWork(_ work: AllocationWork) { next.append(work) }
 
   private mutating func takeWork() -> AllocationWork? {
@@ -247,7 +248,7 @@ public struct Allocator: LeaderComponent {
     if task.status.state < .pending { queue.append(.taskNew(task.id)) }
   }
 
-  /// Queues a node whose addresses may not be the ones it needs.
+  /// Queues a node for reallocation if it may lack an address that it needs, or hold an address that it does not need.
   private mutating func enqueueNodeIfNeeded(_ id: NodeID, in store: Store) {
     guard let node = store.nodes[id]?.value else { return }
     if isBusy || !hasRequiredAddresses(node) {
@@ -261,7 +262,7 @@ public struct Allocator: LeaderComponent {
     for (id, _) in store.nodes { nodesToCheck[id] = SetMarker() }
   }
 
-  /// Whether a node has just the addresses that the tasks seen so far need.
+  /// Returns whether a node has an address on exactly the networks that its known tasks require.
   func hasRequiredAddresses(_ node: Node) -> Bool {
     var wanted: [NetworkID] = []
     for (key, _) in needs.from(NodeOnNetwork(node.id, NetworkID(raw: 0))) {
@@ -288,7 +289,8 @@ public struct Allocator: LeaderComponent {
     return changed
   }
 
-  /// Returns the cluster's address pools, or Docker's default pools; a subnet size alone does not change the default.
+  /// Returns the cluster's address pools, or Docker's default pools if it has none. The cluster's subnet size does not
+  /// apply to the default pools.
   private static func addressPools(of cluster: Cluster?) -> [PredefinedPool] {
     guard let cluster, !cluster.defaultAddressPool.isEmpty else { return PredefinedPool.swarm }
     return cluster.defaultAddressPool.compactMap { text in

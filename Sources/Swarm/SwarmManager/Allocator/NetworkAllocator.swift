@@ -183,9 +183,11 @@ struct NetworkAllocator: Sendable {
     service.endpoint = endpoint
   }
 
-  /// Reserves a service's existing virtual IPs if it also needs new ones, which are deferred. Returns whether it does.
+  /// If a service needs additional virtual IPs, reserves only its existing ones and returns true. Otherwise returns
+  /// false.
   ///
-  /// While a leader starts, a new address could collide with one that another service has not restored yet.
+  /// New addresses are deferred while a leader starts, because they could collide with addresses of a service that has
+  /// not been restored yet.
   mutating func restoreVirtualIPs(_ service: Service) -> Bool {
     let held = service.endpoint?.virtualIPs ?? []
     let spec = service.spec.value
@@ -335,7 +337,8 @@ struct NetworkAllocator: Sendable {
     return nil
   }
 
-  /// Frees an address only if it was reserved as an endpoint, so a gateway that was requested by mistake stays.
+  /// Frees an address, but only if it was reserved for an endpoint. So the gateway's address stays reserved even if an
+  /// endpoint requested it by mistake.
   private mutating func releaseAddress(_ given: IPv4Interface, on network: NetworkID) {
     // The entry must not be held while it changes: a second reference would copy its table.
     guard let index = entries.update(network, { $0.endpoints.removeValue(given.key) }) ?? nil else { return }

@@ -12,7 +12,8 @@ struct PortAllocator: Sendable {
 
   /// Whether a service holds the ports that its spec asks for.
   ///
-  /// With `atStart`, a service that has a dynamic port counts as unallocated: a new leader must reserve it again.
+  /// With `atLeaderStart`, a service with a dynamic port counts as unallocated, because a new leader must reserve that
+  /// port again.
   func hasPorts(_ service: Service, atStart: Bool = false) -> Bool {
     guard let wanted = service.spec.value.endpoint, let endpoint = service.endpoint else {
       return service.spec.value.endpoint == nil && service.endpoint == nil
@@ -106,7 +107,7 @@ struct PortAllocator: Sendable {
   }
 }
 
-/// Ports that a service holds, to be matched with those it wants.
+/// The ports that a service currently holds, for matching against the ports that its spec requests.
 private struct AllocatedPortSet {
   private var portsByTarget: [UInt32: [PortConfig]] = [:]
 

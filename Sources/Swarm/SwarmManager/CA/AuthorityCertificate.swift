@@ -6,9 +6,9 @@ import SwarmModel
 ///
 /// Source: RFC 5280, 4.1.
 struct AuthorityCertificate {
-  /// The subject, DER.
+  /// The certificate's subject name, DER-encoded.
   let subject: [UInt8]
-  /// The public key with its algorithm, DER.
+  /// The public key with its algorithm identifier, DER-encoded.
   let publicKeyInfo: [UInt8]
   let notAfter: Timestamp
   let mayIssue: Bool

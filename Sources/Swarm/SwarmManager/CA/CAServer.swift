@@ -28,10 +28,10 @@ public enum CAReply: Sendable {
 
 /// The leader's certificate authority, which admits nodes by join token and signs their certificate requests.
 ///
-/// A new node's object is made here, when its request comes in; a second transaction signs. By then the allocator has
-/// given the node its address on the ingress network, and as the request was still pending at that change, it is signed
-/// again: that is why a new node is updated three times before it is ready. Status calls wait until the
-/// certificate they ask about is issued, failed or to be rotated.
+/// When a new node's request arrives, one transaction creates its node object and a second signs its certificate. In
+/// between, the allocator gives the node its ingress address. The request is still pending at that change, so it is
+/// signed again; this is why a new node is updated three times before it is ready. A status call waits until its
+/// certificate is issued, has failed or must be rotated.
 ///
 /// As in swarmkit, the certificate expiry is read only when the root or the leader changes, so a new `--cert-expiry`
 /// has no effect until then. While an external CA is configured for the root, nothing is signed here; external CAs are
@@ -57,17 +57,18 @@ public struct CAServer: LeaderComponent {
 
   private var requests: [IssueRequest] = []
   private var answered: [(ref: ManagerCallID, node: NodeID)] = []
-  /// The requests being signed and their completion times, earliest first. One that changes meanwhile is signed again.
+  /// The certificate requests being signed, with their completion times, earliest first. A request whose node changes
+  /// meanwhile is signed again.
   private var signing: [(node: NodeID, done: Instant)] = []
   private var waiting: [(ref: ManagerCallID, node: NodeID)] = []
   /// Whether the first request in `signing` has reached its completion time.
   private var hasSigned = false
-  /// Requests that an external authority should have signed.
+  /// The nodes whose certificate requests stay pending because only an external CA may sign them.
   private var unsigned = SortedMap<NodeID, Bool>()
   private var retryAt: Instant?
   private var expiry = CAServer.defaultExpiry
   private var rotation = RootRotationReconciler()
-  /// The pending replies, which the manager drains.
+  /// The replies that the manager has yet to collect with `drainReplies()` and send.
   public private(set) var replies: [(ref: ManagerCallID, reply: CAReply)] = []
 
   public init() {}
@@ -218,7 +219,7 @@ public struct CAServer: LeaderComponent {
     }
   }
 
-  /// Confirms the stored requests to their nodes, which may then ask for the status.
+  /// Replies to the nodes whose certificate requests were just committed. They may then ask for the request's status.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {
     for call in answered { replies.append((call.ref, .issued(call.node))) }
     answered = []

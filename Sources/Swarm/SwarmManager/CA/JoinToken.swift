@@ -6,7 +6,7 @@ import SwarmModel
 ///
 /// Source: moby/swarmkit `ca/config.go`.
 public struct JoinToken: Sendable, Equatable {
-  /// SHA-256 of the root's PEM, base 36, 50 characters.
+  /// The SHA-256 digest of the root CA's PEM certificate, as 50 base-36 characters.
   public var digest: String
   /// The random secret, 25 characters long.
   public var secret: String

@@ -33,8 +33,8 @@ extension RootCA {
     P256.PrivateKey(key) ?? AuthorityKey(pem: String(decoding: key, as: UTF8.self))?.signer
   }
 
-  /// Cross-signs another CA's certificate, so that nodes that trust this CA also trust the other. Returns an empty
-  /// string if this CA's key type cannot sign.
+  /// Cross-signs another CA's certificate, so that nodes that trust this CA also trust that CA. Returns the new
+  /// certificate as PEM, or an empty string if this CA's key type cannot sign.
   func crossSign(_ other: AuthorityCertificate) -> String {
     signer.map { other.crossSignedPEM(by: $0, issuer: subject) } ?? ""
   }

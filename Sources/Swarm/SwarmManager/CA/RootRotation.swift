@@ -77,7 +77,7 @@ extension ControlError {
   /// A signing key was given without its certificate.
   static let signingCertMissing = invalidArgumentError(
     "if a signing CA key is provided, the signing CA cert must also be provided")
-  /// A certificate that cannot be read. The text is cfssl's, whose errors print themselves as JSON.
+  /// The error for a root certificate that cannot be parsed. The message is JSON, as the cfssl library prints it.
   static let unreadableRoot = invalidArgumentError(
     "invalid root certificates: {\"code\":1003,\"message\":\"Failed to parse certificate\"}")
   /// The certificate's signature algorithm is not supported.
@@ -93,16 +93,16 @@ extension ControlError {
   /// The private key cannot be parsed.
   static let malformedKey = invalidArgumentError(
     "malformed private key: {\"code\":2003,\"message\":\"Failed to parse private key\"}")
-  /// A key that belongs to another certificate.
+  /// The error for a private key that does not match the given certificate.
   static let keyMismatch = invalidArgumentError("certificate key mismatch")
-  /// A bundle instead of one certificate.
+  /// The error for a PEM bundle of several certificates where a single root certificate is required.
   static let severalRoots = invalidArgumentError("the desired CA certificate cannot contain multiple certificates")
   /// The root certificate expires in less than a year.
   static let rootExpiresTooSoon = invalidArgumentError("CA certificate expires too soon")
   /// The current root CA cannot cross-sign the new root certificate.
   static let notCrossSigned = ControlError(
     .internal, "unable to generate a cross-signed certificate for root rotation")
-  /// A certificate without a key needs an external authority, and none can be reached.
+  /// Returns the error for a root certificate that has no key and no reachable external CA to sign with it.
   static func noReachableExternalCA(_ which: String) -> ControlError {
     invalidArgumentError(
       "there must be at least one valid, reachable external CA corresponding to the \(which) CA certificate")

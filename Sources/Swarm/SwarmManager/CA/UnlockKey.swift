@@ -18,6 +18,6 @@ public struct UnlockKey: Sendable, Equatable {
     self.bytes = bytes
   }
 
-  /// `SWMKEY-1-` and the bytes in unpadded base 64.
+  /// The key as users see it: `SWMKEY-1-` followed by the bytes in unpadded base64.
   public var text: String { "SWMKEY-1-" + Base64.encode(bytes, padded: false) }
 }

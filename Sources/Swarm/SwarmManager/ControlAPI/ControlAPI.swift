@@ -5,12 +5,12 @@ import SwarmStore
 
 /// The control API, which serves users' requests on the leader.
 ///
-/// A read is answered at once from the store. A write is checked as far as that needs no transaction, and refused at
-/// once if it fails; else it waits in a queue for the store to be free. Each write is a transaction of its own, so that
-/// no two of them share a version. Its reply is handed out after its commit, and the client then sees its own write.
+/// A read is answered at once from the store. A write is first validated without a transaction, and refused at once if
+/// it is invalid; otherwise it is queued until no other store write is in flight. Each write gets its own transaction,
+/// so that no two writes share a version. The reply is sent after the commit, so the client sees its own write.
 ///
 /// States of a call: submitted → answered; or submitted → queued → written → answered, with a refusal possible on the
-/// way out of the queue. When leadership is lost the driver drops the component and fails its calls itself.
+/// way out of the queue. When leadership is lost, the manager drops this component and fails its pending calls.
 ///
 /// **Differs from Docker:** a request that names an object by name is resolved here in one step, where an engine asks
 /// the control API up to three times. Plugin services do not exist. An update
@@ -40,7 +40,7 @@ public struct ControlAPI: LeaderComponent {
 
   public init() {}
 
-  /// Submits a request. Its response appears in `takeAnswers()`, either immediately or after a later commit.
+  /// Submits a request. Its response appears in `takeResponses()`, either immediately or after a later commit.
   public mutating func submit(
     _ id: ControlCallID, _ request: ControlRequest, raft: RaftMembershipView, in store: Store, rng: inout SeededRNG
   ) {

@@ -139,7 +139,8 @@ extension TaskRuntime {
   }
 }
 
-/// Returns whether the text has any of the prefixes, or there are none. The text is lazy because task lists are long.
+/// Returns whether the text starts with any of the prefixes; true if `prefixes` is empty. The text is an autoclosure
+/// so that it is not computed for every task of a long list when there are no prefixes.
 private func matchesAnyPrefix(_ text: @autoclosure () -> String, prefixes: [String]) -> Bool {
   if prefixes.isEmpty { return true }
   let text = text()

@@ -110,7 +110,7 @@ extension ControlRequest {
 
 /// A service spec as an engine submits it to the leader.
 public struct ServiceSubmission: Sendable, Equatable {
-  /// A network of the submitting engine itself, which a service cannot use by that name.
+  /// A network that exists locally on the engine that submits the service, as opposed to a swarm network.
   public struct LocalNetwork: Sendable, Equatable {
     public var id: String
     public var name: String
@@ -137,11 +137,12 @@ public struct ServiceSubmission: Sendable, Equatable {
 
 /// A service update as an engine submits it to the leader.
 public struct ServiceUpdate: Sendable, Equatable {
-  /// The version that the client saw.
+  /// The service's version when the client last read it, which is used to detect concurrent updates.
   public var version: UInt64
   /// The new spec, which is validated even when a rollback ignores it.
   public var submission: ServiceSubmission
-  /// Where credentials come from if none are sent: `spec` or empty, or `previous-spec`.
+  /// The spec from which registry credentials are copied if the request has none: `spec` (or empty) for the current
+  /// spec, or `previous-spec`.
   public var registryAuthFrom = ""
   /// `previous` to roll back; empty or `none` otherwise.
   public var rollback = ""
@@ -160,25 +161,25 @@ public struct SecretOrConfigSpec: Sendable, Equatable {
   public var data: [UInt8]?
   /// The template engine; nil for none.
   public var templating: Driver?
-  /// The plugin that holds the content; nil for the swarm itself. Configs have none.
+  /// The plugin that stores a secret's content; nil if the swarm stores it. Always nil for a config.
   public var driver: Driver?
 
   public init() {}
 }
 
-/// The cluster spec fields that a client submits. Absent values differ from zero only where they do in Docker.
+/// The cluster spec fields that a client submits. A field is optional only if Docker distinguishes absent from zero.
 ///
 /// Source: moby/moby `daemon/cluster/convert/swarm.go`.
 public struct ClusterSettings: Sendable, Equatable {
   /// The cluster's labels; if empty, the existing labels are kept.
   public var labels = Labels()
-  /// Tasks kept per slot; nil if absent.
+  /// The number of tasks to keep in each slot's history; nil if absent.
   public var taskHistoryRetentionLimit: Int64?
   /// The number of log entries between snapshots; 0 if absent.
   public var snapshotInterval: UInt64 = 0
-  /// Older snapshots kept; nil if absent.
+  /// The number of older Raft snapshots to keep; nil if absent.
   public var keepOldSnapshots: UInt64?
-  /// Entries kept behind a snapshot; 0 if absent.
+  /// The number of Raft log entries to keep before a snapshot, for slow followers; 0 if absent.
   public var logEntriesForSlowFollowers: UInt64 = 0
   /// The number of ticks between Raft heartbeats; 0 if absent.
   public var heartbeatTick: UInt64 = 0
@@ -188,17 +189,17 @@ public struct ClusterSettings: Sendable, Equatable {
   public var heartbeatPeriod = Duration.zero
   /// The validity period of node certificates; zero if absent.
   public var nodeCertExpiry = Duration.zero
-  /// A counter whose change forces a root rotation. It is always applied.
+  /// A counter whose change forces a rotation of the root CA. Unlike other fields, it is applied even if it is zero.
   public var forceRotate: UInt64 = 0
   /// External authorities as compact JSON; empty if absent.
   public var externalCAs = ""
   /// The PEM root certificate of each external CA; an empty string means the current root.
   public var externalCACerts: [String] = []
-  /// The certificate wanted as the root, PEM; empty if absent.
+  /// The requested root CA certificate in PEM format; empty if absent.
   public var signingCACert = ""
   /// The PEM key for `signingCACert`; empty if absent.
   public var signingCAKey = ""
-  /// Whether managers are locked after a restart. It is always applied.
+  /// Whether managers need the unlock key after a restart. Unlike other fields, it is applied even if it is false.
   public var autoLockManagers = false
 
   public init() {}
@@ -226,7 +227,8 @@ public struct ClusterSettings: Sendable, Equatable {
     return spec
   }
 
-  /// The spec for an update, in which absent fields are zero, because clients must send the whole spec.
+  /// The cluster spec that these settings produce in an update. Absent fields become zero, because an update replaces
+  /// the whole spec.
   var replacement: ClusterSpec {
     var blank = ClusterSpec()
     blank.taskHistoryRetentionLimit = 0

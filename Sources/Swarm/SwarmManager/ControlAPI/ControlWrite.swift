@@ -5,8 +5,8 @@ import SwarmStore
 
 /// A queued control API write, with its objects resolved and its spec validated.
 ///
-/// The initializer does everything that swarmkit does before its transaction; `perform` does the rest. A refusal in
-/// there must come before the first change, because a transaction cannot be undone.
+/// The initializer does everything that swarmkit does before its transaction, and `perform` does the rest. `perform`
+/// must throw any error before it makes its first change, because a transaction cannot be undone.
 enum ControlWrite: Sendable {
   case updateNode(NodeID, version: UInt64, NodeSpec)
   case removeNode(NodeID, force: Bool)

@@ -33,8 +33,8 @@ struct ObjectResolver {
     }
   }
 
-  /// Finds a network. Docker does not classify this not-found error, so its status is 500 unless the route overrides
-  /// it.
+  /// Finds a network by ID, name or ID prefix. If there is none, the error has HTTP status 500 rather than 404, as in
+  /// Docker, unless the API route overrides the status.
   func findNetwork(_ text: String) throws(APIError) -> Shared<Network> {
     try findObject(text, "network", absent: .system, in: store.networks) {
       store.network(named: text).map { $0.value.spec.annotations.name == text ? [$0] : [] } ?? []

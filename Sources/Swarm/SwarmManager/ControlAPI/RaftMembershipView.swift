@@ -2,7 +2,7 @@ import SwarmModel
 
 /// The Raft state that the control API needs: the members, the leader, and each member's reachability.
 ///
-/// The manager's driver takes it from its Raft machine at each request. Source: moby/swarmkit
+/// The manager builds it from its Raft node for each request. Source: moby/swarmkit
 /// `manager/state/raft/raft.go` (`GetMemberlist`, `CanRemoveMember`).
 public struct RaftMembershipView: Sendable, Equatable {
   /// A manager in the Raft group.
@@ -32,7 +32,8 @@ public struct RaftMembershipView: Sendable, Equatable {
 
   /// Returns whether the remaining reachable members would still form a quorum after this node's removal.
   ///
-  /// The quorum is that of the group before the removal less one, so of two managers either may go, and of one none.
+  /// The quorum is computed for a group with one member fewer. So either of two managers may be removed, but the last
+  /// manager may not.
   public func canRemove(_ node: NodeID) -> Bool {
     let others = members.count { $0.isReachable && $0.node != node }
     return others >= (members.count - 1) / 2 + 1

@@ -105,7 +105,8 @@ enum ServiceSpecValidator {
     if health.retries < 0 { throw .healthRetriesNegative }
   }
 
-  /// Rejects counts that are negative as signed integers, which clients can send by wrapping around.
+  /// Rejects a service mode whose counts are negative when read as signed integers. A client can send such a count by
+  /// letting an unsigned value wrap around.
   private static func validateMode(_ mode: ServiceMode) throws(ControlError) {
     switch mode {
     case .replicated(let replicas): if Int64(bitPattern: replicas) < 0 { throw .replicasNegative }
@@ -133,8 +134,8 @@ enum ServiceSpecValidator {
 }
 
 extension ContainerSpec {
-  /// The config that holds the Windows credential spec; nil where there is none. Privileges are kept as the JSON that
-  /// engines write, whose first field this is.
+  /// The config that holds the Windows credential spec, or nil if there is none. It is read from `privileges`, which is
+  /// stored as JSON with the credential spec as its first field.
   fileprivate var credentialSpecConfig: String? {
     let opening = "{\"CredentialSpec\":{\"Config\":\""
     guard privileges.hasPrefix(opening) else { return nil }

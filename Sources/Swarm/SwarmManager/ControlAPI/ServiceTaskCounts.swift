@@ -4,8 +4,8 @@ import SwarmStore
 
 /// The numbers of a service's running, desired and completed tasks: the `2/2` in `docker service ls`.
 ///
-/// Running tasks count wherever they are, on dead nodes too, whatever is desired of them; so a service may show `3/2`
-/// for a while. Of a job only the current iteration counts.
+/// Every task that is observed running counts, even if its node is down or it is desired to stop, so a service may show
+/// `3/2` for a while. For a job, only the tasks of the current iteration count.
 ///
 /// Source: moby/swarmkit `manager/controlapi/service.go` (`ListServiceStatuses`).
 public struct ServiceTaskCounts: Sendable, Equatable {

@@ -62,7 +62,8 @@ enum ServiceWriteHandler {
     return spec
   }
 
-  /// Resolves a service's network reference to a swarm network ID. Throws an explanation for an engine-local network.
+  /// Resolves a service's network reference to a swarm network ID. Throws an explanatory error if the reference names a
+  /// network that is local to the submitting engine.
   private static func resolveNetworkID(
     of target: String, _ local: [ServiceSubmission.LocalNetwork], in store: Store
   ) throws(APIError) -> String {

@@ -4,12 +4,13 @@ import SwarmStore
 
 /// The assignments that were sent to one agent, and the changes that have not been sent yet.
 ///
-/// The first message lists everything, later ones only changes. Secrets and configs travel with the first task that
-/// needs them and go with the last. A message is only made once changes have been quiet for 100 ms, or at 100 of them.
+/// The first message lists everything, and later messages list only changes. A secret or config is sent with the first
+/// task that needs it, and is removed with the last such task. A message is sent after 100 ms without a further change,
+/// or as soon as 100 changes are pending.
 ///
 /// Source: moby/swarmkit `manager/dispatcher/assignments.go`.
 struct AssignmentSet: Sendable {
-  /// The agent's assignments stream.
+  /// The ID of the streaming call on which the agent receives its assignments.
   let ref: ManagerCallID
   private var tasks = SortedMap<TaskID, Shared<SwarmTask>>()
   private var secrets = SortedMap<SecretID, Bool>()
@@ -25,12 +26,13 @@ struct AssignmentSet: Sendable {
   /// Whether there are enough unsent changes to send a message immediately.
   var isFull: Bool { changed.count >= AssignmentSet.modificationLimit }
 
-  /// Whether the agent holds this secret.
+  /// Returns whether this secret has been sent to the agent and not removed since.
   func holds(_ secret: SecretID) -> Bool { secrets.contains(secret) }
-  /// Whether the agent holds this config.
+  /// Returns whether this config has been sent to the agent and not removed since.
   func holds(_ config: ConfigID) -> Bool { configs.contains(config) }
 
-  /// Builds the complete assignments message: the node's tasks from ASSIGNED on, including finished tasks.
+  /// Builds the complete assignments message. It lists the node's tasks in state ASSIGNED or later, including finished
+  /// tasks.
   mutating func makeCompleteAssignments(for node: NodeID, in store: Store) -> Assignments {
     for task in store.tasks(on: node) where task.value.status.state >= .assigned { tasks[task.value.id] = task }
     var changes: [AssignmentChange] = []
@@ -81,7 +83,8 @@ struct AssignmentSet: Sendable {
     return Assignments(isComplete: false, changes: changes, appliesTo: number - 1, resultsIn: number)
   }
 
-  /// Adds secrets and configs that unfinished tasks need and the agent lacks, and takes away those no longer needed.
+  /// Appends changes that send the agent the secrets and configs that its unfinished tasks need and it lacks, and
+  /// changes that remove those that are no longer needed.
   private mutating func addDependencies(in store: Store, to changes: inout [AssignmentChange]) {
     var neededSecrets = SortedMap<SecretID, Bool>()
     var neededConfigs = SortedMap<ConfigID, Bool>()
@@ -115,7 +118,7 @@ struct AssignmentSet: Sendable {
     return !(container.secrets.isEmpty && container.configs.isEmpty)
   }
 
-  /// Whether two versions of a task differ in nothing that an agent acts on: status and meta aside, all must be equal.
+  /// Returns whether two versions of a task are equal apart from their status and metadata, on which agents do not act.
   ///
   /// Source: moby/swarmkit `api/equality/equality.go` (`TasksEqualStable`).
   private func isEqualForAgent(_ a: SwarmTask, _ b: SwarmTask) -> Bool {

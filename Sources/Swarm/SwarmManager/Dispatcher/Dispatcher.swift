@@ -9,8 +9,8 @@ import SwarmStore
 /// statuses that agents report. Its only own state is the sessions: a new leader's dispatcher starts from the store,
 /// marks every node that is not down as UNKNOWN, and gives it six heartbeat periods to register again.
 ///
-/// What it writes goes out in a `DispatcherWriteBatch`; a registration returns only after the batch that made its node
-/// READY.
+/// Its store writes are collected in a `DispatcherWriteBatch`. An agent's registration is answered only after the batch
+/// that marks its node as READY has been committed.
 ///
 /// Source: moby/swarmkit `manager/dispatcher/dispatcher.go`, `nodes.go`, `assignments.go`.
 ///
@@ -32,7 +32,7 @@ public struct Dispatcher: LeaderComponent {
     var addr: String
     /// The stream of session messages; nil once it has ended.
     var stream: ManagerCallID?
-    /// The stream of assignments, once it was asked for.
+    /// The state of the agent's assignments stream; nil until the agent opens that stream.
     var assignments: AssignmentSet?
   }
 
@@ -48,7 +48,7 @@ public struct Dispatcher: LeaderComponent {
   private var sessionsToNotify = SortedMap<NodeID, Bool>()
 
   private var managers: [ManagerPeer] = []
-  /// The pending replies, which the manager drains.
+  /// The replies that the manager has yet to collect with `drainReplies()` and send.
   public private(set) var replies: [(ref: ManagerCallID, reply: DispatcherReply)] = []
 
   /// Creates the dispatcher for the given leader node.
@@ -277,7 +277,8 @@ public struct Dispatcher: LeaderComponent {
 
   // MARK: Deadlines
 
-  /// The earliest deadline of a write batch, a heartbeat, an assignments message, or a node's 24 hours of being down.
+  /// The next time at which pending writes must be flushed, a heartbeat expires, an assignments message is due, or a
+  /// node has been down for 24 hours.
   public var nextDeadline: Instant? {
     earliest(
       earliest(batch.nextDeadline, heartbeats.first?.instant),

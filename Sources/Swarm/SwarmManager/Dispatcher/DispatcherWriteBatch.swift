@@ -110,7 +110,7 @@ struct DispatcherWriteBatch: Sendable {
 
   // MARK: Writing
 
-  /// Writes as much as fits into the transaction.
+  /// Writes as many of the pending registrations and statuses as fit into the transaction.
   mutating func writeChanges(_ tx: inout Transaction) {
     if !unknownStatuses.isEmpty { return Self.writeNodeStatuses(&unknownStatuses, &tx) }
     writeRegistrations(&tx)

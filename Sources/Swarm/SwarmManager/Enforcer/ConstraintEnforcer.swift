@@ -93,7 +93,8 @@ private func misplacedTasks(on node: Node, in store: Store) -> [TaskID] {
   return misplaced
 }
 
-/// Returns whether an assigned generic resource is still available. The first of its kind decides: discrete or named.
+/// Returns whether a generic resource that is assigned to a task is still among `resources`. The first element of the
+/// same kind determines whether that kind is compared as a count or by name.
 ///
 /// Source: moby/swarmkit `api/genericresource/validate.go` (`HasResource`).
 private func hasResource(_ given: GenericResource, in resources: [GenericResource]) -> Bool {

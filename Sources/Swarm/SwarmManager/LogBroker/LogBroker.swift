@@ -23,7 +23,7 @@ public struct LogBroker: LeaderComponent {
 
   private var listeners = SortedMap<NodeID, ManagerCallID>()
   private var subscriptions = SortedMap<ManagerCallID, Subscription>()
-  /// The pending messages for agents, which the manager drains.
+  /// The messages for agents that the manager has yet to collect with `drainAgentReplies()` and send.
   private var toAgents: [(ref: ManagerCallID, reply: DispatcherReply)] = []
   private var toClients: [(ref: ManagerCallID, reply: LogReply)] = []
 
@@ -43,7 +43,8 @@ public struct LogBroker: LeaderComponent {
 
   // MARK: Calls
 
-  /// Registers an agent's stream for subscriptions, and sends it those that are pending for its node.
+  /// Registers the stream on which an agent receives log subscriptions, and sends the agent the subscriptions that are
+  /// pending for its node.
   public mutating func registerListener(_ node: NodeID, ref: ManagerCallID) {
     listeners[node] = ref
     for (id, subscription) in subscriptions where subscription.pendingNodes.contains(node) {
@@ -62,7 +63,7 @@ public struct LogBroker: LeaderComponent {
     }
   }
 
-  /// Starts a log subscription, whose ID is the call's number.
+  /// Starts a log subscription for the tasks that match `selector`. The client's call ID becomes the subscription's ID.
   public mutating func subscribe(_ selector: LogSelector, ref: ManagerCallID, in store: Store) {
     var subscription = Subscription(selector: selector)
     for task in matchingTasks(selector, in: store) {

@@ -3,10 +3,10 @@ import SwarmModel
 
 /// Delays the start of replacement tasks.
 ///
-/// A replacement is created with the desired state READY, so that its node prepares it. Its start waits for the delay
-/// of the restart policy; then, if asked to, for the task that it replaces: until that one has stopped, or its node is
-/// down or gone, or a minute has passed since the *beginning* of the delay. Then it is due, and the next transaction
-/// desires it to run.
+/// A replacement is created with the desired state READY, so that its node prepares it. It first waits for the restart
+/// policy's delay. Optionally it then waits until the old task has stopped, the old task's node is down or removed, or
+/// a minute has passed since the *beginning* of the delay. After that the replacement is due, and the next transaction
+/// raises its desired state so that it starts.
 ///
 ///     delaying ──delay over, nothing to wait for──▶ due ──started──▶ (forgotten)
 ///        └──────delay over──▶ waiting ──old task stopped, node lost, a minute──▲
@@ -30,7 +30,7 @@ struct DelayedStartQueue: Sendable {
 
   private var starts = SortedMap<TaskID, PendingStart>()
   private var deadlines = DeadlineHeap<TaskID>()
-  /// Replacements by the task that they wait for.
+  /// The waiting replacement tasks, keyed by the old task that must stop before they start.
   private var awaiting = SortedMap<TaskID, [TaskID]>()
   private var due = FIFOQueue<TaskID>()
 
@@ -80,12 +80,12 @@ struct DelayedStartQueue: Sendable {
     }
   }
 
-  /// Releases the replacements that wait for this task, if it has stopped.
+  /// If this task has stopped, stops its replacements from waiting for it.
   mutating func handleTaskChanged(_ task: SwarmTask) {
     if task.status.state > .running { releaseReplacements(task.id) }
   }
 
-  /// Releases the replacements that wait for tasks on a node that is down or removed.
+  /// Stops replacement tasks from waiting for old tasks on this node, which is down or has been removed.
   mutating func handleNodeLost(_ node: NodeID) {
     let released = Set(starts.lazy.filter { $0.value.oldNode == node }.compactMap(\.value.old))
     for old in released.sorted() { releaseReplacements(old) }

@@ -2,11 +2,11 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Decides what a global job needs: a task of this iteration on each candidate node that has none, restarts, the
-/// removal of older iterations, and the end of tasks on nodes that are down or drained.
+/// Queues the task writes that reconcile a global job. They create a task of the current iteration on each candidate
+/// node that has none, restart failed tasks, remove older iterations, and stop tasks on down or drained nodes.
 ///
-/// Candidates are ready and active and meet the constraints. A node that no longer meets them keeps its task: that is
-/// the constraint enforcer's job.
+/// A candidate node is ready and active, and meets the placement constraints. A node that no longer meets them keeps
+/// its task here, because the constraint enforcer rejects such tasks.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/jobs/global/reconciler.go`.
 func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: inout TaskWriteQueue) {

@@ -58,7 +58,8 @@ public struct GlobalOrchestrator: LeaderComponent {
     restarts.wantsToWrite || !queue.isEmpty || !writes.isEmpty || updates.wantsToWrite
   }
 
-  /// Repairs what the previous leader left unfinished, then queues every global service for reconciliation.
+  /// Resumes the restarts that the previous leader left unfinished, then queues every global service for
+  /// reconciliation.
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     var ended: [TaskID] = []
     var stranded: [TaskID] = []

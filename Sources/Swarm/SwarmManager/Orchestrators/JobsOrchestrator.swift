@@ -41,7 +41,7 @@ public struct JobsOrchestrator: LeaderComponent {
     restarts.wantsToWrite || !deletedServices.isEmpty || !changedServices.isEmpty || !writes.isEmpty
   }
 
-  /// Repairs what the previous leader left unfinished, then queues every job for reconciliation.
+  /// Resumes the restarts that the previous leader left unfinished, then queues every job for reconciliation.
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     var stranded: [TaskID] = []
     let orphans = TaskRecovery.recoverTasks(

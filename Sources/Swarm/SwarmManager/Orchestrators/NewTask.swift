@@ -3,7 +3,7 @@ import SwarmModel
 
 /// Creates a NEW task from the service's current spec, with the desired state RUNNING (COMPLETE for a job).
 ///
-/// Only the tasks of global kinds get a node here; others wait for the scheduler.
+/// Only tasks of global services and global jobs get a node here; the scheduler assigns a node to all other tasks.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/task.go` (`NewTask`), `manager/orchestrator/jobs`.
 func newTask(

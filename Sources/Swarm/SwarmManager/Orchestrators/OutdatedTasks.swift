@@ -3,10 +3,10 @@ import SwarmModel
 
 /// Returns whether a task is out of date with its service's spec and must be replaced.
 ///
-/// A task is clean if it was made from the service's current spec version; or if its placement alone differs and its
-/// node meets the new constraints; or if what it runs and how it is reached are the same. Once the image is on the
-/// node, other credentials for the registry are no difference. So labels, replicas and update settings replace nothing,
-/// while `forceUpdate` replaces everything.
+/// A task is up to date if it was created from the service's current spec version; or if only its placement differs
+/// and its node meets the new constraints; or if its task spec and endpoint spec equal the service's. Registry
+/// credentials are ignored once the image is on the node. So changing service labels, replicas or update settings
+/// replaces no task, while changing `forceUpdate` replaces all tasks.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/task.go` (`IsTaskDirty`).
 func isTaskOutdated(_ task: SwarmTask, of service: Service, on node: Node?) -> Bool {

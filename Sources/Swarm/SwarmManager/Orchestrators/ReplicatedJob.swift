@@ -1,10 +1,11 @@
 import SimBase
 import SwarmModel
 
-/// Decides what a replicated job needs: new tasks in free slots, restarts, and the removal of older iterations.
+/// Queues the task writes that reconcile a replicated job: new tasks in free slots, restarts of failed tasks, and the
+/// removal of older iterations.
 ///
-/// Failed tasks that wait for their restart count as running. New tasks: as many as may run at once beside the running
-/// ones, but no more than are still to be completed beside them.
+/// Failed tasks that wait for their restart count as running. New tasks are created until the running tasks reach
+/// `maxConcurrent`, or the running and completed tasks together reach `totalCompletions`.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/jobs/replicated/reconciler.go`.
 func planReplicatedJob(

@@ -4,18 +4,19 @@ import SwarmStore
 
 /// Orchestrates replicated services: keeps one slot per replica, each with one task that is desired to run.
 ///
-/// It watches commits and queues work: a service that changed, or that lost a task it still wanted, is to be
-/// *reconciled*; a task that ended, or whose node is down, drained or gone, is to be *restarted*. When the store is
-/// free the restarts go first, so that the count of slots is taken after them.
+/// It watches commits and queues work. A service that changed, or that lost a task that was desired to run, is queued
+/// to be *reconciled*. A task that ended, or whose node is down, drained or removed, is queued to be *restarted*.
+/// Restarts are written first, so that reconciliation counts the slots after them.
 ///
-/// To reconcile a service is to sort its slots. A slot with tasks that are meant to run counts; so does a finished one
-/// that its policy leaves alone; every other is *dead*. With N replicas and R slots that count:
+/// Reconciling a service classifies its slots. A slot counts as a replica if it has a task that is desired to run, or a
+/// finished task that the restart policy does not replace; every other slot is *dead*. With N replicas and R such
+/// slots:
 ///
 /// | | |
 /// |---|---|
 /// | N > R | all R go to the updater; N − R tasks are made, each in the lowest free slot number from 1; the tasks of the dead slots whose numbers were not taken again are deleted |
 /// | N = R | the tasks of dead slots are deleted; all R go to the updater |
-/// | N < R | the first N of `scaleDownOrder` go to the updater; the tasks of dead slots are deleted; those of the rest are desired REMOVE |
+/// | N < R | the first N of `sortedForScaleDown` go to the updater; the tasks of dead slots are deleted; those of the rest are desired REMOVE |
 ///
 /// A slot that was scaled away is dead from then on: the next reconciliation of its service deletes its tasks even
 /// while they stop, and their agents stop them because they are no longer assigned. A service that is deleted leaves
@@ -48,7 +49,8 @@ public struct ReplicatedOrchestrator: LeaderComponent {
       || !writes.isEmpty || updates.wantsToWrite
   }
 
-  /// Repairs what the previous leader left unfinished, then queues every replicated service for reconciliation.
+  /// Resumes the restarts that the previous leader left unfinished, then queues every replicated service for
+  /// reconciliation.
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     var ended = SortedPendingSet<TaskID>()
     let orphans = TaskRecovery.recoverTasks(
@@ -141,7 +143,8 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     }
   }
 
-  /// Plans new tasks in the lowest free slot numbers. A dead slot that is reused keeps its old tasks as history.
+  /// Plans `count` new tasks in the lowest slot numbers that no running slot uses. If a slot without a running task is
+  /// reused, its old tasks are kept as history.
   private mutating func addTasks(
     _ count: Int, of service: Shared<Service>, besides running: [SlotTasks], dead: inout [SlotTasks]
   ) {

@@ -3,14 +3,14 @@ import SwarmModel
 
 /// The restarts of one slot, for restart policies that limit the number of attempts.
 ///
-/// Attempts are counted for one spec version: an updated service starts afresh. Nothing but an update or a window
-/// resets the count; a task that has run well for a year does not.
+/// Attempts are counted per spec version, so updating the service resets the count. Otherwise an attempt stops counting
+/// only when it leaves the policy's window, however long the task has run since.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go` (`instanceRestartInfo`).
 struct RestartHistory: Sendable {
   /// The number of restarts for the current spec version.
   private var total: UInt64 = 0
-  /// When the replacements were created, oldest first; kept only for policies with a window.
+  /// The creation times of the replacement tasks, oldest first. They are kept only if the restart policy has a window.
   private var times: [Instant] = []
   private var specVersion: UInt64 = 0
 

@@ -4,24 +4,24 @@ import SwarmStore
 
 /// Replaces tasks that ended or lost their node, according to their restart policy.
 ///
-/// A restart, in one transaction: the old task is desired to shut down; if the policy allows, a replacement is created
-/// from the service's current spec in the same slot (slot number, or node for global kinds), desired READY, and its
-/// start is held back (`DelayedStartQueue`). The delay is the old task's policy's, 5 s by default, and none at all if its
-/// node is drained. The start also waits for the old task to stop unless it has stopped already or its node is down.
+/// A restart is one transaction. The old task is desired to shut down and, if the policy allows, a replacement is
+/// created from the service's current spec in the same slot. The replacement is desired READY, and `DelayedStartQueue`
+/// delays its start by the old task's restart delay: 5 s by default, and zero if the node is drained. The start also
+/// waits for the old task to stop, unless its node is down.
 ///
-/// A replacement that ends while its own start is held back is not replaced at once: that would be a tight loop where
-/// an image is missing. Its start goes through, which shows as an update of an ended task that is desired to run, and
-/// that is what brings its owner back here. (swarmkit also keeps a waiter for that moment; it comes to the same.)
+/// A replacement that ends while its own start is delayed is not replaced at once, because a missing image would then
+/// cause a tight loop. When the delay ends, the ended task is desired to run, and that update makes its orchestrator
+/// restart it. (Swarmkit also keeps a waiter for that moment, with the same result.)
 ///
-/// The policy: `none` never; `on-failure`, and `any` for a job, not after a clean end; then at most `maxAttempts`
-/// times, within the window if there is one. Attempts are counted per slot in `RestartHistory`, and only where there is
-/// a limit; a new leader counts the tasks that the store still holds.
+/// The condition `none` never restarts a task. `on-failure`, and `any` for a job, do not restart a task that completed
+/// successfully. A slot restarts at most `maxAttempts` times, within the window if there is one. `RestartHistory`
+/// counts attempts only if there is a limit; a new leader rebuilds the count from the tasks that the store still holds.
 ///
 /// **Swarmkit quirk:** attempts of a global job are recorded under service and node, but looked up by service alone,
 /// so their limit is never reached.
 ///
-/// **Differs from Docker:** where swarmkit's updater may hand over an old task as it was minutes ago, whether there is
-/// anything to wait for is read from the store at the time of the write.
+/// **Differs from Docker:** swarmkit's updater may pass a copy of the old task that is minutes old. Here the old task's
+/// state is read from the store at the time of the write.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go`.
 struct RestartSupervisor: Sendable {
@@ -126,8 +126,8 @@ struct RestartSupervisor: Sendable {
     } ?? true
   }
 
-  /// Returns the tasks of a slot that the updater handles: those desired to run, or else the newest task if the restart
-  /// policy will not replace it. An empty result means that the slot is dead.
+  /// Returns the tasks of a slot that a rolling update may replace: those desired to run, or else the newest task if
+  /// the restart policy will not replace it. An empty result means that the slot no longer counts as a replica.
   ///
   /// The second case keeps a finished slot occupied. It does not hold while the service rolls back, so that a rollback
   /// always ends with every slot alive.

@@ -12,9 +12,9 @@ typealias SlotTasks = [Shared<SwarmTask>]
 /// Source: moby/swarmkit `manager/orchestrator/slot.go` (`SlotTuple`).
 struct SlotKey: Hashable, Comparable, Sendable {
   var service: ServiceID
-  /// The slot number; 0 for global kinds.
+  /// The slot number; 0 for global services and global jobs.
   var slot: UInt64 = 0
-  /// The node; nil for replicated kinds.
+  /// The slot's node; nil for replicated services and replicated jobs.
   var node: NodeID?
 
   /// Orders keys by service, then slot number, then node.
@@ -54,9 +54,9 @@ private func groupTasks<Key: Hashable & Comparable>(
 
 /// Sorts a service's slots for scaling down: the slots to keep come first, and those to remove come last.
 ///
-/// Running slots come before others, then lower numbers before higher. Each slot in that list is then the first,
-/// second, third … of the service on its node, and lower counts are kept before higher ones: the fullest nodes lose
-/// first. A slot without a node, or in the middle of an update, goes before all others.
+/// Slots are first ordered with running slots before others, then by slot number. In that order, each slot gets its
+/// rank among the service's slots on the same node. Lower ranks are kept, so the fullest nodes lose tasks first. A slot
+/// without a node, or in the middle of an update, is removed before all others.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/replicated/services.go`, `slot.go`.
 func scaleDownOrder(_ slots: [SlotTasks]) -> [SlotTasks] {

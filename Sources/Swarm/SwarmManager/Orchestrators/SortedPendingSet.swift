@@ -2,7 +2,7 @@ import SimBase
 
 /// A set of keys that wait to be processed, in ascending order.
 ///
-/// swarmkit keeps such sets in Go maps and walks them in no order; here it is the order of IDs, so that a seed replays.
+/// Swarmkit keeps such sets in Go maps, whose order is random. Here they are sorted, so that runs are reproducible.
 struct SortedPendingSet<Key: Comparable & Sendable>: Sendable {
   private var keys = SortedMap<Key, Bool>()
 

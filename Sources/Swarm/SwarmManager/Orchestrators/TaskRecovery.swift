@@ -4,17 +4,17 @@ import SwarmStore
 
 /// Repairs the task state that the previous leader left unfinished, before a new leader's orchestrator starts.
 ///
-/// Tasks without their service are to be deleted. Tasks that are desired READY were waiting for their start: they wait
-/// again for what is left of the policy's delay, counted from the task's last status, but no longer for the task that
-/// they replace. The history of restarts is counted from the tasks that are still there: in each slot, all but the
-/// oldest of the newest spec version are replacements.
+/// Tasks whose service no longer exists are deleted. Tasks that are desired READY were waiting to start: they wait
+/// again for the rest of the restart delay, counted from their last status, but no longer for the task that they
+/// replace. The restart history is rebuilt from the remaining tasks: in each slot, every task of the newest spec
+/// version except the oldest counts as a restart.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/taskinit/init.go`.
 enum TaskRecovery {
-  /// Resumes delayed starts, rebuilds restart histories, and calls `fix` for each task of a service that `governs`
-  /// accepts.
+  /// Resumes delayed starts, rebuilds restart histories, and calls `repairTask` for each task of the services that
+  /// `includesService` accepts.
   ///
-  /// Returns the tasks to delete, ascending.
+  /// Returns the tasks whose service no longer exists, in ascending order of ID, for the caller to delete.
   static func recoverTasks(
     _ store: Store, at now: Instant, restarts: inout RestartSupervisor, governs: (Service) -> Bool,
     place: (SwarmTask, ServiceID) -> SlotKey, fix: (SwarmTask) -> Void

@@ -2,12 +2,13 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// A task write that an orchestrator has planned. It is validated again when it is written, possibly commits later.
+/// A task write that an orchestrator has planned. It is validated again when it is performed, because the store may
+/// have changed by then.
 enum PlannedTaskWrite: Sendable {
   /// Creates a task in this slot. Skipped if the service's spec has changed meanwhile, because that change triggers
   /// another reconciliation.
   case create(Shared<Service>, slot: UInt64, node: NodeID?)
-  /// Raises the desired state; nothing happens if the task is gone, or desired that high or higher.
+  /// Raises a task's desired state. Does nothing if the task no longer exists or already has that or a later state.
   case raise(TaskID, TaskState)
   /// Restarts the task.
   case restart(TaskID)

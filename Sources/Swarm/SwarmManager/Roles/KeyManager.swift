@@ -41,7 +41,7 @@ public struct KeyManager: LeaderComponent {
   /// Whether new keys are due.
   public var wantsToWrite: Bool { isDue }
 
-  /// Advances the cluster's key clock by one for each new key.
+  /// Advances the cluster's `encryptionKeyClock` by one for each new network encryption key.
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     guard var cluster = tx.store.cluster?.value else { return }
     isDue = false

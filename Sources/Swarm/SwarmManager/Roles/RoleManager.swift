@@ -29,7 +29,7 @@ public struct RoleManager: LeaderComponent {
   private var retryAt: Instant?
   /// The Raft membership. The manager refreshes it before `start`, `handleDeadline` and each node event.
   public var view = RaftMembershipView()
-  /// The pending Raft operations, which the driver drains.
+  /// The Raft operations that the manager has yet to collect with `drainActions()` and perform.
   public private(set) var actions: [RaftAction] = []
 
   private let leader: NodeID
@@ -100,8 +100,8 @@ public struct RoleManager: LeaderComponent {
     if !wasAsked { pending[node.id] = removeMember(on: node.id) }
   }
 
-  /// Requests a Raft member's removal if a quorum would remain, and returns whether it did. The caller retries
-  /// otherwise.
+  /// Requests the removal of a node's Raft member, provided that a quorum would remain. Returns whether the removal was
+  /// requested; if not, the caller retries later.
   @discardableResult
   private mutating func removeMember(on node: NodeID) -> Bool {
     if !view.canRemove(node) { return false }

@@ -31,7 +31,8 @@ struct FilterPipeline: Sendable {
     needs = NodeRequirements(of: task, spec)
   }
 
-  /// Returns whether a node passes all filters, and counts a failure. `held` is the service's active tasks on the node.
+  /// Returns whether a node passes all filters; if not, counts the failure for the explanation. `serviceTaskCount` is
+  /// the number of the service's active tasks on the node.
   mutating func checkNode(_ nodes: SchedulerNodeSet, _ position: Int, held: Int32) -> Bool {
     if let failed = firstFailedFilter(nodes, position, held: held) {
       failures[failed.rawValue] &+= 1
@@ -106,7 +107,8 @@ private struct NodeRequirements: Sendable {
     return nil
   }
 
-  /// Checks a node's plugins. A node without a description passes; one that lists no log plugins passes the log check.
+  /// Returns whether a node has the plugins that the task requires. A node without a description passes, and a node
+  /// that lists no log plugins passes the check for the log plugin.
   private func hasPlugins(_ node: NodeDescription?) -> Bool {
     guard let plugins = node?.plugins else { return true }
     for name in volumeDrivers where !hasPlugin(plugins, "Volume", name) { return false }

@@ -8,7 +8,8 @@ extension [GenericResource] {
   /// Returns the resources of one kind.
   func resourcesMatching(kind: String) -> [GenericResource] { filter { $0.kind == kind } }
 
-  /// Returns whether there is enough for one reservation. Tasks reserve only counts, even of named kinds.
+  /// Returns whether these free resources can satisfy a reservation. A reservation is always a count, even for a kind
+  /// whose units have names.
   func hasEnough(for request: GenericResource) -> Bool {
     guard case .discrete(let kind, let wanted) = request else { return false }
     let held = resourcesMatching(kind: kind)
@@ -19,7 +20,8 @@ extension [GenericResource] {
     }
   }
 
-  /// Claims and returns the reserved resources: a count, or the first free names. Claims nothing if a kind is missing.
+  /// Removes and returns the resources that satisfy the reservations: a count for a discrete kind, or the first free
+  /// names for a named kind. Claims nothing if a kind is missing.
   mutating func claim(_ wishes: [GenericResource]) -> [GenericResource] {
     var claimed: [GenericResource] = []
     for request in wishes {
@@ -36,7 +38,7 @@ extension [GenericResource] {
     return claimed
   }
 
-  /// Subtracts resources, and removes a count that reaches zero.
+  /// Subtracts the given resources from this list, and removes any resource whose count reaches zero.
   mutating func consume(_ pieces: [GenericResource]) {
     var rest: [GenericResource] = []
     next: for var held in self {

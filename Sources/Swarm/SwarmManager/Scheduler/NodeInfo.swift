@@ -1,8 +1,8 @@
 import SimBase
 import SwarmModel
 
-/// The node data that every placement reads, kept separate so that a pass over thousands of nodes touches little
-/// memory.
+/// A node's readiness, task count and unreserved CPU and memory, which the scheduler reads for every placement. These
+/// fields are stored apart from `SchedulerNodeState`, so that scanning thousands of nodes touches little memory.
 struct NodeLoad: Sendable {
   /// Whether the node is Ready and active, so that it accepts new tasks.
   var isReady: Bool
@@ -33,7 +33,8 @@ struct NodeLoad: Sendable {
   }
 }
 
-/// The scheduler's remaining state for a node besides `NodeLoad`: its object, tasks, generic resources and ports.
+/// The scheduler's state for one node: its store object, tasks, generic resources and host ports. The most frequently
+/// read fields are kept separately, in `NodeLoad`.
 ///
 /// Source: moby/swarmkit `manager/scheduler/nodeinfo.go`.
 struct NodeInfo: Sendable {

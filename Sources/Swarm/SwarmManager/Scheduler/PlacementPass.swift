@@ -4,9 +4,8 @@ import SwarmStore
 
 /// One scheduling pass, which makes a decision for each pending task.
 ///
-/// Tasks of one service and spec form a group and are placed together. Each member has its index in the pass from the
-/// beginning, by task ID, so that groups are served one after the other and decisions still come out in the order of
-/// IDs.
+/// Tasks with the same service and spec version form a group, and are placed together. Each task's index in the pass is
+/// fixed in advance by task ID, so the decisions come out in ID order although the groups are placed one by one.
 ///
 /// Source: moby/swarmkit `manager/scheduler/scheduler.go` (`tick`, `scheduleTaskGroup`, `scheduleNTasksOnSubtree`,
 /// `scheduleNTasksOnNodes`, `noSuitableNode`).
@@ -46,8 +45,8 @@ struct PlacementPass {
     decisions = Array(repeating: nil, count: tasks.count)
   }
 
-  /// Places all groups, in the order of service and spec version; then, one by one, the tasks that have no spec
-  /// version.
+  /// Places all task groups, ordered by service and spec version. Then places the tasks without a spec version, one by
+  /// one.
   mutating func placeAllTasks() {
     for next in makeTaskGroups() {
       group = next
@@ -115,8 +114,8 @@ struct PlacementPass {
     pipeline.checkNode(nodes, position, held: held[position])
   }
 
-  /// Spreads `count` tasks evenly over a subtree's branches, counting the tasks that they had before the pass.
-  /// Returns the number of tasks placed.
+  /// Spreads `count` tasks evenly over the branches of a subtree of the spread decision tree, taking into account the
+  /// tasks that the branches already have. Returns the number of tasks placed.
   private mutating func spreadTasks(_ count: Int, over part: Int) -> Int {
     let branches = tree.subtrees[part].branches.values
     if branches.isEmpty { return placeTasksInLeaf(part, with: count) }
@@ -148,7 +147,8 @@ struct PlacementPass {
     return placed
   }
 
-  /// Places tasks on a leaf's nodes, best first. Returns the number of tasks placed.
+  /// Places up to `count` tasks on the nodes of a leaf of the spread decision tree, starting with the best-ranked node.
+  /// Returns the number of tasks placed.
   private mutating func placeTasksInLeaf(_ leaf: Int, with count: Int) -> Int {
     let isAgain = tree.subtrees[leaf].isUsed
     var candidates = tree.takeCandidates(leaf)
@@ -159,7 +159,9 @@ struct PlacementPass {
     return placed
   }
 
-  /// Gives each node tasks until it ranks no better than the next node; after the last node, assigns them round-robin.
+  /// Places up to `count` tasks on the sorted candidate nodes, and returns the number placed.
+  ///
+  /// Each node gets tasks until it ranks worse than the next node; after the last node, tasks are assigned round-robin.
   /// A node that no longer passes the filters is skipped from then on.
   private mutating func placeTasksOnNodes(_ candidates: inout [NodeCandidate], with count: Int) -> Int {
     var placed = 0
@@ -213,7 +215,8 @@ struct PlacementPass {
     decisions[index] = Scheduler.Decision(record: record, outcome: .assign(record.assigned))
   }
 
-  /// Records why the remaining tasks were not placed and requeues them, except those with an older spec or no service.
+  /// Records why the remaining tasks were not placed, and queues them for a retry. Tasks with an outdated spec or a
+  /// deleted service are not retried.
   private mutating func handleUnplacedTasks() {
     let reason = pipeline.explanation
     for index in group.members[group.placed...] {

@@ -4,18 +4,17 @@ import SwarmStore
 
 /// Assigns each PENDING task to a node, or records in the task's status why no node is suitable.
 ///
-/// **When.** A pass comes 50 ms after the last commit, or with the first commit that is more than a second after the
-/// one that began the wait. It takes the tasks that already have a node (global services, attachments) first, and then,
-/// if anything happened that may help, all the others that wait.
+/// **When.** A scheduling pass starts 50 ms after the last commit, or at the first commit after it has been postponed
+/// for more than a second. It first checks the tasks that already have a node (global services, attachments). Then, if
+/// a change may have made room for them, it schedules all other pending tasks.
 ///
 /// **How.** Tasks of one service and spec are placed together (`PlacementPass`): nodes pass eight filters
 /// (`PlacementFilter`), are split by spread preferences (`SpreadDecisionTree`), ranked by failures and load
-/// (`NodeCandidate`), and filled so that the least loaded come up to the others first. Nothing is ever moved
-/// afterwards.
+/// (`NodeCandidate`), and filled starting with the least loaded. A task is never moved once it has been placed.
 ///
-/// **Commit.** A pass decides on its own view of the cluster and writes task by task, in order of IDs. Until all is
-/// committed, further events wait. A decision about a task that has changed in the store meanwhile is taken back, and
-/// the task queues again.
+/// **Commit.** A pass decides on the scheduler's own copy of the cluster state, and writes its decisions in task ID
+/// order. Store events are deferred until all decisions are committed. A decision about a task that has changed in the
+/// store meanwhile is undone, and the task is queued again.
 ///
 /// **States.** Idle; writing the tasks with preset nodes; writing the others.
 ///
@@ -73,7 +72,7 @@ public struct Scheduler: LeaderComponent {
   private var written = 0
   private var failed: [Decision] = []
   private var passTime = Instant.zero
-  /// Events that came while a pass was being written.
+  /// The store events that arrived while a scheduling pass's decisions were being written. They are handled afterwards.
   private var deferredEvents: [StoreEvent] = []
   private var holdsCommit = false
 
@@ -83,8 +82,8 @@ public struct Scheduler: LeaderComponent {
 
   public init() {}
 
-  /// Returns the first filter that each node would fail for a task, or nil for a suitable node, in order of node ID.
-  /// It is used by `explain` and changes nothing.
+  /// Returns, for each node in order of ID, the first filter that the node would fail for this task, or nil if the node
+  /// is suitable. It changes nothing, and is used by `swarmlab explain`.
   public func filterResults(on task: SwarmTask) -> [(node: NodeID, failed: PlacementFilter?)] {
     let pipeline = FilterPipeline(for: task)
     let held = nodes.activeTaskCounts(of: task.serviceID ?? ServiceID(raw: 0))
@@ -160,7 +159,8 @@ public struct Scheduler: LeaderComponent {
     }
   }
 
-  /// Moves to the next stage once the last decision is committed.
+  /// Once all decisions of the current stage are committed, moves on from preassigned tasks to queued tasks, or ends
+  /// the scheduling pass.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {
     if stage != .idle && written == decisions.count { endStage(store, at: now) }
   }
@@ -304,7 +304,8 @@ public struct Scheduler: LeaderComponent {
     return trackTask(new.value.id, new)
   }
 
-  /// Queues a task without a node, or records it on its node. Returns whether it was queued.
+  /// Queues a task for scheduling if it has no node, and otherwise records it on its node. Returns whether it was
+  /// queued.
   private mutating func trackTask(_ id: TaskID, _ box: Shared<SwarmTask>) -> Bool {
     guard let node = box.value.nodeID else {
       queue[id] = box

@@ -3,7 +3,8 @@ import SwarmModel
 
 /// A node with its rank for one group of tasks. A lower rank is better; ties go to the lower node ID.
 struct NodeCandidate: Comparable, Sendable {
-  /// Packed from high bits to low: recent failures (if at the limit), the service's tasks, and all tasks.
+  /// The node's rank; lower is better. From the high bits to the low bits, it packs the number of recent task failures
+  /// (if at least five), the number of the service's tasks on the node, and the number of all tasks on the node.
   var rank: UInt64
   /// The node's position in the node set.
   var position: Int32
@@ -28,7 +29,7 @@ struct NodeCandidate: Comparable, Sendable {
 ///
 /// Source: moby/swarmkit `manager/scheduler/decision_tree.go`, `nodeset.go` (`tree`), `nodeheap.go`.
 struct SpreadDecisionTree {
-  /// A subtree, which covers the nodes with the same label values so far.
+  /// A subtree, which covers the nodes that have the same values for the spread labels of all levels above it.
   struct Subtree {
     /// The number of the service's active tasks on this subtree's nodes.
     var tasks = 0
@@ -64,7 +65,8 @@ struct SpreadDecisionTree {
     return part
   }
 
-  /// Returns whether a leaf accepts a node: if it is not full, or if the node is better than its worst node.
+  /// Returns whether a leaf can take a candidate node: either the leaf is not full, or the candidate ranks better than
+  /// the leaf's worst node.
   func hasRoom(for candidate: NodeCandidate, in leaf: Int) -> Bool {
     subtrees[leaf].candidates.count < limit || candidate.rank < subtrees[leaf].candidates[0].rank
   }

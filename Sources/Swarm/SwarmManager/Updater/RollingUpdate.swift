@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Updates the dirty (out-of-date) slots of one service to its spec, a few at a time.
+/// Updates the out-of-date ("dirty") slots of one service to the service's current spec, a few slots at a time.
 ///
 /// The slots are handed out in order to as many *workers* as the parallelism says (0: one per slot). A worker updates
 /// its slot, sleeps for the configured delay, and takes the next one.
@@ -54,13 +54,13 @@ struct RollingUpdate: Sendable {
     case sleeping
   }
 
-  /// How far a slot's replacement task has come, which decides whether the update still waits for it.
+  /// The progress of a slot's replacement task, which determines whether the rolling update still waits for that task.
   private enum NewTaskProgress: Sendable {
-    /// The task is an existing clean task, so the worker does not wait for it.
+    /// The slot already had an up-to-date task, so the update does not wait for it.
     case notAwaited
-    /// A new task, not RUNNING yet when last seen.
+    /// The replacement task has not reached RUNNING yet.
     case awaited
-    /// A new task that was first seen RUNNING or beyond in this state.
+    /// The replacement task has reached RUNNING or a later state; the value is the first such state that was observed.
     case arrived(TaskState)
   }
 
@@ -91,18 +91,18 @@ struct RollingUpdate: Sendable {
   /// The indexes of the update workers that have a store write pending.
   private var writers = FIFOQueue<Int>()
   private var sleepers = DeadlineHeap<Int>()
-  /// The workers, keyed by the task whose start they wait for.
+  /// The indexes of the update workers that wait for a task to start, keyed by that task.
   private var awaiting = SortedMap<TaskID, Int>()
 
-  /// The tasks that this update made, with the instant at which they were seen RUNNING or beyond.
+  /// The tasks that this update created, each with the time at which it was seen in RUNNING or a later state.
   private var createdTasks = SortedMap<TaskID, Instant?>()
   private var failed = SortedPendingSet<TaskID>()
   private var deferredFailures = FIFOQueue<TaskID>()
 
-  /// How long a rollback lasts that has no slot to replace.
+  /// The duration of a rollback that has no tasks to replace.
   private static let emptyRollbackDuration = Duration.milliseconds(50)
 
-  /// Starts an update of the given dirty slots.
+  /// Starts a rolling update of the given out-of-date slots.
   init(of service: Shared<Service>, slots: [SlotTasks], at now: Instant) {
     let spec = service.value.spec.value
     self.service = service
@@ -214,8 +214,8 @@ struct RollingUpdate: Sendable {
 
   // MARK: Failures
 
-  /// Counts an ended task once if it is a failure of this update, and takes the failure action if the ratio is
-  /// exceeded.
+  /// Counts an ended task as a failure of this update, at most once, if this update is monitoring it. Takes the
+  /// configured failure action if the maximum failure ratio is exceeded.
   private mutating func checkFailure(_ task: TaskID, at now: Instant) {
     guard phase != .over, let entry = createdTasks[task], !failed.contains(task) else { return }
     if let arrived = entry, now - arrived > monitor { return }
@@ -238,7 +238,8 @@ struct RollingUpdate: Sendable {
 
   // MARK: Workers
 
-  /// Advances a worker whose new task has started or ended: stops the old tasks (start-first), or begins the delay.
+  /// Advances an update worker whose new task has started or ended. If the task runs and the order is start-first, the
+  /// worker stops the old tasks next; otherwise it begins the update delay.
   private mutating func handleNewTaskState(
     _ task: TaskID, as state: TaskState, for worker: Int, slot: Int, at now: Instant
   ) {
@@ -282,7 +283,8 @@ struct RollingUpdate: Sendable {
     }
   }
 
-  /// Returns a slot's first up-to-date task that is desired RUNNING, or else its last one with a lower desired state.
+  /// Returns a slot's first up-to-date task that is desired RUNNING. If there is none, returns the slot's last
+  /// up-to-date task with an earlier desired state.
   private func findUpToDateTask(in slot: SlotTasks, store: Store) -> Shared<SwarmTask>? {
     var found: Shared<SwarmTask>?
     for task in slot where task.value.desiredState <= .running {

@@ -11,14 +11,15 @@ import SwarmStore
 enum UpdateStatusChange: Sendable {
   /// The update is under way.
   case begin
-  /// The update, or the rollback, stops here.
+  /// The update or rollback is paused, with this status message.
   case pause(String)
-  /// The previous spec comes back. Nothing is written if there is none: the update then never completes.
+  /// The service gets its previous spec back. If it has no previous spec, nothing is written and the update never
+  /// completes.
   case rollBack(String)
   /// The update, or the rollback, is complete.
   case complete
 
-  /// Applies this step to the service in the transaction.
+  /// Writes this update status change to the service with the given ID.
   func write(to id: ServiceID, in tx: inout Transaction) {
     guard var service = tx.store.services[id]?.value else { return }
     switch self {

@@ -5,11 +5,11 @@ import SwarmStore
 /// Runs at most one rolling update per service.
 ///
 /// An orchestrator passes in a service's slots after each reconciliation. A running update towards the same spec
-/// continues; any other is cancelled. Then nothing starts if the update is paused. If no slot is dirty, a running
-/// update or rollback is marked complete; otherwise a new update of the dirty slots starts. So the next leader resumes
-/// an unfinished update, and a paused update waits for the next change of the service.
+/// continues; an update towards another spec is cancelled. Nothing starts while the service's update is paused. If no
+/// slot is out of date, a running update or rollback is marked complete; otherwise an update of those slots starts. So
+/// the next leader resumes an unfinished update, and a paused update waits for the next change of the service.
 ///
-/// A slot is dirty if it has more than one task, or one that is dirty (`isTaskOutdated`).
+/// A slot is out of date if it has more than one task, or if `isTaskOutdated` is true for its task.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`Supervisor`, `Run`).
 struct UpdateSupervisor: Sendable {
