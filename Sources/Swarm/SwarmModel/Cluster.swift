@@ -17,13 +17,14 @@ public struct JoinTokens: Sendable, Equatable, Archivable {
 public struct RootCA: Sendable, Equatable, Archivable {
   /// The root certificate's PEM.
   public var certificate = ""
-  /// The issuer's subject, DER.
+  /// The root certificate's subject name, DER-encoded.
   public var subject: [UInt8] = []
-  /// The issuer's public key, DER.
+  /// The root certificate's public key, DER-encoded.
   public var publicKey: [UInt8] = []
   /// The signing key: the 32 bytes of a P-256 key, or the PEM of a user-supplied key.
   public var key: [UInt8] = []
-  /// SHA-256 of the PEM, hexadecimal: the digest in join tokens and in issued certificates.
+  /// The hexadecimal SHA-256 digest of the PEM certificate. It identifies this CA in join tokens and issued
+  /// certificates.
   public var digest = ""
 
   public init() {}
@@ -43,7 +44,7 @@ public struct RootCA: Sendable, Equatable, Archivable {
 public struct ClusterSpec: Sendable, Equatable, Archivable {
   /// The name, always `default`, and labels.
   public var annotations = Annotations(name: "default")
-  /// Tasks kept per slot, running ones included; negative keeps all.
+  /// The number of tasks kept in each slot's history, including running tasks. A negative value keeps all tasks.
   public var taskHistoryRetentionLimit: Int64 = 5
   /// The number of log entries between snapshots; 0 disables snapshots.
   public var snapshotInterval: UInt64 = 10_000
@@ -61,7 +62,7 @@ public struct ClusterSpec: Sendable, Equatable, Archivable {
   public var nodeCertExpiry: Duration? = .hours(2160)
   /// A counter that is incremented to force a root rotation.
   public var forceRotate: UInt64 = 0
-  /// External authorities, kept as sent, as compact JSON; empty if absent.
+  /// The external certificate authorities as the client sent them, in compact JSON; empty if absent.
   public var externalCAs = ""
   /// The PEM root certificate of each external CA; an empty string means the current root.
   public var externalCACerts: [String] = []
@@ -69,7 +70,7 @@ public struct ClusterSpec: Sendable, Equatable, Archivable {
   public var signingCACert = ""
   /// The PEM key for `signingCACert`. Never shown to clients.
   public var signingCAKey = ""
-  /// Log driver of tasks that name none; nil if absent.
+  /// The default log driver for tasks whose spec names none; nil if absent.
   public var taskLogDriver: Driver?
   /// Whether managers need the unlock key after a restart.
   public var autoLockManagers = false
@@ -127,7 +128,7 @@ public struct Cluster: StoreObject {
   public var nextRootCA: RootCA?
   /// The new root's PEM certificate, cross-signed by the current root; empty outside a rotation.
   public var crossSigned = ""
-  /// The `forceRotate` of the last rotation that began.
+  /// The value of the spec's `forceRotate` counter when the last root rotation began.
   public var lastForcedRotation: UInt64 = 0
   public var joinTokens = JoinTokens()
   /// The unlock key's text; empty when autolock is off.
@@ -140,7 +141,7 @@ public struct Cluster: StoreObject {
   public var defaultAddressPool: [String] = []
   /// Prefix length of a subnet.
   public var subnetSize: UInt32 = 24
-  /// VXLAN's port; 0 means 4789.
+  /// The UDP port for VXLAN overlay traffic; 0 means 4789.
   public var dataPathPort: UInt32 = 0
 
   public init() {}

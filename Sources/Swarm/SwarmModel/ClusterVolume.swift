@@ -31,7 +31,7 @@ public struct ClusterVolume: StoreObject {
 public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
   /// Name and labels.
   public var annotations = Annotations()
-  /// The group that tasks may ask for instead of the name.
+  /// The volume group's name. A mount with the source `group:NAME` may use any volume of that group.
   public var group = ""
   /// The CSI plugin.
   public var driver = Driver()
@@ -77,7 +77,7 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
     public var sharing = Sharing.none
     /// The access type: a file system mount or a block device.
     public var form = AccessType.unnamed
-    /// The file system's type; empty leaves it to the plugin.
+    /// The file system type; if empty, the CSI plugin chooses it.
     public var fileSystem = ""
     /// Flags of the mount.
     public var mountFlags: [String] = []

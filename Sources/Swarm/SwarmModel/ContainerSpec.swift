@@ -1,6 +1,6 @@
 import SimBase
 
-/// The specification of a task's container. Absent and empty values differ where Docker's JSON shows the difference.
+/// The specification of a task's container. A field is optional only if Docker's JSON distinguishes absent from empty.
 ///
 /// Source: moby/swarmkit `api/specs.proto` (`ContainerSpec`).
 public struct ContainerSpec: Sendable, Equatable, Archivable {
@@ -22,7 +22,8 @@ public struct ContainerSpec: Sendable, Equatable, Archivable {
   public var user = ""
   /// Supplementary groups.
   public var groups: [String] = []
-  /// Credential spec, SELinux, seccomp, AppArmor, no-new-privileges: kept as sent, as compact JSON. Empty where absent.
+  /// The security options (credential spec, SELinux, seccomp, AppArmor, no-new-privileges) as the client sent them, in
+  /// compact JSON; empty if absent.
   public var privileges = ""
   /// The signal that stops the container, such as `SIGINT`; empty means the image's setting.
   public var stopSignal = ""
@@ -34,7 +35,7 @@ public struct ContainerSpec: Sendable, Equatable, Archivable {
   public var readOnly = false
   /// Volumes, binds and temporary file systems.
   public var mounts: [Mount] = []
-  /// How long a stop may take before it becomes a kill; nil means 10 s.
+  /// How long to wait for the container to stop before killing it; nil means 10 s.
   public var stopGracePeriod: Duration?
   /// The health check; nil means the image's.
   public var healthcheck: HealthConfig?
@@ -50,11 +51,11 @@ public struct ContainerSpec: Sendable, Equatable, Archivable {
   public var isolation = "default"
   /// Whether to run an init process; nil means the engine's default.
   public var initProcess: Bool?
-  /// Kernel settings.
+  /// The kernel parameters (sysctls) to set in the container.
   public var sysctls = Labels()
-  /// Capabilities added.
+  /// The Linux capabilities to add to the default set.
   public var capabilityAdd: [String] = []
-  /// Capabilities dropped.
+  /// The Linux capabilities to drop from the default set.
   public var capabilityDrop: [String] = []
   /// The resource limits of the container's process.
   public var ulimits: [Ulimit] = []
@@ -100,7 +101,7 @@ public struct ContainerSpec: Sendable, Equatable, Archivable {
 
 /// A container's health check settings.
 public struct HealthConfig: Sendable, Equatable, Archivable {
-  /// `["NONE"]`, `["CMD", …]`, `["CMD-SHELL", text]`; empty means the image's.
+  /// The check to run: `["NONE"]`, `["CMD", …]` or `["CMD-SHELL", command]`. If empty, the image's check is used.
   public var test: [String] = []
   /// The time between checks; zero means the default of 30 s.
   public var interval = Duration.zero

@@ -88,7 +88,7 @@ public struct TaskStatusReport: Sendable {
 
 /// A request from an agent to the dispatcher.
 public enum DispatcherCall: Sendable {
-  /// Register, or resume a session; answered by a stream of session messages.
+  /// Registers the node or resumes a session. The dispatcher answers with a stream of session messages.
   case session(NodeDescription, resuming: SessionID?)
   /// A heartbeat; answered with the time until the next heartbeat.
   case heartbeat(SessionID)
@@ -98,7 +98,7 @@ public enum DispatcherCall: Sendable {
   case updateStatus(SessionID, [TaskStatusReport])
   /// Opens the stream of log subscriptions.
   case listen(SessionID)
-  /// Lines for a subscription; `isDone` says that no more will come from this node.
+  /// Publishes log lines for a subscription. `isDone` is true if this node will send no more lines.
   case publish(SessionID, subscription: UInt64, [TaskLogLine], isDone: Bool)
 }
 
@@ -193,8 +193,9 @@ public struct TaskLogLine: Sendable {
 
 /// A message from the log broker to a subscribed client.
 public enum LogReply: Sendable {
-  /// More lines.
+  /// The next batch of log lines.
   case lines([TaskLogLine])
-  /// The end of the logs. The text lists the logs that could not be retrieved, and is empty if there were none.
+  /// The end of the log stream. The text lists the logs that could not be retrieved, and is empty if all were
+  /// retrieved.
   case ended(String)
 }

@@ -23,7 +23,7 @@ public struct FileTarget: Sendable, Equatable, Archivable {
 
 /// A task's use of a secret.
 public struct SecretReference: Sendable, Equatable, Archivable {
-  /// The secret's ID as text: a client may name one that never existed.
+  /// The secret's ID. It is a string because a client may send an ID that does not exist.
   public var secretID = ""
   /// The secret's name, which must match the ID.
   public var secretName = ""
@@ -41,7 +41,7 @@ public struct SecretReference: Sendable, Equatable, Archivable {
 
 /// A task's use of a config.
 public struct ConfigReference: Sendable, Equatable, Archivable {
-  /// The config's ID as text: a client may name one that never existed.
+  /// The config's ID. It is a string because a client may send an ID that does not exist.
   public var configID = ""
   /// The config's name, which must match the ID.
   public var configName = ""

@@ -40,11 +40,12 @@ public typealias Labels = SortedMap<String, String>
 ///
 /// Source: moby/swarmkit `api/objects.proto` (`Meta`).
 public struct ObjectMeta: Sendable, Equatable, Archivable {
-  /// The store's Raft index when the transaction that last wrote the object began. Updates must name it.
+  /// The store's Raft index at the start of the transaction that last wrote the object. An update request must give
+  /// this version, so that concurrent updates are detected.
   public var version: UInt64 = 0
-  /// The leader's clock when the object was created.
+  /// The time at which the object was created, by the leader's clock.
   public var createdAt = Instant.zero
-  /// The leader's clock at the last write.
+  /// The time at which the object was last written, by the leader's clock.
   public var updatedAt = Instant.zero
 
   public init() {}
@@ -58,7 +59,7 @@ public struct ObjectMeta: Sendable, Equatable, Archivable {
 
 /// A name and labels: the part that all specs share.
 public struct Annotations: Sendable, Equatable, Archivable {
-  /// The object's name; unique among its kind, in any case, except for nodes and tasks.
+  /// The object's name. Except for nodes and tasks, it is unique among objects of the same kind, ignoring case.
   public var name = ""
   /// The user's labels.
   public var labels = Labels()

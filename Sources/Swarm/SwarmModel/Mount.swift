@@ -20,7 +20,7 @@ public struct Mount: Sendable, Equatable, Archivable {
   }
 
   public var kind = Kind.bind
-  /// A path, a volume's name or `group:NAME`.
+  /// The mount's source: a host path, a volume name, or `group:NAME` for a group of cluster volumes.
   public var source = ""
   /// The mount point in the container.
   public var target = ""
@@ -46,7 +46,7 @@ public struct Mount: Sendable, Equatable, Archivable {
   public struct VolumeOptions: Sendable, Equatable, Archivable {
     /// Whether to skip copying the image's files into a new volume.
     public var noCopy = false
-    /// Labels for a fresh volume.
+    /// The labels to give the volume if it has to be created.
     public var labels = Labels()
     /// The volume's driver; nil for `local`.
     public var driver: Driver?

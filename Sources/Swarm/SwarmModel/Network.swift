@@ -2,7 +2,7 @@ import SimBase
 
 /// The IP address management (IPAM) settings of one subnet, as requested or as allocated.
 public struct IPAMConfig: Sendable, Equatable, Archivable {
-  /// `10.0.1.0/24`; empty in a request that leaves the choice to the allocator.
+  /// The subnet in CIDR notation, such as `10.0.1.0/24`. It is empty in a request that lets the allocator choose.
   public var subnet = ""
   /// The part of the subnet from which addresses are allocated, as a CIDR.
   public var range = ""
@@ -21,7 +21,7 @@ public struct IPAMConfig: Sendable, Equatable, Archivable {
   }
 }
 
-/// A driver's name and options.
+/// The name and options of a driver, such as a network, volume, log or secret driver.
 public struct Driver: Sendable, Equatable, Archivable {
   public var name = ""
   /// The driver's options; nil if none were given.
@@ -102,10 +102,10 @@ public struct Network: StoreObject {
   /// The label of the predefined networks, which the swarm creates itself and hides from lists.
   public static let predefinedLabel = "com.docker.swarm.predefined"
 
-  /// Drivers whose networks live on one node: nothing is allocated for them.
+  /// The network drivers whose networks are local to each node. The swarm allocates no subnets or addresses for them.
   public static let nodeLocalDrivers: [String] = ["bridge", "host", "ipvlan", "macvlan"]
 
-  /// Whether the network lives on each node by itself, without addresses from the swarm.
+  /// Whether the network is local to each node, and so gets no addresses from the swarm.
   public var isNodeLocal: Bool { Network.nodeLocalDrivers.contains(spec.driver?.name ?? "overlay") }
   /// Whether this is a predefined network, which the swarm created itself.
   public var isPredefined: Bool { spec.annotations.labels.contains(Network.predefinedLabel) }
@@ -125,7 +125,7 @@ public struct NetworkAttachment: Sendable, Equatable, Archivable {
   public var network = Shared(Network())
   /// Addresses as CIDRs; empty until allocated.
   public var addresses: [String] = []
-  /// Names that resolve to the task on this network beside the service's own.
+  /// The DNS names that resolve to the task on this network, in addition to the service's name.
   public var aliases: [String] = []
   /// The driver's options for this endpoint.
   public var driverOptions = Labels()

@@ -62,7 +62,7 @@ public enum NodeState: UInt8, Sendable {
 
 /// The user's settings for a node.
 public struct NodeSpec: Sendable, Equatable, Archivable {
-  /// Name (mostly empty) and labels.
+  /// The node's name, which is usually empty, and its labels.
   public var annotations = Annotations()
   public var desiredRole = NodeRole.worker
   /// Whether the node has been accepted into the swarm.
@@ -171,7 +171,7 @@ public struct Node: StoreObject {
   /// The node's hostname; empty until it first registers.
   public var hostname: String { description?.hostname ?? "" }
 
-  /// Whether the node is down or drained, so that its tasks must move. An unknown or paused node is not invalid.
+  /// Whether the node is down or drained, so that its tasks must move elsewhere. False for an unknown or paused node.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/task.go` (`InvalidNode`).
   public var isInvalid: Bool { status.state == .down || spec.availability == .drain }

@@ -4,9 +4,9 @@ import SimBase
 public struct TrustInfo: Sendable, Equatable, Archivable {
   /// The root certificate's PEM.
   public var trustRoot = ""
-  /// The issuer's subject, DER.
+  /// The subject name of the CA that issued the node's certificate, DER-encoded.
   public var issuerSubject: [UInt8] = []
-  /// The issuer's public key, DER.
+  /// The public key of the CA that issued the node's certificate, DER-encoded.
   public var issuerPublicKey: [UInt8] = []
 
   public init() {}
@@ -40,7 +40,7 @@ public enum IssuanceState: UInt8, Sendable {
   case pending = 2
   /// The certificate has been signed.
   case issued = 3
-  /// Refused; the error says why.
+  /// The request was refused; `NodeCertificate.error` gives the reason.
   case failed = 4
   /// The node must request a new certificate, because the root CA is being rotated.
   case rotate = 5
@@ -73,11 +73,11 @@ public struct NodeCertificate: Sendable, Equatable, Archivable {
 ///
 /// Source: moby/swarmkit `ca/certificates.go`.
 public struct Certificate: Sendable, Equatable, Archivable {
-  /// The node's ID, the common name.
+  /// The node's ID, which is the certificate's common name (CN).
   public var node = NodeID(raw: 0)
-  /// The role, the organisational unit.
+  /// The node's role, which is the certificate's organisational unit (OU).
   public var role = NodeRole.worker
-  /// The cluster, the organisation.
+  /// The cluster's ID, which is the certificate's organisation (O).
   public var cluster = ClusterID(raw: 0)
   /// The hexadecimal digest of the root CA that signed this certificate.
   public var issuer = ""

@@ -72,7 +72,7 @@ public struct ServiceSpec: Sendable, Equatable, Archivable {
   public var update: UpdateConfig?
   /// How tasks are replaced in a rollback; nil means the default.
   public var rollback: UpdateConfig?
-  /// How the service is reached; nil if absent.
+  /// The service's name resolution mode and published ports; nil if absent.
   public var endpoint: EndpointSpec?
   /// The deprecated service-level networks, which apply if the task template has none.
   public var networks: [NetworkAttachmentConfig] = []

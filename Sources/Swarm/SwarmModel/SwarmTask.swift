@@ -12,7 +12,7 @@ public struct TaskStatus: Sendable, Equatable, Archivable {
   public var error = ""
   /// The status of the task's container; nil until there is one.
   public var container: ContainerStatus?
-  /// Ports opened on the node (host mode).
+  /// The host-mode ports that the task has opened on its node.
   public var hostPorts: [PortConfig] = []
   /// The leader that stored this status.
   public var appliedBy: NodeID?
@@ -88,7 +88,7 @@ public struct SwarmTask: StoreObject {
   public var assignedGenericResources: [GenericResource] = []
   /// The job iteration that the task belongs to; nil if it is not part of a job.
   public var jobIteration: UInt64?
-  /// The task spec of an attachment, which has no service spec.
+  /// The task spec of a standalone container's network attachment, which has no service spec; nil for other tasks.
   public var attachmentSpec: Shared<TaskSpec>?
 
   /// The empty spec that all default-initialized tasks share.

@@ -4,7 +4,7 @@ import SimBase
 ///
 /// Source: moby/swarmkit `design/tla/Tasks.tla`, `design/task_model.md`, and the code of each component.
 public enum TaskWriter: UInt8, Sendable, CaseIterable {
-  /// The replicated, global and job orchestrators, with restart supervisor, updater and task init.
+  /// The replicated, global and job orchestrators, including their restarts, rolling updates and task recovery.
   case orchestrator
   /// The allocator.
   case allocator
@@ -107,7 +107,8 @@ public struct TaskPermissions: Sendable {
     return nil
   }
 
-  /// Returns which rule for all writers a task change violates, or nil if it violates none.
+  /// Checks a task change against the rules that apply to every component. Returns a description of the violated rule,
+  /// or nil if the change is valid.
   public static func violatedRule(from old: SwarmTask, to new: SwarmTask) -> String? {
     if new.status.state < old.status.state {
       return "its state went back from \(old.status.state.word) to \(new.status.state.word)"

@@ -19,7 +19,7 @@ public enum RestartCondition: UInt8, Sendable {
   }
 }
 
-/// Whether and how tasks are replaced when they end. An absent policy is `any`, 5 s, without limits.
+/// The policy for replacing tasks when they end. Without a policy, tasks are always replaced after 5 s, without limit.
 public struct RestartPolicy: Sendable, Equatable, Archivable {
   public var condition = RestartCondition.any
   /// The delay before a replacement starts; nil means 5 s.
@@ -63,7 +63,7 @@ public struct Platform: Sendable, Equatable, Archivable {
 public struct Placement: Sendable, Equatable, Archivable {
   /// Constraint expressions such as `node.labels.disk==ssd`, all of which must match.
   public var constraints: [String] = []
-  /// Labels to spread over, outermost first: `node.labels.zone`.
+  /// The labels over whose values tasks are spread, such as `node.labels.zone`, in order of precedence.
   public var preferences: [String] = []
   /// The maximum number of the service's tasks per node; 0 means no limit.
   public var maxReplicas: UInt64 = 0
@@ -86,7 +86,7 @@ public struct ResourceRequirements: Sendable, Equatable, Archivable {
   public var limits: Resources?
   /// The resources that the scheduler reserves for the task on its node; nil if absent.
   public var reservations: Resources?
-  /// Memory plus swap, bytes; nil if absent.
+  /// The limit on memory plus swap, in bytes; nil if absent.
   public var swapBytes: Int64?
   /// How eagerly memory is swapped out; nil if absent.
   public var memorySwappiness: Int64?
@@ -157,7 +157,7 @@ public struct TaskSpec: Sendable, Equatable, Archivable {
   public var restart: RestartPolicy?
   /// Placement; nil means anywhere.
   public var placement: Placement?
-  /// Log driver; nil means the cluster's or the engine's.
+  /// The task's log driver; nil means the cluster's default, or else the engine's default.
   public var logDriver: Driver?
   /// Networks to join.
   public var networks: [NetworkAttachmentConfig] = []

@@ -14,15 +14,15 @@ public enum TaskState: UInt16, Sendable, Comparable, CaseIterable {
   case accepted = 256
   /// The agent pulls the image and makes the container.
   case preparing = 320
-  /// Prepared; waits for its desired state to rise.
+  /// The task is prepared, and starts once its desired state becomes RUNNING.
   case ready = 384
-  /// Being started; with a health check it stays here until healthy.
+  /// The container is being started. If it has a health check, the task stays in this state until it is healthy.
   case starting = 448
   /// The container is running.
   case running = 512
   /// Ended with exit code 0.
   case complete = 576
-  /// Ended because it was asked to.
+  /// The task was stopped because its desired state required it.
   case shutdown = 640
   /// Ended with an error.
   case failed = 704

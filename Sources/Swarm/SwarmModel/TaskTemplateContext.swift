@@ -23,7 +23,7 @@ public struct TaskTemplateContext: Sendable {
   public var taskID = ""
   /// The task's name.
   public var taskName = ""
-  /// The task's slot, or its node's ID where it has none.
+  /// The task's slot number, or its node's ID if the task has no slot number.
   public var slot = ""
 
   /// Placeholder values for validating a spec's templates before any task exists.
@@ -96,7 +96,7 @@ public struct TaskTemplateContext: Sendable {
     return result
   }
 
-  /// Expands the templates in a string. An error's message is prefixed with the result of `place`.
+  /// Expands the templates in a string. An error's message is prefixed with the result of `errorPrefix`.
   private func expand(_ text: String, of place: () -> String) throws(TemplateError) -> String {
     if !text.includes("{{") { return text }
     do throws(TemplateError) {
@@ -151,7 +151,7 @@ public struct TaskTemplateContext: Sendable {
   private static let payloadContext = GoStruct(name: "template.PayloadContext", fields: members)
 }
 
-/// The one function that every template of a task may call: `join`, whose first argument is the separator.
+/// The functions that every task template may call. The only function is `join`, whose first argument is the separator.
 private struct TaskTemplateFunctions: TemplateFunctions {
   let names = ["join"]
 
@@ -171,7 +171,7 @@ public struct SecretTemplateFunctions: TemplateFunctions {
   public var secrets: [(target: String, data: [UInt8])] = []
   /// The data of the task's configs by their file's name.
   public var configs: [(target: String, data: [UInt8])] = []
-  /// The environment of the task's spec, `K=V`.
+  /// The environment variables of the task's spec, as `NAME=value`.
   public var environment: [String]
 
   /// Creates the functions with an environment, but without secrets or configs.

@@ -38,7 +38,7 @@ public struct UpdateConfig: Sendable, Equatable, Archivable {
   public var delay = Duration.zero
   /// The action to take when too many tasks fail.
   public var failureAction = UpdateFailureAction.pause
-  /// How long a new task is watched; nil means 5 s.
+  /// How long each new task is monitored for failure; nil means 5 s.
   public var monitor: Duration?
   /// The fraction of the updated slots that may fail, from 0 to 1.
   public var maxFailureRatio: Float = 0
