@@ -17,7 +17,7 @@ public struct Transaction: Sendable {
   public private(set) var refused: [RejectedTaskWrite] = []
   /// The version that written objects get.
   public let version: UInt64
-  /// The leader's clock.
+  /// The time of the transaction, by the leader's clock.
   public let now: Instant
 
   /// The maximum number of changes in one transaction. Source: `MaxChangesPerTransaction`.
