@@ -220,7 +220,8 @@ extension Agent {
 }
 
 extension InjectedFile {
-  /// Creates the file for a target, whose relative path is resolved below `folder`, with the owner and mode of `look`.
+  /// Creates the file that holds a secret or config in a container. A relative target path is resolved below `folder`,
+  /// and the file's owner and mode are taken from `permissionsTarget`.
   init(
     _ target: FileTarget, in folder: String, _ bytes: [UInt8], as look: FileTarget
   ) throws(TemplateError) {

@@ -6,7 +6,7 @@ import SwarmModel
 ///
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go`, `Wait`, `checkHealth`.
 extension Agent {
-  /// Forwards and handles the notifications that the agent's own engine call produced.
+  /// Handles the notifications that the engine produced during a call from this agent, and forwards them to the node.
   mutating func dispatchNotices(
     _ notices: inout Outbox<EngineNotice>, at now: Instant, engine: inout Engine,
     into out: inout Outbox<AgentAction>

@@ -175,8 +175,8 @@ extension Agent {
     }
   }
 
-  /// Removes a container from load balancing and service discovery, waits for gossip to spread that, and then stops
-  /// the container.
+  /// Removes a task's container from load balancing and service discovery, waits for the other nodes to learn of the
+  /// removal by gossip, and then stops the container.
   mutating func drainAndStop(
     _ id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {

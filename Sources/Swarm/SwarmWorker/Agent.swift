@@ -29,12 +29,13 @@ public struct Agent: Sendable {
   private var recordCount = 0
   private var logs = LogPublisher()
 
-  /// How long a shutting-down container stays unreachable by name before it is stopped. Source:
+  /// How long the agent waits between removing a container from service discovery and stopping it. Source:
   /// `defaultGossipConvergeDelay`.
   static let gossipDelay = Duration.seconds(2)
   static let networkTimeout = Duration.seconds(30)
   static let networkPoll = Duration.milliseconds(100)
-  /// The delay after a step was interrupted by a new desired state. Source: moby/swarmkit `agent/task.go`.
+  /// The delay before a task's next lifecycle step, after a new desired state interrupted the previous step. Source:
+  /// moby/swarmkit `agent/task.go`.
   static let retryDelay = Duration.seconds(1)
 
   /// Creates an agent and restores its tasks from the persisted records.
@@ -71,7 +72,8 @@ public struct Agent: Sendable {
     tasks[task].map { "\($0.status.state.word), desired \($0.desired.word), \($0.work), session \(session.isActive)" }
   }
 
-  /// The secrets that the agent holds, for invariant checks: it must hold only those that its tasks need.
+  /// The IDs of the secrets that the agent holds. Invariant checks verify that each is needed by one of the agent's
+  /// tasks.
   public var heldSecrets: [SecretID] { secrets.keys }
 
   /// The earliest deadline of the session or of a task.
@@ -106,8 +108,9 @@ public struct Agent: Sendable {
     withSession(into: &out) { $0.handleDisconnected(at: now, rng: &rng, into: &$1) }
   }
 
-  /// Passes a dispatcher's reply to the session. Pass the resulting actions to `performSessionActions`; most replies
-  /// produce none, and then the caller does not need to borrow the engine.
+  /// Passes a dispatcher's reply to the session. The caller passes any resulting actions to `performSessionActions`.
+  ///
+  /// The two steps are separate because only the second needs the engine, and most replies produce no actions.
   public mutating func handleReply(
     _ activity: AgentSession.CallKind, _ reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
     into actions: inout Outbox<AgentSession.Action>
@@ -299,7 +302,8 @@ public struct Agent: Sendable {
     }
   }
 
-  /// Reports an interrupted wait as swarmkit does: the task is still running, with exit code -1 and no ports.
+  /// Reports a task's status after the wait for its container's exit was interrupted. As in swarmkit, the status says
+  /// that the task is still running, with exit code -1 and no ports.
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
   private mutating func reportInterruptedWait(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>) {

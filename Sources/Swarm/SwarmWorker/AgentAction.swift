@@ -6,7 +6,7 @@ import SwarmModel
 public enum AgentAction: Sendable {
   /// Pick a manager and connect to it; `handleConnected` or `handleDisconnected` follows.
   case connect
-  /// Make this call on the connection.
+  /// Send this request to the dispatcher over the current manager connection.
   case call(AgentSession.CallKind, DispatcherCall)
   /// Close the connection.
   case disconnect
@@ -18,7 +18,8 @@ public enum AgentAction: Sendable {
   case record([UInt8])
   /// Replace the agent's task file with these records.
   case rewriteRecords([[UInt8]])
-  /// Forward an engine notification that the agent's own call caused, because clients may be waiting for it.
+  /// Forward an engine notification that resulted from the agent's own engine call, because API clients may wait for
+  /// it.
   case noticed(EngineNotice)
   /// Write this to the engine's log.
   case log(LoggedError)

@@ -4,9 +4,9 @@ import SwarmModel
 
 /// An agent's session with a manager's dispatcher: registration, heartbeats, the assignment stream and status reports.
 ///
-/// Four activities share a session, and any error in any of them ends it. Then the agent waits (at random below a
-/// growing bound), picks a manager anew and registers again; tasks run on meanwhile. After every registration all known
-/// statuses are reported again.
+/// An error in any of these four activities ends the session. The agent then waits for a random backoff with a growing
+/// upper bound, picks a manager and registers again; its tasks keep running meanwhile. After every registration, all
+/// known task statuses are reported again.
 ///
 ///     idle ──connect──▶ connecting ──up──▶ registering ──first message──▶ active
 ///       ▲                    └───────────────── any error ──────────────────┘
@@ -25,10 +25,10 @@ public struct AgentSession: Sendable {
     case status
     /// The stream of subscriptions to logs.
     case subscriptions
-    /// Lines of a log.
+    /// A call that publishes log lines.
     case publication
 
-    /// Orders the kinds as the session opens them.
+    /// Orders the call kinds in the sequence in which a session first makes them.
     public static func < (a: CallKind, b: CallKind) -> Bool { a.rawValue < b.rawValue }
   }
 
@@ -36,11 +36,11 @@ public struct AgentSession: Sendable {
   public enum Action: Sendable {
     /// Pick a manager and connect to it.
     case connect
-    /// Make this call on the connection.
+    /// Send this request to the dispatcher over the current manager connection.
     case call(CallKind, DispatcherCall)
     /// Close the connection, because the session has failed.
     case disconnect
-    /// The first message of a session has come.
+    /// The dispatcher has registered this node: the first session message has arrived.
     case registered
     /// A session message with the node object, the managers and the trust root.
     case message(SessionMessage)

@@ -29,7 +29,8 @@ struct LogPublisher: Sendable {
     return lines
   }
 
-  /// Adds a task's new container to the matching subscriptions, and returns its existing lines for each.
+  /// Adds a task's new container to the matching log subscriptions. Returns the container's existing log lines for each
+  /// of those subscriptions.
   mutating func followNewContainer(
     _ runner: TaskRunner, node: NodeID, engine: inout Engine
   ) -> [(subscription: UInt64, lines: [TaskLogLine])] {

@@ -11,21 +11,21 @@ import SwarmModel
 struct TaskRunner: Sendable {
   /// The step in progress.
   enum ActiveStep: Sendable, Equatable {
-    /// Nothing: the next step may be taken.
+    /// No step is in progress, so the next step may start.
     case idle
     /// The node has no address yet on a network that the task joins.
     case awaitingNetworks(since: Instant)
     /// The image is being pulled.
     case pulling(PullID)
-    /// The container starts, or runs and is not healthy yet.
+    /// The container is starting, or is running but not healthy yet.
     case starting
-    /// The container runs: its end is waited for.
+    /// The container is running, and the agent waits for it to exit.
     case running
     /// The container is taken out of service discovery before it stops.
     case leavingNetworks(until: Instant, isUnhealthy: Bool)
     /// The container was asked to stop; `isUnhealthy` is true if a failed health check was the reason.
     case stopping(isUnhealthy: Bool)
-    /// The last step was cut short; the next one comes soon.
+    /// The last step was interrupted, and the next step starts after `Agent.retryDelay`.
     case retrying
   }
 
