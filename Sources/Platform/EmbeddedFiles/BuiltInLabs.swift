@@ -4,7 +4,7 @@ import OSSupport
 package enum BuiltInLabs {
   package static let names: [String] = EmbeddedFiles.labs.keys.sorted()
 
-  /// The names of the lessons, then those of the tutorials, whose numbers begin with 0.
+  /// The file names of the built-in lessons, followed by those of the tutorials (whose numbers begin with 0).
   package static let lessons: [String] = {
     let all = names.filter { $0.hasSuffix(".lab.md") }
     return all.filter { !$0.hasPrefix("0") } + all.filter { $0.hasPrefix("0") }
@@ -25,7 +25,7 @@ package enum BuiltInLabs {
     }
   }
 
-  /// The built-in file to use in place of a path at which there is no file.
+  /// Returns the name of the built-in file to use when `path` does not exist on disk, or nil if there is none.
   package static func fallbackFileName(for path: String) -> String? {
     !Files.exists(path) || Files.isFolder(path) ? resolveFileName(of: path) : nil
   }
