@@ -1,9 +1,10 @@
 import NIOCore
 
 extension Channel {
-  /// Closes the channel after flushing. Closing at once would drop queued output, and a full close while the client is
-  /// still writing would reset the connection before it has read the response. So this closes the output first, and the
-  /// rest two seconds later.
+  /// Closes the channel after flushing its queued output.
+  ///
+  /// Closing at once would drop that output, and a full close while the client is still writing would reset the
+  /// connection before the client has read the response. So the write side closes first, and the read side 2 s later.
   package func closeAfterFlush(isHalfClosed: Bool, from origin: ChannelHandlerContext? = nil) {
     (origin?.writeAndFlush(NIOAny(ByteBuffer())) ?? writeAndFlush(ByteBuffer())).whenComplete { _ in
       if isHalfClosed {

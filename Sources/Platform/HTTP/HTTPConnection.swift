@@ -28,7 +28,8 @@ package final class HTTPConnection: ChannelInboundHandler {
   package let endpoint: ListenerPolicy
   /// The service's ID for the request in progress.
   package var request: RequestID?
-  /// Receives a hijacked connection's bytes when BuildKit or a real engine handles it instead of the simulation.
+  /// The callbacks that get a hijacked connection's bytes when BuildKit or a real Docker engine serves the connection.
+  /// Nil when the simulation serves it.
   package var receiver: (receive: ([UInt8]) -> Void, close: () -> Void)?
 
   private let service: any HTTPService
@@ -43,7 +44,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   private var peerClosed = false
   /// Whether the connection has been hijacked and no longer carries HTTP.
   private var isPipe = false
-  /// Output delayed until the client has had time to read the hijack response's head; nil when not delaying.
+  /// Output that is held back until the client has had time to read the hijack response's headers; otherwise nil.
   private var held: [UInt8]?
   private var isBehind = false
   private var isListening = true
@@ -164,7 +165,8 @@ package final class HTTPConnection: ChannelInboundHandler {
     service.received(request, from: self)
   }
 
-  /// Whether the client requested a protocol upgrade, which stops the decoder permanently whatever the response.
+  /// Whether the client requested a protocol upgrade. After such a request the HTTP decoder reads no further requests,
+  /// whatever the response is.
   private var isUpgrade: Bool {
     head.headers.contains(name: "Upgrade")
       && head.headers[canonicalForm: "Connection"].contains { $0.lowercased() == "upgrade" }
@@ -282,7 +284,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     }
   }
 
-  /// Ends a stream.
+  /// Ends the streaming response normally.
   package func endStream() {
     request = nil
     switch state {
@@ -296,7 +298,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     }
   }
 
-  /// Ends a stream. A stream of JSON progress messages gets the error as its last line.
+  /// Ends the streaming response after an error. A stream of JSON progress messages gets `message` as its last line.
   package func failStream(_ message: String) {
     let line: JSON = ["errorDetail": ["message": .string(message)], "error": .string(message)]
     if streamsJSON { send(Array((line.text + "\r\n").utf8)) }
@@ -313,7 +315,7 @@ package final class HTTPConnection: ChannelInboundHandler {
       EngineResponse(status: status, headers: [HTTPHeader("Content-Type", "application/json")]), writer.bytes + [0x0A])
   }
 
-  /// Closes the connection immediately, because its node is down.
+  /// Closes the connection immediately, because the simulated node that serves it has gone down.
   package func closeImmediately() {
     request = nil
     state = .closing

@@ -1,9 +1,9 @@
 import NIOCore
 
-/// A handler in front of an HTTP decoder, for hijacks and tunnels, where raw bytes may follow a message's head.
+/// A channel handler that separates an HTTP message's head from the raw bytes that follow it in a hijack or tunnel.
 ///
-/// It feeds the decoder line by line, so that it holds nothing past the head when `bypass` is set. The decoder
-/// would drop such bytes if the peer closed right after them.
+/// The handler sits in front of the HTTP decoder and feeds it line by line, so that the decoder holds nothing past the
+/// head when `bypass` is set. The decoder would drop such bytes if the peer closed right after sending them.
 package final class HTTPHeadSplitter: ChannelInboundHandler {
   package typealias InboundIn = ByteBuffer
   package typealias InboundOut = ByteBuffer

@@ -6,7 +6,7 @@ import NIOCore
   import Glibc
 #endif
 
-/// A loopback socket that is bound synchronously, so that its port is open before it is announced.
+/// A listening loopback socket. It is bound synchronously, so that its port is open before clients are told about it.
 package struct ListeningSocket {
   /// The file descriptor. The caller must close it.
   package let file: Int32

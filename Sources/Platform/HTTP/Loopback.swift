@@ -7,7 +7,7 @@ import OSSupport
   import Glibc
 #endif
 
-/// The layout of a lab's listeners on the loopback interface.
+/// Chooses the loopback addresses and ports on which a lab's nodes listen.
 ///
 /// Linux routes all of 127.0.0.0/8, so each node has its own address and Docker's usual ports. macOS has only 127.0.0.1,
 /// so nodes share that address and the system picks their ports.
@@ -27,7 +27,7 @@ package enum Loopback {
     isSingleAddress || bindError("127.\(block).0.1", port: 2_375) == nil
   }
 
-  /// The address of a lab's HTTP proxy.
+  /// Returns the address of the HTTP proxy of the lab that listens in 127.`block`.0.0/16.
   package static func proxyAddress(in block: Int) -> String { isSingleAddress ? localhost : "127.\(block).255.1" }
 
   private static func bindError(_ address: String, port: UInt16) -> Int32? {

@@ -7,8 +7,8 @@ import OSSupport
 /// does not fit in the socket and the channel's 1 MB buffer is buffered on disk. A client that leaves more than
 /// `LabServer.unreadLimit` there is disconnected.
 package final class OutputQueue {
-  /// Above this many buffered bytes, reading from the client pauses: an echoing program such as `cat` would only
-  /// add more.
+  /// The number of buffered output bytes above which reading from the client pauses. If the container echoes its input,
+  /// as `cat` does, more input would only add to the buffer.
   private static let readPauseThresholdBytes = 16 << 20
   private static let chunkBytes = 256 << 10
 

@@ -11,7 +11,8 @@ import OSSupport
 ///
 /// Source: sock_diag(7), `linux/inet_diag.h`.
 enum PeerUser {
-  /// Whether this system can identify peers, tested on one of this process's own sockets.
+  /// Whether this system can tell which user is at the other end of a connection. It is tested on a socket of this
+  /// process.
   static let isKnowable: Bool = {
     guard let probe = try? ListeningSocket(on: Loopback.localhost, 0, isUDP: false) else { return false }
     defer { close(probe.file) }

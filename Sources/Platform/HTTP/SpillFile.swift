@@ -52,7 +52,7 @@ final class SpillFile {
     return true
   }
 
-  /// Removes and returns up to `most` bytes from the front.
+  /// Removes and returns up to `maxBytes` bytes from the front of the queue.
   func dequeue(_ most: Int) throws(LabError) -> ByteBuffer {
     let wanted = min(most, count, limit - start)
     var buffer = ByteBuffer()

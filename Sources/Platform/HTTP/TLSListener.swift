@@ -9,7 +9,7 @@ import TLS
 /// logged and sent to every client.
 package struct TLSListener: Sendable {
   private let credentials: @Sendable () -> DockerCredentials
-  /// The TLS context shared by all connections, created for the first one.
+  /// The TLS context that all connections share. It is nil until the first client connects.
   private let context: NIOLoopBoundBox<Result<TLSContext, TLSError>?>
 
   /// Creates a listener that presents the credentials' certificate and accepts clients signed by their authority.
