@@ -77,13 +77,15 @@ public enum CurrentProcess {
     return String(decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }()
 
-  /// Gives freed memory back to the system, which glibc does not do by itself after a peak such as a lab's start.
+  /// Returns freed heap memory to the operating system. After a peak in memory use, such as a lab's start, glibc does
+  /// not do this by itself.
   package static func returnFreeMemory() {
     guard let trim = dlsym(dlopen(nil, RTLD_NOW), "malloc_trim") else { return }
     _ = unsafeBitCast(trim, to: (@convention(c) (Int) -> Int32).self)(0)
   }
 
-  /// Lets the process open as many files as its user may: a lab of a thousand nodes listens on two thousand sockets.
+  /// Raises the process's open file limit to the maximum allowed, because a lab of 1,000 nodes listens on 2,000
+  /// sockets.
   public static func raiseDescriptorLimit() {
     var limit = rlimit()
     #if canImport(Darwin)

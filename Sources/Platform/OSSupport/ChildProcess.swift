@@ -4,7 +4,7 @@
   import Glibc
 #endif
 
-/// Starts other programs.
+/// Starts and reaps child processes.
 public enum ChildProcess {
   public static func makePipe() throws(LabError) -> (reading: Int32, writing: Int32) {
     var ends: [Int32] = [0, 0]
@@ -12,9 +12,10 @@ public enum ChildProcess {
     return (ends[0], ends[1])
   }
 
-  /// Starts a program in a new session (so ^C does not reach it) with default signal handling. It inherits only the
-  /// environment and the given descriptors, renumbered from 0; nil means `/dev/null`. `words` is its `argv`, including
-  /// `argv[0]`.
+  /// Starts a program in a new session (so that ^C does not reach it) with default signal handling.
+  ///
+  /// The child inherits only the environment and the given file descriptors, renumbered from 0; nil means `/dev/null`.
+  /// `commandLine` is its `argv`, including `argv[0]`.
   public static func start(_ program: String, _ words: [String], files given: [Int32?]) throws(LabError) -> pid_t {
     #if canImport(Darwin)
       var files: posix_spawn_file_actions_t?

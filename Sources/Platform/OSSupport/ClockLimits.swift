@@ -1,4 +1,5 @@
-/// The limits of a lab's clock commands, both in a server and in process.
+/// The allowed argument ranges of the commands that control a lab's virtual clock, whether the lab runs in a server
+/// or in the command's own process.
 package enum ClockLimits {
   /// The allowed clock speeds, in virtual seconds per real second.
   package static let speeds: ClosedRange<Double> = 0.001...1_000_000

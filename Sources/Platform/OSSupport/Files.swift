@@ -208,7 +208,7 @@ public enum Files {
 /// A folder that was not removed because it holds files that do not belong to the lab.
 public struct LeftoverFolder: Sendable, Equatable, CustomStringConvertible {
   public var folder: String
-  /// The remaining entries; empty if the lab did not create the folder.
+  /// The names of the files that remain in the folder; empty if the folder was kept because the lab did not create it.
   public var names: [String]
 
   public init(folder: String, names: [String]) {

@@ -12,7 +12,7 @@ import Synchronization
 public enum Interrupt {
   private static let raised = Atomic<Bool>(false)
 
-  /// Whether the user has pressed ^C since `watch`.
+  /// Whether the user has pressed ^C since `catchSignal(_:)` was called.
   public static var isRaised: Bool { raised.load(ordering: .relaxed) }
 
   /// Catches SIGINT, SIGTERM and SIGHUP and ignores SIGPIPE, for work that needs cleaning up.

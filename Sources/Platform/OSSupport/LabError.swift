@@ -6,7 +6,7 @@ import SimBase
   import Glibc
 #endif
 
-/// An error in managing a lab. `description` says what happened, to what, why, and what to try.
+/// An error in creating, starting or controlling a lab. Its description gives the cause and suggests a remedy.
 public enum LabError: Error, Sendable, Equatable {
   /// No lab has this name.
   case unknownLab(String, known: [String])
@@ -14,7 +14,7 @@ public enum LabError: Error, Sendable, Equatable {
   case unknownNode(String, lab: String, known: [String])
   /// The lab exists but its server is not running.
   case notRunning(String)
-  /// The lab's nodes do not answer yet.
+  /// The lab is still starting, and its nodes do not accept requests yet.
   case stillStarting(String)
   /// `swarmlab up` was run for a lab that is already running.
   case alreadyRunning(String, pid: Int32?)
@@ -32,7 +32,7 @@ public enum LabError: Error, Sendable, Equatable {
   case damaged(String, why: String)
   /// A file was written in a newer format than this build supports.
   case laterFormat(String, Int)
-  /// The server exited before it was ready; `words` is its last output.
+  /// The server exited before it was ready; `lastOutput` is the last text that it printed.
   case serverEnded(lab: String, words: String)
   /// The server was stopped from outside before it was ready.
   case endedWhileStarting(String)

@@ -13,12 +13,12 @@ import Synchronization
 package enum ResourceGuard {
   private static let slice: Int64 = 20_000_000
   private static let memoryLimit: Atomic<Int> = Atomic(.max)
-  /// The PID of the parent whose exit also ends this process; 0 for none.
+  /// The PID of the parent process, if this process must exit when that parent does; otherwise 0.
   private static let parent: Atomic<Int32> = Atomic(0)
-  /// The wall time that earns one CPU slice and, below, how far ahead of its share the process may run; in nanoseconds.
+  /// The wall-clock nanoseconds that must pass for each slice of CPU time, so that the process keeps to its CPU limit.
   private static let slicePeriod: Atomic<Int64> = Atomic(0)
   private static let allowedLead: Atomic<Int64> = Atomic(0)
-  /// The monotonic time at which the CPU slices used so far will have been earned.
+  /// The monotonic time by which enough wall-clock time will have passed to cover all CPU slices used so far.
   private static let earnedAt: Atomic<Int64> = Atomic(0)
 
   /// Starts enforcing the memory and CPU limits. The first `burstSeconds` of CPU time may be used at full speed.
