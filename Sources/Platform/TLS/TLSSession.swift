@@ -17,11 +17,11 @@ package final class TLSSession {
   /// The first bytes received from the peer, used to recognize a peer that does not speak TLS.
   private var beginning: [UInt8] = []
 
-  /// Whether the handshake is over.
+  /// Whether the TLS handshake has completed.
   package private(set) var isOpen = false
   /// Whether the peer has closed its write direction.
   package private(set) var peerHasFinished = false
-  /// The session's error, if any. Pending output then holds the alert for the peer.
+  /// The error that ended the session, if any. After an error, the pending output holds the TLS alert for the peer.
   package private(set) var failure: TLSError?
 
   /// Creates a session. A client passes the server's host name or address as `peer`.
