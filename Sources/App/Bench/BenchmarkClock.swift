@@ -29,7 +29,7 @@ enum BenchmarkClock {
     return words.count > 1 ? Int(String(decoding: words[1], as: UTF8.self)).map { $0 * Int(getpagesize()) } : nil
   }
 
-  /// The number of calls to `time` so far.
+  /// The number of code sections that `time` has measured so far.
   nonisolated(unsafe) private(set) static var sections: Int = 0
 
   /// Runs `body` and returns its result with the wall and CPU seconds that it took.
@@ -44,6 +44,7 @@ enum BenchmarkClock {
   }
 }
 
-/// Marks code for callgrind, which matches any symbol containing this name because the optimiser makes copies.
+/// Runs `body` under a fixed symbol name, so that callgrind can count the instructions of just that code. Callgrind
+/// matches any symbol that contains the name, because the optimiser makes copies of this function.
 @_silgen_name("swarmlab_timed") @inline(never) @_optimize(none)
 func timed(_ body: () throws -> Void) throws { try body() }

@@ -93,7 +93,7 @@ enum BenchmarkTable {
         "valgrind --tool=callgrind --callgrind-out-file=/dev/null \(command) 2>&1 | sed -n 's/.*Collected : //p'")
   }
 
-  /// Replaces the rows of the table that follows the mark `<!-- NAME -->`.
+  /// Replaces the rows of the Markdown table that follows the comment `<!-- NAME -->` in the file at `path`.
   private static func replaceTableRows(_ rows: [String], as name: String, to path: String) throws {
     var lines = String(decoding: try Files.read(path), as: UTF8.self).split(
       separator: "\n", omittingEmptySubsequences: false

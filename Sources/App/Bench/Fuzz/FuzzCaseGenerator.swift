@@ -12,7 +12,8 @@ struct FuzzCaseGenerator {
 
   /// Each sample split at its `«»` markers. The parts at odd indices may be varied.
   private let samples: [[String]]
-  /// The systematic cases, shuffled: each marked number with each boundary value, and other marked parts repeated.
+  /// The systematic fuzz cases, in shuffled order. Each replaces one marked part of a sample: a number by a boundary
+  /// value, and any other text by repetitions of itself.
   private var sweep: [(sample: Int, part: Int, value: String)] = []
   private let seed: UInt64
 
