@@ -9,7 +9,7 @@ import OSSupport
   import Glibc
 #endif
 
-/// A class's storage: its record, and a folder of student labs that is hidden from other `swarmlab` commands.
+/// The files of a classroom: its `class.json`, and a folder of student labs that other `swarmlab` commands do not list.
 package struct ClassFolder: Sendable {
   /// The folder that holds the class server's lock and log, laid out like a lab's folder.
   package let server: LabFolder
@@ -21,7 +21,7 @@ package struct ClassFolder: Sendable {
   }
 
   var recordFile: MirroredFile { MirroredFile(path: server.absolutePath + "/class.json") }
-  /// Whether the class exists, even if its record has been lost.
+  /// Whether the classroom exists on disk. Student labs or results count, even if `class.json` has been lost.
   package var exists: Bool { recordFile.exists || !storedNumbers.isEmpty }
 
   /// The numbers of the students who have a lab or results on disk.

@@ -5,7 +5,7 @@ import LabStore
 import Lessons
 import NIOCore
 
-/// A student's routes: those of the lab's dashboard, plus two that work even when the lab is down.
+/// The HTTP routes for a student: the routes of the lab's dashboard, plus two that work even when the lab is down.
 extension ClassGateway {
   private static let maxConcurrentRequests: Int = 24
   private static let maxOpenPages: Int = 4

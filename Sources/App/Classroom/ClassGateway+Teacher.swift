@@ -87,7 +87,8 @@ extension ClassGateway {
     }
   }
 
-  /// Runs `work` on every lab. Responds with the number `done`, and the students `skipped` with the reason for each.
+  /// Runs `work` on every student's lab. The JSON response has the number of successes in `done`, and lists the other
+  /// students in `skipped`, each with a reason.
   private func runOnAllLabs(
     _ client: HTTPConnection, failsIfNone: Bool = false, _ work: (StudentLab) -> EventLoopFuture<Void>
   ) {

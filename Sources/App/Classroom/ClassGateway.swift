@@ -7,7 +7,7 @@ import NIOCore
 import OSSupport
 import SimBase
 
-/// The class's HTTP service, which checks each request's key and origin and then routes it.
+/// The classroom's HTTP service, which checks the access key and origin of each request and then routes it.
 ///
 /// | Path | For |
 /// |---|---|
@@ -68,8 +68,8 @@ final class ClassGateway: HTTPService {
     return ["/join/", "/lab/", "/site/", "/teacher/"].contains(where: rest.hasPrefix) ? rest : path
   }
 
-  /// Rejects cross-site requests other than link navigations. A service's pages are sandboxed, so their origin is
-  /// `null`.
+  /// Throws for a cross-site request, unless it is a navigation through a link. Pages served by a student's services
+  /// are sandboxed, so their origin is `null`.
   private func checkOrigin(of request: EngineRequest, isDocument: Bool, isSite: Bool) throws(ClassRequestError) {
     let site = request.header("Sec-Fetch-Site")
     let isAllowed: Bool

@@ -4,7 +4,7 @@ import LabStore
 import Lessons
 import OSSupport
 
-/// A lesson that a class offers, and the confined lab that a student gets for it.
+/// A lesson that a classroom offers, together with the setup of the restricted lab that each student gets for it.
 package struct ClassLesson: Sendable {
   package let lesson: Lesson
   private(set) var plan: LabPlan

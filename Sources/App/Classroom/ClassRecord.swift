@@ -6,7 +6,7 @@ import Lessons
 import OSSupport
 import SimBase
 
-/// A class's settings, keys and students: the file `class.json`.
+/// A classroom's settings, access keys and students, as stored in the file `class.json`.
 package struct ClassRecord: Sendable {
   package struct Student: Sendable {
     /// The student's number. It is never reused, so a removed student's files cannot become another's.
@@ -44,7 +44,8 @@ package struct ClassRecord: Sendable {
     return String((0..<length).map { _ in alphabet[Int.random(in: alphabet.indices)] })
   }
 
-  /// Returns an unused student number. It also checks the folder, in case this record came from an old backup.
+  /// Returns an unused student number. It also checks the folder on disk, because this record may have been restored
+  /// from an old backup that lacks some students.
   func nextStudentNumber(in folder: ClassFolder) -> Int {
     let highest = (students.map(\.number) + folder.storedNumbers).filter { $0 < .max }.max() ?? 0
     return max(lastNumber, highest) + 1

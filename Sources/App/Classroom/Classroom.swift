@@ -6,7 +6,7 @@ import NIOCore
 import OSSupport
 import SimBase
 
-/// A running class: its record and its students' labs. It is confined to one event loop.
+/// A running classroom: its stored settings and its students' labs. It must be used from one event loop only.
 final class Classroom {
   let folder: ClassFolder
   let lessons: [ClassLesson]
@@ -113,7 +113,7 @@ final class Classroom {
 
   func lesson(withID id: String?) -> ClassLesson? { lessons.first { $0.lesson.id == id } }
 
-  /// Returns the student's current lesson, or else the class's.
+  /// Returns the student's current lesson, or the classroom's current lesson if the student has none.
   func currentLesson(of lab: StudentLab) -> ClassLesson {
     lesson(withID: StudentResults(of: lab.folder).lessonID) ?? lesson(withID: record.lesson) ?? lessons[0]
   }

@@ -14,7 +14,8 @@ import OSSupport
 
 /// Manages one student's lab process, starting it on demand and replacing it when asked.
 ///
-/// These jobs block, so they run one at a time on a separate thread. A request waits only for its own lab's jobs.
+/// Starting and replacing a lab block, so these jobs run one at a time on a separate thread. A request waits only for
+/// the jobs of its own lab.
 final class StudentLab {
   let student: ClassRecord.Student
   let folder: LabFolder

@@ -8,7 +8,8 @@ import OSSupport
   import Glibc
 #endif
 
-/// Checks a student's lab before it is resumed, for the damage that its own server does not find or cannot repair.
+/// Checks and repairs a student's lab before it is resumed. It covers damage that the lab's own server does not detect
+/// or cannot repair.
 ///
 /// Repairs without data loss are only logged. Any loss becomes a notice for the student and the teacher.
 struct StudentLabRepair {
@@ -63,7 +64,8 @@ struct StudentLabRepair {
     }
   }
 
-  /// Repairs `lab.json`, which has no checksum. If it differs from its copy, the one that matches the lesson wins.
+  /// Repairs `lab.json`, which has no checksum. If the file and its backup differ, the version that matches the lesson
+  /// is kept.
   private func repairPlan() throws {
     let paths = [folder.planPath, folder.planPath + ".copy"]
     let readable = paths.compactMap { path in (try? LabPlan.read(path)).map { (path: path, plan: $0) } }
