@@ -41,7 +41,7 @@ final class RealSwarmRunner {
     self.isConfirmed = isConfirmed
   }
 
-  /// Connects to the engines without changing them, to run checks.
+  /// Connects to the real Docker engines without changing their state, so that a lab file's checks can run on them.
   func connect(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
     try cleanUpLastRun()
     return try RealSwarmBackend(file, for: document.nodes, hasDaemonFlags: !document.daemons.isEmpty, seed: seed)

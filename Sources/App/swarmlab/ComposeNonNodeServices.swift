@@ -5,8 +5,8 @@ import LabStore
 import OSSupport
 import SimBase
 
-/// The services of a Compose file that are not nodes, such as a registry. They run on the laptop's Docker engine, and nodes
-/// reach them by name.
+/// The services of a Compose file that are not nodes, such as a registry. They run on the Docker engine of the
+/// simulated client machine, and nodes reach them by name.
 struct ComposeNonNodeServices {
   let file: String
   let services: [String]

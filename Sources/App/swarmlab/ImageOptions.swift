@@ -33,7 +33,7 @@ struct ImageOptions: ParsableArguments {
   /// Loads the simulated image descriptions for a new lab, from `--personas` or `$SWARMLAB_PERSONAS`.
   func loadPersonaCatalog() throws -> PersonaCatalog { try loadPersonaCatalog(strict: strictImages, besides: nil) }
 
-  /// Loads the simulated image descriptions that these options name, plus those at `own`, a path from a lab file.
+  /// Loads the personas (simulated image descriptions) that these options name, plus those at a path from a lab file.
   func loadPersonaCatalog(strict: Bool, besides own: String?) throws -> PersonaCatalog {
     let paths = [own, personas ?? Terminal.environmentVariable("SWARMLAB_PERSONAS")].compactMap { $0 }.filter {
       !$0.isEmpty

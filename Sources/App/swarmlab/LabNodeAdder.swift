@@ -5,13 +5,13 @@ import LabStore
 import OSSupport
 import SimBase
 
-/// Adds nodes to a running lab, as for `up --workers 5` when it has three. Each new node is a container on the laptop's Docker
-/// engine, and joins the swarm through the Engine API.
+/// Adds nodes to a running lab, for example when `up --workers 5` finds three workers. Each new node is a container on
+/// the Docker engine of the simulated client machine, and joins the swarm through the Engine API.
 struct LabNodeAdder {
   private let folder: LabFolder
   private let laptop: BlockingClient
   private let status: JSON
-  /// The words of the `freeze` rows of `chaos ls`. They name the frozen nodes, which would never answer.
+  /// The tokens of the `freeze` rows of `chaos ls`. They include the names of frozen nodes, which would never respond.
   private let frozen: [Substring]
   /// A header that groups all these requests as one command, so that `clock rewind` undoes them together.
   private let commandHeader: HTTPHeader = HTTPHeader(EngineRequest.commandHeader, "up \(CurrentProcess.pid)")
@@ -35,7 +35,8 @@ struct LabNodeAdder {
 
   /// Adds nodes until the lab has this many managers and workers, and returns the names of those that joined.
   ///
-  /// A machine that an interrupted run left outside the swarm joins too. A new one that cannot join is removed again.
+  /// Machines that an interrupted earlier call created but did not join are joined too. A newly created machine that
+  /// cannot join is removed again.
   func addMissingNodes(managers: Int, workers: Int) throws -> [String] {
     let planned = Set(try folder.readPlan().nodes.map(\.name))
     let existing = Set(nodes.compactMap { $0["name"].string })

@@ -41,7 +41,8 @@ struct OutputFile {
     }
   }
 
-  /// Atomically replaces the file by one of mode 0600, so that a failure leaves the old one. A pipe or a device is written to.
+  /// Atomically replaces the file with a new file of mode 0600, so that a failure leaves the old contents intact. If
+  /// the path is a pipe or a device, the bytes are written to it directly.
   func replace(with bytes: [UInt8]) throws(OutputFileError) {
     if isSpecial { return try write(bytes) }
     var draft = Array((Files.parentFolder(of: path) + "/.swarmlab-XXXXXX").utf8CString)

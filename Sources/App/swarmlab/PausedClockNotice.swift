@@ -11,9 +11,10 @@ import Synchronization
   import Glibc
 #endif
 
-/// Tells the user, once per process, that a command waits for a paused clock, and how to resume it.
+/// Tells the user, once per process, that a command is blocked because the lab's virtual clock is paused, and how to
+/// resume the clock.
 ///
-/// It observes a client's waits and asks the lab for their cause, so a command that is merely slow prints nothing.
+/// It asks the lab why a client is waiting, so nothing is printed for a command that is merely slow.
 final class PausedClockNotice {
   private static let printed: Atomic<Bool> = Atomic(false)
 
@@ -36,12 +37,13 @@ final class PausedClockNotice {
     PausedClockNotice { try? LabFolders.current().lab(serving: host) }.printIfBlockedByPause
   }
 
-  /// Prints the notice before a session whose commands may wait, if the clock is paused now.
+  /// Prints the paused-clock notice if the lab's clock is paused now. Call it before a session whose commands may
+  /// block.
   static func printIfPaused(_ folder: LabFolder) {
     if isPaused(folder) { printOnce(for: folder) }
   }
 
-  /// Refuses a command that cannot begin while the clock is paused.
+  /// Throws if the lab's clock is paused. It is for commands that cannot begin until the clock runs.
   static func refuseIfPaused(_ folder: LabFolder, _ consequence: String) throws(LabError) {
     if isPaused(folder) {
       throw .refused("the clock is paused, so \(consequence): `\(resumeCommand(for: folder))` first")

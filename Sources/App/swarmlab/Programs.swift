@@ -9,7 +9,7 @@ import LabClient
 import LabStore
 import OSSupport
 
-/// The programs that this binary acts as when it is called by their names, as through a symbolic link.
+/// The other programs that this binary emulates when it is invoked under their names, such as through a symbolic link.
 enum ProgramAlias: String, CaseIterable {
   case docker
   case dockerd
@@ -37,7 +37,8 @@ enum ProgramAlias: String, CaseIterable {
   }
 }
 
-/// The built-in docker-machine in the user's terminal. It manages the machines of the shell's lab, or of the default lab.
+/// Runs the built-in docker-machine in the user's terminal. It manages the machines of the lab that `swarmlab shell`
+/// selected, or else of the default lab.
 enum BuiltInDockerMachine {
   static func run(_ words: [String], calledAs name: String) throws -> ExitCode {
     let lab = try LabNameOption.parse([])

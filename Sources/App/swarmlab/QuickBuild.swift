@@ -1,4 +1,4 @@
-/// The mostly unoptimised build that `./swarmlab` makes.
+/// Warns the user about the slow, mostly unoptimised build that the `./swarmlab` script makes.
 enum QuickBuild {
   #if DEBUG
     static let isThisBuild: Bool = true

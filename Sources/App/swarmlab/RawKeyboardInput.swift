@@ -4,7 +4,8 @@
   import Glibc
 #endif
 
-/// Reads this process's terminal key by key without echo, and restores its settings however the process ends.
+/// Reads single keystrokes from the terminal without echo, and restores the terminal's settings when the process ends,
+/// even by a signal.
 enum RawKeyboardInput {
   // Signal handlers can use only globals. Both are set before a handler is installed.
   nonisolated(unsafe) private static var originalSettings = termios()
@@ -36,7 +37,8 @@ enum RawKeyboardInput {
 
   /// Reads the next byte. Returns nil if the terminal is closed, or if no byte is ready and `waits` is false.
   ///
-  /// During the wait, Ctrl+C is read as a byte, so that it can discard a line. At all other times it ends the process.
+  /// While this call waits, Ctrl+C is returned as a byte, so that the caller can discard the line being typed. At all
+  /// other times Ctrl+C ends the process.
   static func readByte(waits: Bool) -> UInt8? {
     var listening = rawSettings
     withUnsafeMutableBytes(of: &listening.c_cc) {

@@ -5,7 +5,8 @@ import OSSupport
 enum ShellDialect: String, CaseIterable, ExpressibleByArgument {
   case sh, bash, zsh, fish
 
-  /// The calling shell's syntax. `$SHELL` would be wrong for an sh script of a user who logs in with fish.
+  /// The syntax of the parent process's shell. `$SHELL` is not used, because it names the login shell, which may be
+  /// fish even when the caller is an sh script.
   static var ofCaller: ShellDialect { CurrentProcess.parentName == "fish" ? .fish : .sh }
 
   func exportStatement(_ name: String, to value: String) -> String {

@@ -8,7 +8,7 @@ struct ShellLaunchSettings {
   private(set) var arguments: [String] = []
   private(set) var variables: [(String, String)] = []
 
-  /// The variables that would override `DOCKER_HOST`, or make docker use TLS there.
+  /// The environment variables that would override `DOCKER_HOST`, or make docker connect to that host with TLS.
   static let conflictingVariables = [
     "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH", "DOCKER_TLS", "DOCKER_API_VERSION", "DOCKER_CONTEXT",
   ]

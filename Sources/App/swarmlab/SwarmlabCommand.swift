@@ -99,7 +99,7 @@ struct SwarmlabCommand: ParsableCommand {
   }
 }
 
-/// The `chaos` command with `storm` added, which needs no running lab.
+/// The `swarmlab chaos` command group, extended with the `storm` subcommand, which needs no running lab.
 private struct ChaosWithStormCommand: ParsableCommand {
   static let configuration: CommandConfiguration = ChaosCommand.makeConfiguration(adding: [ChaosStormCommand.self])
 }

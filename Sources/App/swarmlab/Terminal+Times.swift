@@ -9,7 +9,8 @@ import SimBase
 extension Terminal {
   /// Prints text on standard output. On a terminal, an instant such as `80.443646340 s` becomes `1m20.443s`.
   ///
-  /// Scripts get the exact instant, which `clock rewind --to` and `fork --at` take back.
+  /// When output is not a terminal, instants stay exact, so that scripts can pass them to `clock rewind --to` or
+  /// `fork --at`.
   static func writeWithReadableTimes(_ text: String) {
     write(isatty(STDOUT_FILENO) == 1 ? formatVirtualTimes(in: text) : text)
   }

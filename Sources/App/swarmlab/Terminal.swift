@@ -18,7 +18,7 @@ enum Terminal {
   /// Prints a line on standard error.
   static func writeError(_ text: String) { writeToDescriptor(text + "\n", 2) }
 
-  /// Shows a progress line that the next one overwrites. Prints nothing unless standard error is a terminal.
+  /// Shows a progress line, which the next call overwrites. Prints nothing unless standard error is a terminal.
   static func showProgress(_ text: String) {
     if isatty(2) == 1 { writeToDescriptor("\r\u{1B}[2K\(text)", 2) }
   }
@@ -35,7 +35,7 @@ enum Terminal {
   /// The error number of the last write to the standard output that failed.
   private static let outputFailure: NIOLockedValueBox<Int32?> = NIOLockedValueBox(nil)
 
-  /// Throws, once, if some of the standard output could not be written.
+  /// Throws if an earlier write to standard output failed. Each failure is reported only once.
   static func throwIfOutputFailed() throws(LabError) {
     guard let code = outputFailure.withLockedValue({ $0.take() }) else { return }
     throw .refused("cannot write the standard output: \(LabError.systemMessage(of: code)).")

@@ -9,12 +9,12 @@ import OSSupport
   import Glibc
 #endif
 
-/// Gives the built-in docker this process's terminal, files and environment.
+/// The `CLIHost` that connects the built-in docker CLI to this process's real terminal, files and environment.
 final class TerminalHost: CLIHost {
   private static let defaultHost: String = "unix:///var/run/docker.sock"
 
   private let variables: [String: String?]
-  /// Contents to read instead of the files at these paths.
+  /// File contents by path. Reading one of these paths returns the contents here instead of the file on disk.
   var substitutes: [String: [UInt8]] = [:]
 
   /// Creates a host with this process's environment, overridden by `variables`. A nil value unsets a variable.

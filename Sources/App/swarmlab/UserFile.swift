@@ -17,7 +17,7 @@ struct UserFile {
     DecodedTextFile(try BuiltInLabs.fallbackFileName(for: path).map(BuiltInLabs.bytes) ?? Files.read(path))
   }
 
-  /// Reads the text of a YAML file, which must be Unicode. Like docker, it guesses no other encoding.
+  /// Reads the text of a YAML file, which must be in a Unicode encoding, as docker also requires.
   func readYAML() throws -> String {
     let saved = try read()
     guard let line = saved.firstGuessedLine else { return saved.text }

@@ -40,8 +40,9 @@ struct BuiltInDockerCommand: ParsableCommand {
     throw BuiltInDocker.run(arguments, at: try BuiltInDockerCommand.resolveDockerHost(of: lab.name, for: arguments))
   }
 
-  /// Chooses the engine: `$DOCKER_HOST` if it points into a lab and no lab is named; else the laptop, inside `swarmlab shell`;
-  /// else the first node, which is a manager if any is. A lab that began without nodes has only its laptop.
+  /// Returns the address of the engine for the built-in docker. If no lab is named and `$DOCKER_HOST` points into a
+  /// lab, that address is used. Otherwise it is the simulated client machine inside `swarmlab shell` or in a lab
+  /// created without nodes, and the first node (a manager, if there is any) in all other cases.
   ///
   /// `--help` and `--version` need no lab.
   static func resolveDockerHost(of name: String?, for words: [String]) throws -> String {

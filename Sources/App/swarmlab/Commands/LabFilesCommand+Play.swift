@@ -91,7 +91,8 @@ extension LabFilesCommand {
         write: Terminal.write)
     }
 
-    /// Returns a function that writes notes to a second screen. It never blocks, and ignores a screen that was closed.
+    /// Returns a function that writes speaker notes to the second terminal at `path`. The function never blocks, and
+    /// does nothing if that terminal was closed.
     private static func makeNotesWriter(at path: String) throws -> ([String]) -> Void {
       if path.hasSuffix(".lab.md") {
         throw LabError.malformed("--notes \(path) would write into a lab. Name another file, or what `tty` prints.")

@@ -137,7 +137,7 @@ struct RunningLabOption: ParsableArguments {
     return try LabFolders.current().lab(name)
   }
 
-  /// Reads the named lab file, or else the lesson that the lab remembers.
+  /// Reads the named lab file or, if `file` is nil, the lesson that is stored in the lab's folder.
   static func loadLesson(_ file: String?, of folder: LabFolder) throws -> Lesson {
     if let lesson = try file.map(LabFileLoader.readLesson) ?? Lesson(of: folder.folders.existingLab(folder.name)) {
       return lesson
@@ -145,7 +145,8 @@ struct RunningLabOption: ParsableArguments {
     throw LabError.malformed("lab \(folder.name) has no lab file yet: name one. `swarmlab lab ls` lists some.")
   }
 
-  /// Opens a session after checking that the lab fits the lesson. The lab then remembers the lesson.
+  /// Checks that the running lab is suitable for the lesson, stores the lesson in the lab's folder, and opens a
+  /// session.
   static func openSession(in folder: LabFolder, for lesson: Lesson) throws -> LiveLabSession {
     let session = try LiveLabSession(folder, lesson: lesson)
     session.observeWaits(with: PausedClockNotice.makeWaitObserver(of: folder))

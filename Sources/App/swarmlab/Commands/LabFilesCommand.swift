@@ -19,7 +19,7 @@ struct LabFilesCommand: ParsableCommand {
       GoToStepCommand.self, BlessOutputsCommand.self, ListLabFilesCommand.self, CopyLabFileCommand.self,
     ])
 
-  /// Runs lab files, and prints where the output differs from the expected one.
+  /// Runs lab files, and prints where the actual output differs from the expected output.
   struct RunLabFileCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "run", abstract: "Run lab files, and compare the actual with the expected output.",
@@ -149,7 +149,7 @@ struct LabFilesCommand: ParsableCommand {
   }
 }
 
-/// The options that the commands which run lab files share.
+/// The options shared by all commands that run lab files.
 struct LabRunOptions: ParsableArguments {
   @Argument(help: ArgumentHelp("The lab files, or numbers of built-in ones.", valueName: "file")) var files: [String]
   @Option(parsing: .unconditional, help: "The random seed. (default: the lab file's)") var seed: UInt64?
@@ -205,7 +205,7 @@ enum LabFileLoader {
     return document
   }
 
-  /// Reads a lab file as a lesson, with the path by which a running lab remembers it.
+  /// Reads a lab file as a lesson. The result includes the file's path, which a running lab stores to find it again.
   static func readLesson(_ file: String) throws -> Lesson {
     Lesson(try readDocument(file), at: BuiltInLabs.fallbackFileName(for: file) ?? Terminal.resolvingSymlinks(file))
   }

@@ -48,7 +48,7 @@ struct LabStatusCommand: ParsableCommand {
   }
 }
 
-/// The table of nodes that several commands print.
+/// Prints the table of a lab's nodes that several commands show.
 enum NodeTable {
   static func printNodes(_ document: JSON) {
     var rows = [["NODE", "STATE", "ADDRESS", "TCP", "SOCKET"]]

@@ -115,7 +115,8 @@ struct LabUpCommand: ParsableCommand {
     try startLab(saved: from.map(SavedLab.init(at:)), then: printSummary)
   }
 
-  /// Starts the lab, and calls `ready` once it answers. With `saved`, creates the lab from that copy.
+  /// Starts the lab, and calls `ready` once its server responds. If `saved` is given, the lab is created from that
+  /// copy.
   func startLab(
     saved: SavedLab? = nil, original: LabFolder? = nil, then ready: (LabFolder, LabPlan, _ isNew: Bool) -> Void
   ) throws {
@@ -233,7 +234,8 @@ struct LabUpCommand: ParsableCommand {
       && !real.areGiven && lesson == nil && asksForMore
   }
 
-  /// Returns whether Ctrl+C or another command ended the start. In that case this process must not remove the lab.
+  /// Returns whether the error means that Ctrl+C or another swarmlab command aborted the lab's start. In that case this
+  /// process must not remove the lab.
   private func isInterruption(_ error: any Error) -> Bool {
     switch error as? LabError {
     case .interrupted, .endedWhileStarting: true

@@ -36,14 +36,14 @@ struct NodeExecCommand: ParsableCommand {
   }
 }
 
-/// The built-in docker CLI in the user's terminal.
+/// Runs the built-in docker CLI in the user's terminal.
 enum BuiltInDocker {
   /// Runs a docker command line against an engine, and returns its exit status.
   static func run(_ arguments: [String], at host: String) -> ExitCode {
     ExitCode(DockerCommandLine.run(arguments, in: makeTerminalHost(at: host), plugins: [ComposeCommandLine.plugin]))
   }
 
-  /// Returns this terminal as a host whose `DOCKER_HOST` is the given engine.
+  /// Returns a `CLIHost` for this process's terminal, with `DOCKER_HOST` set to the given engine address.
   static func makeTerminalHost(at host: String) -> TerminalHost {
     Interrupt.watch()
     if host == Terminal.environmentVariable("DOCKER_HOST") { return TerminalHost(variables: [:]) }

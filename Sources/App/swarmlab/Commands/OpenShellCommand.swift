@@ -11,7 +11,7 @@ import OSSupport
   import Glibc
 #endif
 
-/// Opens the user's own shell, in which Docker's programs reach the lab.
+/// Opens the user's own shell, set up so that `docker` and related tools connect to the lab.
 struct OpenShellCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "shell",

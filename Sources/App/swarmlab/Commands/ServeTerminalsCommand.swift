@@ -15,7 +15,8 @@ struct ServeTerminalsCommand: ParsableCommand {
 }
 
 extension LabFolder {
-  /// Returns the lab whose folder is the working directory. A relative SWARMLAB_HOME would be wrong in such a process.
+  /// Returns the lab whose folder is the current working directory. A lab server's child processes use this, because a
+  /// relative SWARMLAB_HOME would resolve to the wrong place for them.
   static func ofWorkingDirectory() throws -> LabFolder {
     let path = Terminal.resolvingSymlinks(".")
     let folders = LabFolders(state: Files.parentFolder(of: path), runtime: try LabFolders.current().runtime)

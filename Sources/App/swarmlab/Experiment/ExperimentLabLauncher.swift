@@ -9,7 +9,8 @@ import SimBase
 import Simulation
 import World
 
-/// Implements `experiment --open`: repeats one run in process, and creates a lab from its history up to the fault.
+/// Implements `experiment --open`: repeats one run of an experiment in this process up to the moment of its fault, and
+/// creates a lab in that state.
 struct ExperimentLabLauncher {
   let plans: [ExperimentPlan]
   let lab: LabNameOption

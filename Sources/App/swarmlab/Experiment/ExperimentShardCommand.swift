@@ -5,7 +5,8 @@ import OSSupport
 import RealSwarmBackend
 import SimBase
 
-/// One task of `experiment --on`: runs its share of the seeds, and writes their results as lines of Base64.
+/// The command that each swarm task of `experiment --on` runs. It simulates its share of the experiment's seeds, and
+/// writes their results as lines of Base64.
 struct ExperimentShardCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "experiment-shard", shouldDisplay: false)
