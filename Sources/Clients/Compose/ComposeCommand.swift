@@ -12,7 +12,7 @@ struct ComposeCommand: Sendable {
   /// The minimum number of arguments.
   var minimum = 0
   var options: [Option] = []
-  /// Flags end at the first argument, because the rest is a container's command line.
+  /// Whether flag parsing stops at the first positional argument, because the rest is a container's command line.
   var endsFlagsAtArgument = false
   /// The implementation to use when invoked as `docker-compose`, if version 1.29 printed something different.
   var legacy: Run?
@@ -83,7 +83,7 @@ struct ComposeInvocation {
 
   var engine: DaemonClient { session.engine() }
 
-  /// Loads the project, enables the profiles of the named services, and drops what those services do not need.
+  /// Loads the project, enables the profiles of the named services, and disables the services that they do not need.
   func loadProject(_ services: [String] = [], options: ProjectOptions? = nil) throws(CLIError) -> ComposeProject {
     let options = options ?? self.options
     var project = try ProjectLoader(options, session, notices).load()

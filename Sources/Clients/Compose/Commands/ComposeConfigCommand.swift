@@ -111,7 +111,7 @@ enum ComposeConfigCommand {
 /// Converts a loaded project back into a Compose document.
 struct ProjectDocumentWriter {
   let project: ComposeProject
-  /// JSON output sorts the top-level sections by name, and has `null` where YAML omits a field.
+  /// Whether the output is JSON, which sorts the top-level sections by name and has `null` where YAML omits a field.
   let isJSON: Bool
 
   func makeComposeDocument() throws(CLIError) -> JSON {

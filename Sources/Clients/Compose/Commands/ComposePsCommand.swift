@@ -97,7 +97,7 @@ enum ComposePsCommand {
 }
 
 extension Option {
-  /// Returns the option with `words` appended to its help text in place of the generated default value.
+  /// Returns the option with `note` appended to its help text in place of the generated default value.
   func withDefaultNote(_ words: String) -> Option {
     var option = self
     option.usage += " " + words

@@ -61,7 +61,7 @@ enum DelegatedCommands {
 }
 
 extension ComposeInvocation {
-  /// Returns the flags of this call that the docker `command` also has, as command-line arguments.
+  /// Returns, as command-line arguments, those flags of this invocation that the given docker command also accepts.
   fileprivate func forwardedFlags(for command: CLICommand) -> [String] {
     command.options.filter { flags.isSet($0.name) }.flatMap { option in
       option.isRepeatable

@@ -5,7 +5,8 @@ import SimBase
 /// A container of a Compose project, as `GET /containers/json` lists it.
 struct ComposeContainer: Sendable {
   let json: JSON
-  /// The container's state as listed, updated when this command changes it.
+  /// The container's state, such as `running`. It comes from the listing, and is updated when Compose changes the
+  /// state.
   var state: String
 
   init(_ json: JSON) {

@@ -54,7 +54,8 @@ final class LogFollower {
     events = try engine.open("GET", "/events", filters.query)
   }
 
-  /// Prints "Attaching to …". As `docker-compose`, also registers all names at once to fix the prefix width.
+  /// Prints "Attaching to …". When invoked as `docker-compose`, it also registers all container names at once, so that
+  /// the width of the log prefix never changes.
   func printAttachingMessage(_ replicas: [ComposeContainer]) {
     let isLegacy = call.form == .standalone
     let names = replicas.map { isLegacy ? $0.name : $0.shortName }

@@ -106,7 +106,7 @@ struct ProjectImageProvider {
   }
 }
 
-/// The progress messages of a pull or push, one JSON object per line.
+/// Reads the progress messages of an image pull or push, which the engine sends as one JSON object per line.
 struct JSONMessageStream {
   private let stream: any EngineStream
   init(_ stream: any EngineStream) { self.stream = stream }

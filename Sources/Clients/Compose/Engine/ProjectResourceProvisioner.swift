@@ -26,8 +26,8 @@ struct ProjectResourceProvisioner {
 
   // MARK: Networks
 
-  /// Ensures that the networks exist and returns their IDs by key. The ID is `swarm` for a swarm network that this
-  /// node cannot see until it uses it.
+  /// Creates the project's missing networks, and returns all network IDs by their key in the Compose file. The ID is
+  /// the placeholder `swarm` for a swarm network that is not visible on this node until a container here uses it.
   func ensureNetworks() throws(CLIError) -> SortedMap<String, String> {
     var result = SortedMap<String, String>()
     for (key, network) in project.networks {
@@ -90,7 +90,8 @@ struct ProjectResourceProvisioner {
     return answer["Id"].string ?? ""
   }
 
-  /// Stops and disconnects the containers of a network whose configuration changed, removes it, and returns them.
+  /// Removes a network whose configuration has changed, after stopping and disconnecting its containers. Returns those
+  /// containers.
   private func removeOutdatedNetwork(_ key: String, _ name: String) throws(CLIError) -> [ComposeContainer] {
     let users = project.services.filter { $0.value.networks.contains(key) }.map { $0.key }
     let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: project.name)).filter {

@@ -12,7 +12,7 @@ struct ServiceStarter {
   let progress: ComposeProgressDisplay
   /// Whether to wait until all services are running or healthy (`--wait`).
   var waitsForAll = false
-  /// The time limit of that wait (`--wait-timeout`).
+  /// How long to wait until all services are running or healthy (`--wait-timeout`).
   var timeout: Duration?
   /// Called between steps, so that an attached `up` can print pending container output.
   var onPoll: () throws(CLIError) -> Void = {}

@@ -1,7 +1,7 @@
 import DockerCLI
 import SimBase
 
-/// Progress in the form of docker-compose 1.29: `Creating shop_web_1 ... done`.
+/// Shows progress in the format of docker-compose 1.29: `Creating shop_web_1 ... done`.
 ///
 /// Creating and starting a container are one step. In a pipe each line appears twice; on a terminal it is overwritten.
 /// Source: docker/compose 1.29.2 `compose/parallel.py` (`ParallelStreamWriter`).
@@ -40,7 +40,7 @@ final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
     }
   }
 
-  /// Returns the name to display: the service's for `start`, the container's for other commands.
+  /// Returns the name to display for a container: its service's name for `start`, and its own name for other commands.
   private func displayName(_ name: String) -> String {
     guard call.command == "start" else { return name }
     let parts = name.split(separator: "_")

@@ -17,7 +17,7 @@ struct ComposeFileMerger {
   var interpolates = true
   /// Whether to behave as docker-compose 1.29, which accepts `version` without a warning.
   var isLegacy = false
-  /// Whether the file is loaded for `extends` in another file, which validates the result.
+  /// Whether this file is being loaded because another file `extends` it. Validation is then left to that other file.
   var isPart = false
   /// The chain of files that include or extend this one, for detecting cycles.
   var including: [String] = []

@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Adds what a Compose file implies: resource names, the default network and implicit dependencies.
+/// Makes the implicit parts of a Compose file explicit: resource names, the default network and implied dependencies.
 ///
 /// Source: compose-spec/compose-go `loader/normalize.go`.
 struct ComposeNormalizer {

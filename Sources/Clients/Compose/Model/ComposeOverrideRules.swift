@@ -6,7 +6,7 @@ import SimBase
 ///
 /// Source: compose-spec/compose-go `override/merge.go`, `override/uncity.go`.
 enum ComposeOverrideRules {
-  /// Returns `new` merged over `old`.
+  /// Returns the value `override` from a later file merged over the value `base` from the earlier files.
   static func merged(_ old: JSON, _ new: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError) -> JSON {
     if let special = try mergedBySpecialRule(old, new, path) { return special }
     if new.isNull { return old }
@@ -172,7 +172,7 @@ enum ListDeduplicator {
 }
 
 extension JSON {
-  /// The type that Go's YAML parser gives the value.
+  /// The name of the Go type that Go's YAML parser would give this value, for use in error messages.
   var goTypeName: String {
     switch self {
     case .null: "<nil>"

@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Validates a Compose file against the schema and reports one error: the one with the deepest path.
+/// Validates a Compose file against the schema. Of all errors found, only the most deeply nested is reported.
 ///
 /// Source: compose-spec/compose-go `schema/schema.go` (`getMostSpecificError`); santhosh-tekuri/jsonschema `kind/kind.go`.
 struct ComposeSchemaValidator {

@@ -63,7 +63,7 @@ struct CanonicalComposeEncoder {
     }
   }
 
-  /// Returns a mapping of `fields`, which are in byte order as JSON needs, reordering them for YAML.
+  /// Returns a mapping of `fields`, which must be sorted bytewise by key. JSON keeps that order; YAML uses its own.
   private func makeOrderedMapping(_ fields: [JSON.Field]) -> JSON {
     isJSON ? .object(fields) : YAMLWriter.sortedMapping(fields)
   }

@@ -41,7 +41,7 @@ struct DotEnvParser {
   private var line = 1
   private let known: (String) -> String?
 
-  /// Parses a file into `values`. `known` looks up variables from outside the file.
+  /// Parses the `.env` file at `path` into `values`. `externalLookup` resolves variables defined outside the file.
   static func read(
     _ path: String, into values: inout SortedMap<String, String>, _ host: any CLIHost,
     known: @escaping (String) -> String?

@@ -3,14 +3,14 @@ import SimBase
 
 /// The global flags that select a project and control how its files are loaded.
 struct ProjectOptions {
-  /// `--project-name`.
+  /// The project name given with `--project-name`.
   var name: String?
   var files: [String] = []
   var profiles: [String] = []
-  /// `--project-directory`.
+  /// The directory given with `--project-directory`.
   var folder: String?
   var environmentFiles: [String] = []
-  /// `--compatibility`.
+  /// Whether `--compatibility` was given.
   var isCompatible = false
   /// Whether resources that no service uses are kept (`--all-resources`).
   var keepsUnused = false
@@ -35,7 +35,7 @@ struct ProjectLocation {
   ]
 
   private(set) var environment: ProjectEnvironment
-  /// Absolute paths; `-` is the standard input.
+  /// The absolute paths of the Compose files; `-` means standard input.
   private(set) var files: [String]
   private(set) var folder = ""
   private let host: any CLIHost
