@@ -3,11 +3,12 @@ import SimBase
 
 /// The environment that a CLI command runs in: its terminal, files, environment variables and engine connection.
 ///
-/// A real process implements it with the operating system, and a lab with a node's simulated files and virtual time.
+/// `ProcessCLIHost` implements it with the operating system. A lab implements it with a node's simulated files and
+/// virtual time.
 public protocol CLIHost: AnyObject {
   /// Writes to the standard output or error.
   func write(_ bytes: [UInt8], to stream: CLIStream)
-  /// Waits for more of the standard input; nil at its end.
+  /// Blocks until more standard input is available and returns it, or returns nil at the end of input.
   func readInput() -> [UInt8]?
   /// Whether a stream is a terminal.
   func isTerminal(_ stream: CLIStream) -> Bool
@@ -60,7 +61,7 @@ public protocol CLIHost: AnyObject {
 }
 
 extension CLIHost {
-  /// Returns a client without TLS, which a simulated network does not need.
+  /// Returns a client that ignores the TLS credentials, because a simulated network does not need TLS.
   public func makeEngineClient(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient { try makeEngineClient(for: host) }

@@ -22,7 +22,7 @@ struct TarOutputDestination {
   private let refusal: String
 
   /// Uses the path from `--output`. Throws if the output is a terminal or the file's directory does not exist.
-  /// `refusal` and `verb` are the parts of those error messages that name the command.
+  /// `verb` names the action in the terminal error, and `errorPrefix` begins the missing-directory error.
   init(_ call: CommandInvocation, refusal: String, verb: String) throws(CLIError) {
     session = call.session
     path = call.flags.stringValue("output")

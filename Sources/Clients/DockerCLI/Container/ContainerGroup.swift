@@ -20,7 +20,7 @@ extension DockerCommandTree {
 }
 
 extension CLICommand {
-  /// The same command under another name: `docker ps` for `docker container ls`.
+  /// Returns a copy of the command under another name, such as `docker ps` for `docker container ls`.
   func renamed(_ name: String) -> CLICommand {
     var command = self
     command.use = usageLine(name)

@@ -19,7 +19,8 @@ enum ContainerInspectCommand {
 }
 
 extension InspectOutputPrinter.InspectedObject {
-  /// Wraps an engine response. Templates run first against its typed form, which keeps the field order.
+  /// Creates the object from an engine's JSON response. `--format` templates are first run against a decoded form that
+  /// keeps the response's field order.
   init(ordered document: [UInt8], named name: String) {
     self.init(
       typed: (try? JSON.parse(document)).map { InspectResponseConverter.makeGoValue($0, named: name) }, raw: document)

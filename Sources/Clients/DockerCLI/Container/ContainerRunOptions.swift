@@ -147,24 +147,24 @@ extension ContainerRunOptions {
 }
 
 extension Option.ValueKind {
-  /// Names of standard streams.
+  /// The flag value type for a list of standard stream names, as `--attach` takes.
   static let streams = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     if ["stdin", "stdout", "stderr"].contains(text.lowercased()) { return }
     throw FlagError("valid streams are STDIN, STDOUT and STDERR")
   }
 
-  /// A GPU request: a count, `all`, or `key=value` fields that the engine validates.
+  /// The flag value type for a GPU request: a count, `all`, or `key=value` fields that the engine validates.
   static let gpus = Option.ValueKind.custom("gpu-request", .many) { (text, _) throws(FlagError) in
     if text == "all" || text.includes("=") || Int(text) != nil { return }
     throw FlagError("invalid count (\(text)): value must be either \"all\" or an integer: invalid syntax")
   }
 
-  /// A size in bytes, or -1 for no limit.
+  /// The flag value type for a size in bytes, where -1 means no limit.
   static let swapBytes = Option.ValueKind.custom("bytes", .once) { (text, _) throws(FlagError) in
     if text != "-1" { _ = try parseByteSize(text) }
   }
 
-  /// A sysctl; only those that are namespaced per container are accepted.
+  /// The flag value type for sysctl settings. Only sysctls that are namespaced per container are accepted.
   static let sysctls = Option.ValueKind.custom("map", .many) { (text, _) throws(FlagError) in
     let known = [
       "kernel.msgmax", "kernel.msgmnb", "kernel.msgmni", "kernel.sem", "kernel.shmall", "kernel.shmmax",

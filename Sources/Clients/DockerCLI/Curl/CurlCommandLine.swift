@@ -3,8 +3,8 @@ import SimBase
 
 /// The built-in `curl` for sending Engine API requests to a Docker engine.
 ///
-/// **Differs from curl:** it reaches engines only, `--unix-socket PATH` and `http://HOST:2375`; no progress meter, no
-/// redirects, one URL, the body whole in memory.
+/// **Differs from curl:** it connects only to engines, through `--unix-socket PATH` or `http://HOST:2375`. It takes one
+/// URL, shows no progress meter, follows no redirects, and holds the whole body in memory.
 /// Source: curl 8 `man curl`; `src/tool_operate.c` for exit statuses and messages.
 public enum CurlCommandLine {
   private static let options: [Option] = [

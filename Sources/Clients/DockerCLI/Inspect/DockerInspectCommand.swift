@@ -14,7 +14,8 @@ enum DockerInspectCommand {
       Option("size", "s", .bool, "Display total file sizes if the type is container"),
     ], run: run)
 
-  /// An object type: its API path, its Go struct for templates, and whether it requires a swarm manager.
+  /// A kind of object that `docker inspect` can look up: its API path, its Go struct for templates, and whether the
+  /// lookup requires a swarm manager.
   private struct InspectableObjectType {
     var name: String
     var path: String

@@ -5,7 +5,7 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/inspect/inspector.go`.
 struct InspectOutputPrinter {
-  /// An inspected object, in typed form, raw form or both.
+  /// An object that `inspect` prints, held as a decoded Go struct, as the engine's raw JSON, or as both.
   struct InspectedObject {
     /// The object decoded into its Go struct; nil if templates see only the raw JSON.
     var typed: GoValue?
@@ -22,7 +22,7 @@ struct InspectOutputPrinter {
     Refer to https://docs.docker.com/go/formatting/ for more information about formatting output with templates
     """)
 
-  /// Prints the objects that can be found, then throws the errors for the others.
+  /// Looks up each name with `find` and prints the objects found. Then throws the errors of the failed lookups.
   static func printObjects(
     _ names: [String], format: String, badFormatStatus: Int32 = 1, in session: CLISession,
     find: (String) throws(CLIError) -> InspectedObject
@@ -81,7 +81,8 @@ struct InspectOutputPrinter {
 }
 
 extension InspectOutputPrinter.InspectedObject {
-  /// Wraps an engine response. Templates run first against it decoded as the Go struct `type`.
+  /// Creates the object from an engine's JSON response. `--format` templates are first run against the response decoded
+  /// as the Go struct named `type`.
   init(document: [UInt8], as type: String) {
     self.init(typed: (try? JSON.parse(document)).map { GoValue($0, as: type) }, raw: document)
   }

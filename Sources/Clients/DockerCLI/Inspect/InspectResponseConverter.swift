@@ -6,7 +6,7 @@ import SimBase
 /// The engine writes struct fields in declaration order and maps sorted by key, so the JSON in its original order
 /// prints as the decoded struct would. Maps are distinguished from structs by field name.
 enum InspectResponseConverter {
-  /// Fields that hold maps.
+  /// The names of the response fields that hold Go maps rather than structs.
   private static let maps: Set<String> = [
     "Labels", "Networks", "Ports", "PortBindings", "ExposedPorts", "Volumes", "Sysctls", "Annotations", "StorageOpt",
     "Tmpfs", "DriverOpts", "Options", "Data", "Details",
@@ -19,7 +19,7 @@ enum InspectResponseConverter {
     "MaskedPaths", "ReadonlyPaths", "Aliases", "DNSNames", "RepoTags", "RepoDigests", "Layers", "Warnings", "Mirrors",
     "SecurityOptions", "Authorization", "CDISpecDirs",
   ]
-  /// Other lists that may be `null`.
+  /// The names of the list fields that may be `null` and whose type is not `[]string`.
   private static let otherLists: Set<String> = [
     "Ulimits", "Devices", "DeviceRequests", "Mounts", "Log", "RemoteManagers", "GenericResources",
     "SecondaryIPAddresses",

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker network create`: creates a network, which is swarm-scoped if its driver is.
+/// `docker network create`: creates a network. The network is swarm-scoped if its driver has swarm scope.
 ///
 /// Source: docker/cli `cli/command/network/create.go` (`createIPAMConfig`).
 enum NetworkCreateCommand {

@@ -10,7 +10,7 @@ extension DockerCommandTree {
     ])
 }
 
-/// Resolves `self` to the ID of the connected node. Other names are returned unchanged.
+/// Returns the ID of the connected node if `name` is the literal `self`. Other names are returned unchanged.
 func resolveNodeReference(_ name: String, _ engine: DaemonClient) throws(CLIError) -> String {
   guard name == "self" else { return name }
   let swarm = try engine.get("/info")["Swarm"]

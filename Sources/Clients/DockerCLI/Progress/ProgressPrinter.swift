@@ -1,7 +1,8 @@
 import EngineTypes
 import SimBase
 
-/// Prints progress messages. On a terminal each ID has a line that is redrawn; elsewhere progress bars are omitted.
+/// Prints progress messages. On a terminal, each message ID (such as a layer or task) has its own line that is redrawn.
+/// In a pipe, progress bars are omitted.
 ///
 /// Source: docker/docker `pkg/jsonmessage/jsonmessage.go` (`Display`, `DisplayJSONMessagesStream`).
 package struct ProgressPrinter {
@@ -29,7 +30,8 @@ package struct ProgressPrinter {
   private(set) var builtID: String?
   /// The buffered output when `holdsBack` is set; otherwise nil.
   private(set) var held: String?
-  /// The line number of each ID, counted from the last message that had no ID or no progress.
+  /// The screen line of each message ID in the current block of redrawn lines. A message without an ID or without
+  /// progress ends the block.
   private var lines: [String: Int] = [:]
   private var isBelowNotice: Bool = false
 

@@ -61,7 +61,8 @@ struct TaskProgressSnapshot {
   var isMeantToEnd: Bool { Self.stateRank(desired) > 9 }
   var isRunning: Bool { !isMeantToEnd && state == "running" }
 
-  /// Returns whether this task rather than `other` represents their slot: lowest desired state, then lowest state.
+  /// Returns whether this task should be shown for its slot instead of `other`. The task with the lower desired state
+  /// wins, and after that the task with the lower current state.
   func supersedes(_ other: TaskProgressSnapshot) -> Bool {
     let mine = Self.stateRank(desired)
     let theirs = Self.stateRank(other.desired)
@@ -74,7 +75,7 @@ struct TaskProgressSnapshot {
     return line.count > 75 ? String(decoding: line[..<74], as: UTF8.self) + "…" : String(decoding: line, as: UTF8.self)
   }
 
-  /// Shows the task's error, or else a progress bar that is full at the state rank `end`.
+  /// Shows the task's error, or else a progress bar that is full when the task's state reaches `finalStateRank`.
   func showProgress(as id: String, upTo end: Int, _ printer: inout ProgressPrinter) {
     if !error.isEmpty { return printer.showStatus(id, shortError) }
     printer.showStatus(id, state.padded(to: 9), current: Self.stateRank(state), total: end, hidesCounts: true)

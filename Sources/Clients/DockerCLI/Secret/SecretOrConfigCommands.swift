@@ -5,7 +5,7 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/secret`, `cli/command/config`.
 struct SecretOrConfigCommands: Sendable {
-  /// `secret` or `config`.
+  /// The object type that the commands act on: `secret` or `config`.
   var kind: String
   /// The name of the Go struct that templates see.
   var type: String

@@ -5,8 +5,8 @@ import SimBase
 ///
 /// Source: docker/docker `client/service_create.go` (`resolveContainerSpecImage`, `digestWarning`).
 enum ImageDigestResolver {
-  /// Adds the default tag and, if `asksRegistry`, sets the digest and platforms from the registry. Returns a warning if
-  /// the registry cannot be queried.
+  /// Adds the default tag to the task's image and, if `queryRegistry` is true, sets its digest and platforms from the
+  /// registry. Returns a warning if the registry cannot be queried.
   static func pinImageDigest(_ task: inout GoValue, asksRegistry: Bool, authorization: String?, _ engine: DaemonClient)
     -> String?
   {

@@ -4,7 +4,8 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/service/opts.go` (`addServiceFlags`), `create.go`, `update.go`.
 enum ServiceOptions {
-  /// Returns the flags that both commands have. Only `create` shows defaults, as `update` keeps unspecified values.
+  /// Returns the flags common to `service create` and `service update`. Only the help of `create` shows default values,
+  /// because `update` leaves a setting unchanged if its flag is absent.
   static func sharedOptions(statesDefaults: Bool) -> [Option] {
     func usageWithDefault(_ usage: String, _ standard: String) -> String {
       statesDefaults ? "\(usage) (default \(standard))" : usage

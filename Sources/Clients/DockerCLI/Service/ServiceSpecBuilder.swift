@@ -114,7 +114,8 @@ struct ServiceSpecBuilder {
     return spec
   }
 
-  /// Returns the environment variables in order. A later value for a name replaces the earlier one and goes last.
+  /// Returns the environment variables in order. If a name occurs again, its earlier entry is removed and the new entry
+  /// is appended at the end.
   private func environmentVariables() throws(CLIError) -> [String] {
     let given = try EnvVariableReader.collectVariables(
       files: flags.allValues("env-file"), flags: flags.allValues("env"), in: session.host)

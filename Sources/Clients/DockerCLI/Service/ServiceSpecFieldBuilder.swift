@@ -70,7 +70,8 @@ enum ServiceSpecFieldBuilder {
     return health
   }
 
-  /// Sets the given durations and retry count in a health check. The start interval is left out, as updates ignore it.
+  /// Copies the durations and retry count from the `--health-*` flags into a health check. `--health-start-interval` is
+  /// not copied here, because `service update` ignores it.
   static func applyHealthTimingFlags(_ flags: ParsedFlags, _ health: inout GoValue) {
     for (flag, field) in [
       ("health-interval", "Interval"), ("health-timeout", "Timeout"), ("health-start-period", "StartPeriod"),
@@ -219,7 +220,7 @@ enum ServiceSpecFieldBuilder {
     return references
   }
 
-  /// Wraps references in the slice of pointers that a container spec holds.
+  /// Wraps secret or config references in a Go slice of pointers, the type that a container spec uses for them.
   static func makeReferenceSlice(_ references: [GoValue], kind: String) -> GoValue {
     let type = GoType.structure(engineStructs[kind == "secret" ? "swarm.SecretReference" : "swarm.ConfigReference"])
     return .slice(.pointer(type), references.isEmpty ? nil : references.map { .pointer(type, $0.target ?? $0) })

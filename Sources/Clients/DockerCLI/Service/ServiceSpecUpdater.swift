@@ -114,7 +114,8 @@ struct ServiceSpecUpdater {
     field = .strings(entries)
   }
 
-  /// Updates a string list: adds, removes, then sorts. Duplicates are kept, as in Docker, unless `eachOnce`.
+  /// Updates a string list from its `-add` and `-rm` flags, then sorts it. Duplicates are kept, as in Docker, unless
+  /// `removingDuplicates` is true.
   private func updateListField(_ flag: String, _ field: inout GoValue, eachOnce: Bool = false) {
     guard flags.isAnySet(flag + "-add", flag + "-rm") else { return }
     let removed = flags.allValues(flag + "-rm")
@@ -172,7 +173,8 @@ struct ServiceSpecUpdater {
     spec["Ulimits"].elements = limits.values
   }
 
-  /// Applies `--host-rm` (`name` or `name:ip`) and `--host-add`. An address keeps its names that are not removed.
+  /// Applies `--host-rm` (`name` or `name:ip`) and `--host-add`. Removing one name keeps the other names of its
+  /// address.
   private func updateExtraHosts(_ spec: inout GoValue) {
     let removed = flags.allValues("host-rm").map { $0.splitOnce(":") ?? (before: $0, after: "") }
     var hosts: [String] = []

@@ -22,7 +22,7 @@ struct StackNamespace {
   static let label = "com.docker.stack.namespace"
   static let imageLabel = "com.docker.stack.image"
 
-  /// Throws if the name consists only of whitespace and quotes.
+  /// Creates the namespace for a stack name. Throws if the name consists only of whitespace and quotes.
   init(_ name: String) throws(CLIError) {
     if name.trimmed().allSatisfy({ "'\" ".contains($0) }) { throw CLIError("invalid stack name: \(name.goQuoted)") }
     self.name = name

@@ -9,13 +9,14 @@ import SimBase
 ///
 /// Source: docker/cli `cli/compose/loader/loader.go`, `cli/command/stack/loader/loader.go`.
 struct MergedStackFile {
-  /// A top-level section other than `services`. The section `networks:` has the kind `network`.
+  /// Describes a top-level section of a stack file other than `services`. Its `kind` is the singular of its key, such
+  /// as `network` for `networks:`.
   typealias Section = (
     kind: String, record: StackSchemaRecord, entries: WritableKeyPath<MergedStackFile, SortedMap<String, JSON>>
   )
 
   let version: String
-  /// Each section's entries by name, ascending.
+  /// The services by name. The properties below hold the entries of the other sections in the same way.
   private(set) var services = SortedMap<String, JSON>()
   private(set) var networks = SortedMap<String, JSON>()
   private(set) var volumes = SortedMap<String, JSON>()
@@ -32,8 +33,8 @@ struct MergedStackFile {
     ]
   }
 
-  /// Reads and merges files; `-` is standard input. If `explains`, the error for a field that swarm services forbid
-  /// includes advice.
+  /// Reads and merges stack files; the path `-` means standard input. If `explainsErrors` is true, the error for a
+  /// field that swarm services forbid includes advice.
   init(_ paths: [String], in session: CLISession, interpolates: Bool = true, explains: Bool = true) throws(CLIError) {
     if paths.isEmpty { throw CLIError("Specify a Compose file (with --compose-file)") }
     var documents: [ParsedStackFile] = []

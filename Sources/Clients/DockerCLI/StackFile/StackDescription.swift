@@ -4,7 +4,7 @@ import SimBase
 /// The merged Compose files of a stack, for tools that examine the stack before it is deployed.
 package struct StackDescription: Sendable {
   package let name: String
-  /// The services in long syntax, keyed by their full names in the swarm, as are the other sections.
+  /// The services in long syntax, keyed by their full names in the swarm. The other sections are keyed the same way.
   package let services: SortedMap<String, JSON>
   package let networks: SortedMap<String, JSON>
   package let volumes: SortedMap<String, JSON>

@@ -8,7 +8,7 @@ import SimBase
 struct StackEntryResolver {
   /// The directory against which relative paths are resolved.
   let folder: String
-  /// The file's format is `3.minor`.
+  /// The minor number of the file's format version, such as 8 for `3.8`.
   let minor: Int
   let decoder: StackFileDecoder
   let session: CLISession
@@ -54,7 +54,8 @@ struct StackEntryResolver {
     return old
   }
 
-  /// Merges `env_file` and then `environment`. A variable with no value or an empty one takes the caller's, if set.
+  /// Merges a service's `env_file` and then its `environment`. A variable with no value or an empty value takes its
+  /// value from the CLI's own environment, if it is set there.
   private func resolveEnvironment(of service: JSON) throws(CLIError) -> JSON {
     var variables = SortedMap<String, JSON>()
     for path in service["env_file"].texts {

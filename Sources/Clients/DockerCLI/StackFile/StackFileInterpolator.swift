@@ -94,7 +94,8 @@ struct StackFileInterpolator {
     }
   }
 
-  /// Substitutes the variables in a string. Throws the string itself if it is malformed, or a required-variable error.
+  /// Substitutes the variables in a string. Throws if a required variable is missing, or if the syntax is malformed, in
+  /// which case the error contains the string.
   private func substituteVariables(_ text: String) throws(FlagError) -> String {
     var result = ""
     var rest = text[...]
@@ -116,7 +117,8 @@ struct StackFileInterpolator {
     return result + rest
   }
 
-  /// The operators in the order in which they are searched for: the dash in `${A:?no-go}` makes `go` a default.
+  /// The interpolation operators, in the order in which they are searched for. Because `-` comes before `:?`,
+  /// `${A:?no-go}` is read as having the default value `go`.
   private static let operators = [":-", "-", ":?", "?"]
 
   /// Consumes the expression after a `$` and returns it without braces, or nil if it is not a variable.

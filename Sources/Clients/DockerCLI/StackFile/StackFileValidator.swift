@@ -16,7 +16,7 @@ struct StackFileValidator {
 
   private static let root = "(root)"
 
-  /// Validates a document of format `3.minor` and throws its highest-ranked error.
+  /// Validates a document against the schema of format version `3.<minorVersion>`, and throws its highest-ranked error.
   static func validateDocument(_ document: JSON, minor: Int) throws(CLIError) {
     var check = StackFileValidator(minor: minor)
     check.validate(document, against: .file, at: root)

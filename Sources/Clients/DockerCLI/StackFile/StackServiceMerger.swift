@@ -7,7 +7,7 @@ import SimBase
 /// sorted by their key. `docker compose` has different merge rules.
 /// Source: docker/cli `cli/compose/loader/merge.go`; darccio/mergo `merge.go`.
 enum StackServiceMerger {
-  /// Returns the service `new` merged over `old`.
+  /// Returns the service definition `override` merged over `base`.
   static func mergeServices(_ old: JSON, _ new: JSON) -> JSON {
     var service = mergeRecords(old, new, StackFileSchema.service)
     if let earlier = old[field: "logging"], let later = new[field: "logging"] {
@@ -51,7 +51,8 @@ enum StackServiceMerger {
     return result
   }
 
-  /// Merges `logging`; a different driver replaces it. Docker drops later options if the earlier file had none.
+  /// Merges two `logging` sections. If the drivers differ, the later section replaces the earlier one. As in Docker,
+  /// the later options are dropped if the earlier section had none.
   private static func mergeLogging(_ old: JSON, _ new: JSON) -> JSON {
     if let driver = old["driver"].string, let other = new["driver"].string, driver != other { return new }
     var result = mergeMappings(old, new) { $1 }

@@ -12,7 +12,8 @@ struct StackValidationRule: Sendable {
     case word([String])
     case elements(StackValidationRule, areDistinct: Bool)
     case fields(StackSchemaRecord)
-    /// Entries whose keys match must satisfy the rule; other entries are rejected or ignored.
+    /// A mapping whose entries must satisfy the rule if their keys match the pattern. Other entries are rejected if
+    /// `refusesOthers` is true, and otherwise ignored.
     case entries(KeyPattern, StackValidationRule, refusesOthers: Bool)
     case oneOf([StackValidationRule])
     /// One rule from the given minor format version onward, and another for earlier versions.
@@ -22,7 +23,7 @@ struct StackValidationRule: Sendable {
   /// The pattern that the keys of a mapping must match.
   enum KeyPattern {
     case any
-    /// Letters, digits and `._-`.
+    /// Keys that consist only of letters, digits and `._-`.
     case plain
     case smallLetters
 

@@ -17,15 +17,15 @@ indirect enum StackValueType: Sendable {
   case test
   /// A list of strings, or a single string.
   case textOrTexts
-  /// A list of strings and numbers, all of which become strings.
+  /// The `expose` list: ports as strings or numbers, all of which become strings.
   case exposed
-  /// `K: v` or `- K=v`.
+  /// Labels, written as a mapping (`K: v`) or as a list (`- K=v`).
   case labels
-  /// `K: v` or `- K=v`, where a name may have no value.
+  /// Variables, written as a mapping (`K: v`) or as a list (`- K=v`). A name may have no value.
   case variables
-  /// `K: v` only.
+  /// Options, which can be written only as a mapping (`K: v`).
   case options
-  /// `name: address`, `- name:address` or `- name=address`.
+  /// Extra hosts, written as `name: address`, `- name:address` or `- name=address`.
   case hosts
   case ports
   case mounts
@@ -35,13 +35,13 @@ indirect enum StackValueType: Sendable {
   case attachments
   case ulimits
   case build
-  /// `true`, or the old `{name: …}`.
+  /// The `external` field: a boolean, or the deprecated mapping `{name: …}`.
   case external
   case list(StackValueType)
   case record(StackSchemaRecord)
 }
 
-/// A mapping with known keys, in the order in which docker writes them.
+/// The schema of a mapping in a stack file: its known keys, in the order in which docker writes them.
 struct StackSchemaRecord: Sendable {
   let fields: [StackSchemaField]
   /// The minor format version from which unknown keys are ignored.
@@ -73,7 +73,7 @@ struct StackSchemaField: Sendable {
     case unlessZero
     /// Zero values are meaningful, as in `replicas: 0`.
     case always
-    /// Docker allows the key and never reads it.
+    /// The value is discarded, because Docker accepts the key but never reads it.
     case never
   }
 

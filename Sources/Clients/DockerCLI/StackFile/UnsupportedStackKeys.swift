@@ -5,7 +5,7 @@ import SimBase
 ///
 /// Source: docker/cli `cli/compose/types/types.go`, `cli/command/stack/loader/loader.go`.
 struct UnsupportedStackKeys {
-  /// The keys of all services so far.
+  /// The keys that have been seen in any service so far.
   private var keys = Set<String>()
 
   private static let forbidden = [
@@ -31,7 +31,7 @@ struct UnsupportedStackKeys {
       "Exposing ports is unnecessary - services on the same network can access each other's containers on any port.",
   ]
 
-  /// Records the service keys of a file. Throws for a forbidden key, with advice if `explains`.
+  /// Records the service keys of a file. Throws for a forbidden key; the error includes advice if `explainsErrors`.
   mutating func recordKeys(_ document: JSON, explains: Bool) throws(CLIError) {
     for service in document["services"].fields ?? [] { keys.formUnion((service.value.fields ?? []).map(\.key)) }
     guard let found = formatKeyReasons(by: Self.forbidden) else { return }

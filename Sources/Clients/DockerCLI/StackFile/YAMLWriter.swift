@@ -58,7 +58,8 @@ package enum YAMLWriter {
     .object(fields.sorted { keySortsBefore($0.key, $1.key) })
   }
 
-  /// Compares keys: digit runs numerically, and letters last unless they follow a digit.
+  /// Returns whether the first mapping key sorts before the second in go-yaml's order. Runs of digits compare as
+  /// numbers, and letters sort after other characters unless they follow a digit.
   ///
   /// Source: go-yaml v3 `sorter.go`.
   private static func keySortsBefore(_ one: String, _ other: String) -> Bool {

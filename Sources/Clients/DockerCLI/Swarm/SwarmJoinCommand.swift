@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker swarm join`: the node joins a swarm in the role of its token.
+/// `docker swarm join`: makes the node join a swarm as a worker or a manager, depending on the join token.
 ///
 /// Source: docker/cli `cli/command/swarm/join.go`.
 enum SwarmJoinCommand {

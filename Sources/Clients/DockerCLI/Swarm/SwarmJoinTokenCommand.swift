@@ -39,7 +39,7 @@ enum SwarmJoinTokenCommand {
 enum JoinInstructionsPrinter {
   enum Role: String { case worker, manager }
 
-  /// Prints the join command for each role. `node` is the ID of the manager whose address it shows.
+  /// Prints the join command for each role. The commands show the address of the manager with the given node ID.
   static func print(node: String, roles: [Role], in session: CLISession) throws(CLIError) {
     let engine = session.engine()
     let address = try engine.get("/nodes/\(node)")["ManagerStatus"]["Addr"].string

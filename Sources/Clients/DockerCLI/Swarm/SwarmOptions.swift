@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// The flags that `swarm init`, `update` and `ca` share, and what they change in the cluster's spec.
+/// Declares the flags that `swarm init`, `update` and `ca` share, and applies them to the cluster's spec.
 ///
 /// Source: docker/cli `cli/command/swarm/opts.go`.
 enum SwarmOptions {
@@ -31,7 +31,7 @@ enum SwarmOptions {
   static let availability = Option(
     "availability", nil, default: "active", "Availability of the node (\"active\", \"pause\", \"drain\")")
 
-  /// Applies the flags to a `swarm.Spec`. An external CA without `cacert` gets `root` as its certificate.
+  /// Applies the flags to a `swarm.Spec`. An external CA without `cacert` gets `rootCertificate` as its certificate.
   static func applyFlags(_ flags: ParsedFlags, to spec: inout GoValue, root: String = "", in host: any CLIHost) {
     if flags.isSet("task-history-limit") {
       spec["Orchestration"]["TaskHistoryRetentionLimit"] = .int(flags.intValue("task-history-limit"))

@@ -1,6 +1,7 @@
 import EngineTypes
 
-/// The Docker contexts of one lab. A field in their metadata names the owner; contexts without it are never changed.
+/// Creates and removes the Docker contexts that belong to one lab. A field in a context's metadata names the lab that
+/// owns it, and contexts without that field are never changed.
 package struct LabDockerContexts {
   private static let ownerField: String = "swarmlab.lab"
   private let owner: String
@@ -11,7 +12,7 @@ package struct LabDockerContexts {
     store = DockerContextStore(session: CLISession(host: host, globals: GlobalOptions()))
   }
 
-  /// Creates a context, or updates the owner's context of that name.
+  /// Creates a context, or updates the context of that name if this lab owns it.
   package func saveContext(_ name: String, host: String, description: String, isCurrent: Bool) throws(CLIError) {
     if store.loadMetadata(of: name).map(isOwned) != true {
       try ContextCommands.checkNameIsAvailable(name, store.session)
@@ -22,7 +23,7 @@ package struct LabDockerContexts {
     if isCurrent { try store.setCurrentContext(name) }
   }
 
-  /// Removes all of the owner's contexts. If one is current, Docker reverts to its default context.
+  /// Removes all contexts that this lab owns. If one of them is current, Docker reverts to its default context.
   package func removeAll() throws(CLIError) {
     for name in store.records.filter(isOwned).compactMap({ $0["Name"].string }) { try store.remove(name) }
   }

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// The table of tasks that `service ps`, `node ps` and `stack ps` print.
+/// Prints the table of tasks for `service ps`, `node ps` and `stack ps`.
 ///
 /// Source: docker/cli `cli/command/task/print.go`, `formatter.go`.
 struct TaskTablePrinter {
@@ -36,7 +36,7 @@ struct TaskTablePrinter {
     if format.isEmpty, !isQuiet { format = call.session.settings["tasksFormat"].string ?? "" }
   }
 
-  /// Prints the tasks: by name, newest first.
+  /// Prints the tasks sorted by name. Among tasks with the same name, the newest comes first.
   func print(_ tasks: [JSON]) throws(CLIError) {
     var named: [(name: String, task: JSON)] = []
     for task in tasks { named.append((try taskDisplayName(of: task), task)) }

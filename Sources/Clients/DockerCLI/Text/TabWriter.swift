@@ -1,7 +1,7 @@
 /// Aligns tab-terminated cells in columns, like Go's elastic tab stops.
 ///
-/// A column is a run of consecutive lines that have a cell there; it is as wide as its widest cell and the padding, at
-/// least `minimum`. What follows a line's last tab is no cell and is not padded.
+/// A column is a run of consecutive lines that have a cell at the same position. Its width is that of its widest cell
+/// plus the padding, and at least `minimum`. Text after a line's last tab is not a cell and is not padded.
 ///
 /// Source: Go `text/tabwriter`.
 package struct TabWriter {

@@ -4,7 +4,8 @@ import SimBase
 // Formatting of ages and sizes as Docker prints them.
 // Source: docker/go-units `duration.go`, `size.go`.
 
-/// Returns the time since `date` in Docker's wording, such as `5 minutes`. Nil is Go's zero time, centuries ago.
+/// Returns the time since `date` in Docker's wording, such as `5 minutes`. A nil date stands for Go's zero time, which
+/// is centuries ago.
 package func formatAgeSince(_ date: Timestamp?, now: Timestamp) -> String {
   // The time since year 1 overflows a Go `Duration`, which saturates at its maximum.
   (date.map { now - $0 } ?? .nanoseconds(.max)).humanText

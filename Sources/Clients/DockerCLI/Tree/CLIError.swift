@@ -17,7 +17,7 @@ package struct CLIError: Error, Sendable, Equatable {
   package var isNotFound: Bool { httpStatus == 404 }
 }
 
-/// The reason that a flag's value is invalid, as in `invalid argument "V" for "--x" flag: REASON`.
+/// An error for an invalid flag value. It holds the REASON of `invalid argument "V" for "--x" flag: REASON`.
 package struct FlagError: Error, Sendable, Equatable {
   package var reason: String
   package init(_ reason: String) { self.reason = reason }

@@ -12,7 +12,7 @@ package struct CommandParser {
   }
 
   package let options: [Option]
-  /// Whether flags end at the first argument.
+  /// Whether flag parsing stops at the first positional argument.
   package let endsAtArgument: Bool
   package let host: any CLIHost
 
@@ -123,7 +123,8 @@ package struct CommandParser {
 }
 
 extension CLICommand.Arity {
-  /// Returns the error for a wrong argument count and the first word of its `--help` hint, or nil if it is valid.
+  /// Returns the error message for a wrong number of arguments and the first word of the `--help` hint that follows it.
+  /// Returns nil if the number is valid.
   ///
   /// Source: docker/cli `cli/required.go`, which has the inconsistent `See` and `SRun`.
   package func argumentCountError(_ count: Int) -> (text: String, hint: String)? {

@@ -2,9 +2,9 @@ import SimBase
 
 /// The shell completions for a partial `docker` command line, derived from the command tree and usage lines.
 package enum DockerShellCompletion: Equatable {
-  /// Commands or flags.
+  /// A fixed list of candidates: command names or flags.
   case words([String])
-  /// The names of objects of a type from a usage line, such as `SERVICE`, `NODE` or `FILE`.
+  /// The candidates are the names of objects of one type, written as in a usage line: `SERVICE`, `NODE` or `FILE`.
   case names(of: String)
 
   /// Computes the completions for the arguments typed after `docker`. `plugins` are additional commands.

@@ -80,7 +80,8 @@ package struct HelpTextFormatter {
     return result
   }
 
-  /// Splits text into one line and the rest. The line may exceed `room` by `slop` if all of the text then fits.
+  /// Splits text into a first line of at most `width` columns and the rest. The line may be up to `tolerance` columns
+  /// longer if the whole text then fits on it.
   private static func splitFirstLine(_ text: String, room: Int, slop: Int) -> (String, String) {
     if room + slop > text.count { return (text, "") }
     let window = text.prefix(room)

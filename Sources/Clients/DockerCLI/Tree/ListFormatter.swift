@@ -13,7 +13,8 @@ package struct TableRow: GoObject {
   package var fields: [Field]
   /// The labels that `.Label "key"` looks up; nil if the row type has no labels.
   package var labels: SortedMap<String, String>?
-  /// Whether this is the header row, in which `.Label` gives the key's last part and unknown fields have no value.
+  /// Whether this is the header row. There, `.Label "a.b"` gives the last part of the key as a column title, and
+  /// unknown fields have no value.
   package var isHeader = false
 
   package init(_ type: String, _ fields: [(String, GoValue)], labels: SortedMap<String, String>? = nil) {
@@ -48,7 +49,7 @@ package struct ListFormatter {
   package var table: String
   /// The template that `-q` uses for each row.
   package var quiet = "{{.ID}}"
-  /// The layout of `--format raw`, where there is one.
+  /// The row template for `--format raw`, or nil if the command has none.
   package var raw: String?
   /// The layout of `--format raw -q`.
   package var rawQuiet = "id: {{.ID}}"

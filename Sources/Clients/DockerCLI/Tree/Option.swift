@@ -31,7 +31,7 @@ package struct Option: Sendable {
   package var usage: String
   /// The default value, used when the flag is not given.
   package var initial: String
-  /// The default as shown in the help; nil shows `initial`.
+  /// The default as shown in the help; nil shows `defaultValue`.
   package var shownDefault: String?
   package var isHidden: Bool
   /// The name of the flag that this flag is an alias for.
@@ -147,19 +147,19 @@ package struct Option: Sendable {
 }
 
 extension Option.ValueKind {
-  /// `name=value` filters of a listing.
+  /// The flag value type for the `name=value` filters of a list command.
   package static let filter = Option.ValueKind.custom("filter", .many) { (text, _) throws(FlagError) in
     guard text.contains("=") || text.isEmpty else { throw FlagError("bad format of filter (expected name=value)") }
   }
-  /// `key=value` pairs, later ones of a key replacing earlier ones.
+  /// The flag value type for repeated `key=value` pairs. A later value for a key replaces the earlier value.
   package static let map = Option.ValueKind.custom("map", .many) { (_, _) throws(FlagError) in }
-  /// `key=value` pairs in one value, separated by commas.
+  /// The flag value type for several `key=value` pairs in one value, separated by commas.
   package static let pairs = Option.ValueKind.custom("stringToString", .once) { (text, _) throws(FlagError) in
     for field in try parseCSVFields(text) where !field.contains("=") {
       throw FlagError("\(field) must be formatted as key=value")
     }
   }
-  /// A size in bytes with a unit.
+  /// The flag value type for a size with an optional unit, such as `64M`.
   package static let bytes = Option.ValueKind.custom("bytes", .once) { (text, _) throws(FlagError) in
     _ = try parseByteSize(text)
   }

@@ -23,7 +23,8 @@ package enum SharedOptions {
 }
 
 extension CommandInvocation {
-  /// Returns a listing's format: `--format`, or else (without `--quiet`) the key `setting` of `config.json`.
+  /// Returns the output format of a list command: the value of `--format` or, if that and `--quiet` are absent, the
+  /// value that `config.json` has under `configKey`.
   package func listOutputFormat(setting: String) -> String {
     let given = flags.stringValue("format")
     if !given.isEmpty || flags.isOn("quiet") { return given }

@@ -5,7 +5,8 @@ import SimBase
 ///
 /// Source: docker/cli `opts/env.go`, `pkg/kvfile/kvfile.go`, `opts/parse.go`.
 package enum EnvVariableReader {
-  /// Returns the variables from the files and then the flags, in order. A name without a value inherits the caller's.
+  /// Returns the variables from the files and then from the flags, in order. A name without a value takes its value
+  /// from the CLI's own environment.
   package static func collectVariables(files: [String], flags: [String], in host: any CLIHost) throws(CLIError)
     -> [String]
   {
@@ -21,7 +22,8 @@ package enum EnvVariableReader {
     return result
   }
 
-  /// Reads a file of `K=V` lines and `#` comments. A bare `K` takes the caller's value if `inherits` (not for labels).
+  /// Reads a file of `K=V` lines and `#` comments. If `inherits` is true, a line with only `K` takes its value from the
+  /// CLI's own environment. Label files pass false.
   package static func readEnvFile(_ path: String, in host: any CLIHost, inherits: Bool = true) throws(CLIError)
     -> [String]
   {
@@ -63,7 +65,8 @@ package func normalizedCapabilities(_ names: [String]) -> [String] {
   return Set(full).sorted()
 }
 
-/// Returns the effective capabilities: `ALL` replaces the rest of its list, and an added capability is not dropped.
+/// Returns the capabilities that are effectively added and dropped. A list that contains `ALL` is reduced to `ALL`, and
+/// a capability in both lists counts as added.
 package func effectiveCapabilities(add: [String], drop: [String]) -> (add: [String], drop: [String]) {
   var adds = normalizedCapabilities(add)
   var drops = normalizedCapabilities(drop)

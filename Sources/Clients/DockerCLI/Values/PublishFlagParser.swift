@@ -115,7 +115,7 @@ package struct PortMapping {
     guard ["tcp", "udp", "sctp"].contains(transport) else { throw FlagError("invalid proto: \(suffix)") }
   }
 
-  /// Each container port with the port it is published on, 0 for any.
+  /// Each container port with the port on which it is published. A published port of 0 lets the engine choose.
   package var pairs: [(target: Int, published: Int)] {
     guard let published else { return targets.map { ($0, 0) } }
     if targets.count == 1 { return published.map { (targets.lowerBound, $0) } }

@@ -95,7 +95,7 @@ struct SecretOrConfigFlagValue {
 }
 
 extension Option.ValueKind {
-  /// A placement preference, as in `--placement-pref spread=node.labels.zone`.
+  /// The flag value type for a placement preference, as in `--placement-pref spread=node.labels.zone`.
   static let placementPreference = Option.ValueKind.custom("pref", .many) { (text, _) throws(FlagError) in
     guard let (strategy, _) = text.splitOnce("=") else {
       throw FlagError("placement preference must be of the format \"<strategy>=<arg>\"")
@@ -105,41 +105,41 @@ extension Option.ValueKind {
     }
   }
 
-  /// A number of CPUs, such as `0.5` or `1/2`.
+  /// The flag value type for a number of CPUs, such as `0.5` or `1/2`.
   static let cpus = Option.ValueKind.custom("decimal", .once) { (text, _) throws(FlagError) in
     _ = try parseCPUCount(text)
   }
 
-  /// A ulimit as `name=soft:hard`.
+  /// The flag value type for a ulimit, written as `name=soft:hard`.
   static let ulimit = Option.ValueKind.custom("ulimit", .many) { (text, _) throws(FlagError) in
     _ = try parseUlimit(text)
   }
 
-  /// A command line in a single string.
+  /// The flag value type for a command line given as a single string.
   static let commandLine = Option.ValueKind.custom("command", .once) { (text, _) throws(FlagError) in
     _ = try splitShellWords(text)
   }
 
-  /// The location of a Windows credential spec.
+  /// The flag value type for the location of a Windows credential spec.
   static let credentialSpec = Option.ValueKind.custom("credential-spec", .once) { (text, _) throws(FlagError) in
     if text.isEmpty || ["config://", "file://", "registry://"].contains(where: text.hasPrefix) { return }
     throw FlagError(
       #"invalid credential spec: value must be prefixed with "config://", "file://", or "registry://""#)
   }
 
-  /// Labels: `key` or `key=value`.
+  /// The flag value type for labels, written as `key` or `key=value`.
   static let labels = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     let key = (text.splitOnce("=")?.before ?? text).drop { $0.isWhitespace }
     if key.isEmpty { throw FlagError("invalid label '\(text)': empty name") }
     if key.contains(where: \.isWhitespace) { throw FlagError("label '\(key)' contains whitespaces") }
   }
 
-  /// An environment variable: `key=value`, or `key` to inherit the caller's value.
+  /// The flag value type for environment variables: `key=value`, or just `key` to use the CLI's own value.
   static let variables = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     if (text.splitOnce("=")?.before ?? text).isEmpty { throw FlagError("invalid environment variable: \(text)") }
   }
 
-  /// `host:address` pairs.
+  /// The flag value type for `host:address` pairs.
   static let hosts = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     guard let (name, address) = parseHostMapping(text), !name.isEmpty else {
       throw FlagError("bad format for add-host: \(text.goQuoted)")
@@ -149,19 +149,19 @@ extension Option.ValueKind {
     }
   }
 
-  /// Addresses of name servers.
+  /// The flag value type for the IP addresses of name servers.
   static let addresses = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     if NetworkAddress(text.trimmed()) == nil { throw FlagError("IP address is not correctly formatted: \(text)") }
   }
 
-  /// An amount of a generic resource that nodes advertise, such as `gpu=2`.
+  /// The flag value type for an amount of a generic resource that nodes advertise, such as `gpu=2`.
   static let genericResources = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     guard let (kind, amount) = text.splitOnce("="), !kind.isEmpty, !amount.isEmpty else {
       throw FlagError("invalid generic-resource format `\(text)` expected `name=value`")
     }
   }
 
-  /// A DNS search domain; a single dot means none.
+  /// The flag value type for DNS search domains. A single dot means no search domain.
   ///
   /// Source: docker/cli `opts/opts.go` (`ValidateDNSSearch`, `validateDomain`).
   static let searchDomains = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
