@@ -52,7 +52,7 @@ final class MachineSession {
   private(set) lazy var inventory = MachineInventory(
     engine: SimpleEngineClient(address: address, host: host), store: store, endpoint: endpoint)
 
-  /// The name that the program was called by, for hints.
+  /// The name under which the program was invoked, for use in suggested commands.
   var program: String { line[0] }
 
   /// Writes text to standard output without adding a newline.

@@ -13,7 +13,7 @@ enum MachineCreateCommand {
       + " help text.",
     flags: MachineCreateFlags.shared, takesWordsAsTheyAre: true, run: run)
 
-  /// Finds `--driver` first, because the other flags depend on it, then parses them and creates the machine.
+  /// Parses the command line and creates the machine. `--driver` is read first, because it determines the other flags.
   private static func run(_ call: MachineInvocation) throws(CLIError) {
     let name = driverName(in: call.arguments) ?? call.session.host.environmentVariable("MACHINE_DRIVER") ?? ""
     guard let driver = MachineDriver.named(name.isEmpty ? "virtualbox" : name) else {

@@ -67,8 +67,8 @@ enum MachineEnvCommand {
 
   private static let names = ["DOCKER_TLS_VERIFY", "DOCKER_HOST", "DOCKER_CERT_PATH", "DOCKER_MACHINE_NAME"]
 
-  /// Returns the lines for `env --unset`. In a lab's shell they point `DOCKER_HOST` at the lab's laptop, because
-  /// unsetting it would select the user's real Docker.
+  /// Returns the shell lines for `env --unset`. Inside `swarmlab shell` they point `DOCKER_HOST` at the lab's simulated
+  /// client machine, because unsetting the variable would select the user's real Docker.
   private static func unsetCommands(_ call: MachineInvocation, _ syntax: ShellSyntax) -> [String] {
     let names = names + (call.flags.isOn("no-proxy") ? [noProxyVariable(in: call).name] : [])
     guard call.session.host.environmentVariable("SWARMLAB_LAB") != nil, let laptop = call.session.address else {

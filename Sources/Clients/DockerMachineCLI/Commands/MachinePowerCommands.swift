@@ -89,7 +89,7 @@ enum MachinePowerCommands {
     call.session.log("Machine \(machine.name.goQuoted) was \(words.done).")
   }
 
-  /// Throws if the machine's driver does not support the power operation `verb`.
+  /// Throws if the machine's driver does not support the power operation, such as `start`.
   private static func checkDriverSupports(_ machine: Machine, _ verb: String) throws(CLIError) {
     if let refusal = MachineDriver.forMachine(machine).unsupportedMessage { throw CLIError(refusal(verb)) }
   }

@@ -15,7 +15,8 @@ enum SCPLocation {
     }
   }
 
-  /// The name of the copy: the path's last component, or `.` if the path means a directory's contents.
+  /// The name that the copied file or directory gets: the path's last component, or `.` if the path stands for the
+  /// contents of a directory.
   var name: String {
     let last = path.split(separator: "/").last ?? "."
     return last == ".." ? "." : String(last)

@@ -8,7 +8,7 @@ import DockerCLI
 struct MachineDriver: Sendable {
   var name: String
   var flags: [MachineFlag]
-  /// The operating system as provisioning names it.
+  /// The name of the machine's operating system, as shown in docker-machine's provisioning messages.
   var system = "ubuntu(systemd)"
   /// The messages printed during the pre-create checks.
   var preCreateMessages: [String] = []

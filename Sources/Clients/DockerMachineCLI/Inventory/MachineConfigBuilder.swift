@@ -9,7 +9,7 @@ struct MachineConfigBuilder {
   let machine: Machine
   let store: MachineStore
 
-  /// The flags that the machine was created with, over docker-machine's defaults.
+  /// The flags that the machine was created with, plus docker-machine's defaults for all other flags.
   private var flags: MachineFlags {
     var flags = MachineFlags(MachineCreateFlags.shared + MachineDriver.forMachine(machine).flags)
     for given in machine.flags.given {

@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Lists and controls a lab's machines, which are containers on the lab's host engine.
+/// Lists and controls a lab's machines, which are containers on the Docker engine that hosts the lab's nodes.
 struct MachineInventory {
   let engine: SimpleEngineClient
   let store: MachineStore

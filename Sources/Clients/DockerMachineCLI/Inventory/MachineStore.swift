@@ -18,7 +18,7 @@ struct MachineStore {
   /// Whether the CA certificate exists.
   var hasAuthority: Bool { host.fileExists(certificates + "/ca.pem") }
 
-  /// Writes a machine's `config.json`.
+  /// Writes a machine's `config.json` into the storage directory.
   func save(_ machine: Machine) throws(CLIError) {
     let text = indentedJSON(Array(MachineConfigBuilder(machine: machine, store: self).json.text.utf8))
     try writePrivateFile(Array(text.utf8), to: machineFolder(of: machine.name), "config.json")

@@ -1,7 +1,7 @@
 import DockerCLI
 import SimBase
 
-/// The help of docker-machine and of its commands.
+/// Formats the `--help` text of docker-machine and of its commands.
 ///
 /// Source: docker/machine v0.16.2 `cmd/docker-machine/machine.go` (`AppHelpTemplate`, `CommandHelpTemplate`).
 enum MachineHelp {
@@ -44,7 +44,7 @@ enum MachineHelp {
       """)
   }
 
-  /// Aligns what follows a line's tab with more tabs, to columns of eight.
+  /// Aligns the text after each line's tab in one column, by padding with more tabs. A tab stop is eight columns wide.
   ///
   /// Source: Go `text/tabwriter` with a tab for padding.
   private static func alignWithTabs(_ text: String) -> String {
