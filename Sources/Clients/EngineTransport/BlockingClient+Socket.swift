@@ -3,7 +3,8 @@ import OSSupport
 import SimBase
 
 extension BlockingClient {
-  /// Creates a client for the engine at a `DOCKER_HOST`, which waits in real time until ^C. It does not connect yet.
+  /// Creates a client for the engine at a `DOCKER_HOST` address, without connecting yet. Its calls block in real time,
+  /// and Ctrl+C interrupts them.
   package convenience init(
     host: String, credentials: DockerCredentials? = nil, verifying: Bool = true, observer: WaitObserver? = nil
   ) throws(EngineUnreachableError) {

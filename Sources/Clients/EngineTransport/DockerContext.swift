@@ -2,7 +2,7 @@ import Crypto
 import EngineTypes
 import OSSupport
 
-/// A context of the user's docker CLI.
+/// A named engine endpoint that the user has stored with `docker context`.
 package struct DockerContext {
   package let host: String
   /// The directory of the context's `ca.pem`, `cert.pem` and `key.pem`, if it has one.

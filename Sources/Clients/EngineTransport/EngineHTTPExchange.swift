@@ -18,9 +18,9 @@ package protocol EngineHTTPExchange: AnyObject {
   func close()
 }
 
-/// Blocks a program, either in real time or in a cluster's simulated time alongside other programs.
+/// Blocks a client until a condition holds or a duration has passed, in real time or in a simulation's virtual time.
 package protocol BlockingWaiter: AnyObject {
-  /// The current time, from which ages are computed.
+  /// The current date and time, from which the CLI computes ages such as "5 minutes ago".
   var date: Timestamp { get }
   /// Waits until a condition holds. Returns false if the program is interrupted first.
   func wait(until condition: @escaping () -> Bool) -> Bool

@@ -19,7 +19,7 @@ package final class SocketEndpoint: @unchecked Sendable {
   private let tls: TLSContext?
   private var idle: ClientConnection?
 
-  /// The event loop shared by all clients. Its thread blocks every signal, leaving them to the threads that await them.
+  /// The event loop shared by all clients. Its thread blocks all signals, so that they are delivered to other threads.
   static let loop: any EventLoop = {
     var all = sigset_t()
     var before = sigset_t()
@@ -29,7 +29,8 @@ package final class SocketEndpoint: @unchecked Sendable {
     return MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
   }()
 
-  /// Creates an endpoint. With credentials, TCP connections use TLS; without `verifying`, any server is accepted.
+  /// Creates a connector. With credentials, TCP connections use TLS. If `verifying` is false, any server certificate is
+  /// accepted.
   package init(_ address: EngineAddress, credentials: DockerCredentials? = nil, verifying: Bool = true)
     throws(EngineUnreachableError)
   {

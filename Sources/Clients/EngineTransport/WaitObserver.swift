@@ -7,7 +7,7 @@ package enum ClientWaitReason {
   /// The client sleeps, usually between two polls.
   case sleep
 
-  /// The waiting time between two calls of an observer.
+  /// How often a `WaitObserver` is called while a client waits.
   package static let reportInterval: Duration = .milliseconds(500)
 }
 
