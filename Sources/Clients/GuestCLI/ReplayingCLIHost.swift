@@ -4,8 +4,9 @@ import Shell
 import SimBase
 import SimSockets
 
-/// The `CLIHost` of a command on a simulated machine. It replays recorded replies, and suspends the command when they
-/// run out. An abandoned command gets no replies, so that it terminates, and its actions are discarded.
+/// The `CLIHost` of a command on a simulated machine. It answers the command's requests from a log of recorded replies,
+/// and suspends the command when the log runs out. Once `isAbandoned` is set, the command gets no further replies, so
+/// that it terminates, and its actions are discarded.
 final class ReplayingCLIHost: CLIHost {
   /// All replies that the command has received, including the results of non-blocking lookups.
   var replies: [RecordedReply]
@@ -139,7 +140,7 @@ final class ReplayingCLIHost: CLIHost {
   fileprivate var now: Timestamp { if case .date(let date)? = recordedLookup({ .date(date) }) { date } else { date } }
 }
 
-/// The client through which a replayed command reaches its own machine's Docker engine.
+/// The Engine API client through which a command on a simulated machine reaches that machine's Docker engine.
 private final class ReplayingClient: EngineClient {
   private let host: ReplayingCLIHost
   private static let unreachableReason = "dial unix /var/run/docker.sock: connect: no such file or directory"

@@ -8,8 +8,8 @@ import SimSockets
 ///
 /// A CLI blocks on its requests, but simulated programs are stepped and must not block. So the command's state is the
 /// log of replies that it has received: run again with that log, it reaches the same point, and the actions that it
-/// already performed are skipped. The log is a value, so a copy of the world includes it. While no other copy has
-/// advanced the command, a suspended thread avoids replaying from the start (`CommandThread`).
+/// already performed are skipped. The log is a value, so a copy of the simulation includes it. As long as no other copy
+/// has advanced the command, a suspended thread avoids replaying from the start (`CommandThread`).
 struct SimulatedCLIProgram: NetProgram {
   /// Runs a command with its arguments and host, and returns its exit code.
   typealias Body = @Sendable ([String], any CLIHost) -> Int32
@@ -21,7 +21,7 @@ struct SimulatedCLIProgram: NetProgram {
   private var replies: [RecordedReply] = []
   /// The request that the command is blocked on.
   private var wanted: BlockingRequest?
-  /// The number of the command's actions that have already been posted.
+  /// The number of the command's actions that have already been posted to the simulation's outbox.
   private var postedActionCount = 0
   /// Bytes received on each socket that the command has not read yet.
   private var streams: [Int: ReceiveBuffer] = [:]
@@ -31,7 +31,7 @@ struct SimulatedCLIProgram: NetProgram {
   private var interruption: Int?
   /// The time at which the command's current sleep ends.
   private(set) var nextDeadline: Instant?
-  /// The suspended thread that runs the command. Copies of the world may share it and may have advanced it.
+  /// The suspended thread that runs the command. Copies of the simulation may share it and may have advanced it.
   private var thread: CommandThread?
 
   init(_ command: ExternalCommand, hasTerminal: Bool, _ body: @escaping Body) {
@@ -168,7 +168,7 @@ struct ReceiveBuffer: Sendable {
   }
 }
 
-/// A recorded reply to one of a command's requests.
+/// A reply to a request of a simulated CLI command, recorded so that the command can be replayed.
 enum RecordedReply: Sendable {
   /// An engine's response, or just its head; nil if the engine is unreachable.
   case response(EngineResponse?)
