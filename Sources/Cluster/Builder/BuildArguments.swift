@@ -22,7 +22,7 @@ public struct BuildArguments: Sendable {
   /// Starts a new stage, discarding the previous stage's declarations.
   public mutating func beginStage() { local = [:] }
 
-  /// Declares an `ARG` variable, globally or in the current stage. `value` is its default value, if any.
+  /// Declares an `ARG` variable, globally or in the current stage, with its default value if it has one.
   public mutating func declareArgument(_ name: String, _ value: String?, isGlobal: Bool) {
     used.insert(name)
     if isGlobal { global[name] = .some(value) } else { local[name] = .some(value ?? global[name] ?? nil) }

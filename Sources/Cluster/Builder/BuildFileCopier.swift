@@ -40,7 +40,8 @@ public struct BuildFileCopier: Sendable {
 
   private var name: String { isAddition ? "ADD" : "COPY" }
 
-  /// Copies the files that match `patterns` to `target`. Returns a digest for the build cache: `file:…`, `dir:…`.
+  /// Copies the files that match `patterns` to `target`, which may be relative to the working directory. Returns a
+  /// digest of the copied content for the build cache, such as `file:…` or `dir:…`.
   public func copyMatchingFiles(
     _ patterns: [String], to target: String, in directory: String, into tree: inout FileTree, at now: Instant
   ) throws(CopyError) -> String {
@@ -69,7 +70,7 @@ public struct BuildFileCopier: Sendable {
     return digests.count == 1 ? digests[0] : "multi:" + SHA256.hexDigest(digests.joined(separator: ","))
   }
 
-  /// Copies one path to an absolute target, with BuildKit's error messages. Returns a digest of the copied content.
+  /// Copies one path to an absolute target, and returns a digest of the copied content. Errors use BuildKit's wording.
   public func copyPath(
     _ path: String, to target: String, into tree: inout FileTree, at now: Instant
   ) throws(BuildKitError) -> String {
@@ -166,7 +167,7 @@ public struct BuildFileCopier: Sendable {
     return try TarArchive.unpack(bytes).archive
   }
 
-  /// Creates a directory and its parents. New directories belong to the copy's owner.
+  /// Creates a directory and any missing parents. The new directories get the same owner as the copied files.
   private func makeDirectories(_ path: String, _ tree: inout FileTree, _ now: Instant) throws(FileError) {
     var above = ""
     for part in path.split(separator: "/") {

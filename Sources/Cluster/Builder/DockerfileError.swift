@@ -19,7 +19,7 @@ public struct DockerfileError: Error, Hashable, Sendable {
     return "failed to parse \(file): \(reason)"
   }
 
-  /// Returns a hint such as ` (did you mean FROM?)` if a known word is at most two edits away.
+  /// Returns a hint such as ` (did you mean FROM?)` if one of the known words is within two edits of the misspelt word.
   ///
   /// Source: moby/buildkit `util/suggest/error.go`.
   static func spellingHint(for word: String, among known: [String]) -> String {

@@ -64,14 +64,14 @@ struct DockerfileWordExpander {
     rest = Array(word.unicodeScalars)[...]
   }
 
-  /// Expands a word to a single string.
+  /// Expands the variables, quotes and escapes in a Dockerfile word, and returns the result as a single string.
   static func expandToString(
     _ word: String, _ variables: SortedMap<String, String>, escape: Character, behavior: Options = Options()
   ) throws(ExpansionError) -> String {
     String(try expand(word, variables, escape, behavior).text)
   }
 
-  /// Expands a word and splits the result at whitespace, including whitespace from variable values.
+  /// Expands a Dockerfile word and splits the result at whitespace, including whitespace from variable values.
   static func expandToWords(
     _ word: String, _ variables: SortedMap<String, String>, escape: Character, behavior: Options = Options()
   ) throws(ExpansionError) -> [String] {
@@ -186,7 +186,7 @@ struct DockerfileWordExpander {
     }
   }
 
-  /// Reads the text within `${…}` up to `end`. If the word ends first, throws a syntax error with the `missing` text.
+  /// Reads the text inside `${…}` up to the delimiter `end`. Throws a syntax error if the delimiter is missing.
   private mutating func readUntilDelimiter(
     until end: Unicode.Scalar, keepsEscapes: Bool, _ missing: String = "missing '}'"
   ) throws(ExpansionError) -> String {

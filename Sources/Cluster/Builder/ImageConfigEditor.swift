@@ -18,7 +18,7 @@ public struct ImageConfigEditor: Sendable {
   public var config: ImageConfig
   /// The image's author, from `MAINTAINER` or the base image; empty if there is none.
   public var author = ""
-  /// Whether `CMD` has been set since the base image. If so, `ENTRYPOINT` does not clear it.
+  /// Whether this stage has a `CMD` of its own. An `ENTRYPOINT` clears only a `CMD` inherited from the base image.
   public var hasCommand = false
   /// The declared build arguments, with their values.
   public var arguments: [DockerfileInstruction.NameValuePair] = []
@@ -40,8 +40,8 @@ public struct ImageConfigEditor: Sendable {
     return table
   }
 
-  /// Applies an instruction to the config and returns its history text. Returns nil for `FROM`, `RUN`, `COPY`, `ADD`
-  /// and `ARG`, which are handled elsewhere.
+  /// Applies an instruction to the config, and returns the text that `docker history` shows for it. Returns nil for
+  /// `FROM`, `RUN`, `COPY`, `ADD` and `ARG`, which the builder executes itself.
   public mutating func applyInstruction(_ instruction: DockerfileInstruction) throws(InstructionError) -> String? {
     do throws(DockerfileWordExpander.ExpansionError) {
       switch instruction.kind {
@@ -116,7 +116,7 @@ public struct ImageConfigEditor: Sendable {
     return "LABEL " + joinWithSpaces(pairs.map { setLabel($0.name, $0.value ?? "") })
   }
 
-  /// Expands the variables in a word of an instruction.
+  /// Expands the variables in one argument of a Dockerfile instruction.
   public func expandVariables(of word: String, _ instruction: DockerfileInstruction) throws(InstructionError) -> String
   {
     do throws(DockerfileWordExpander.ExpansionError) { return try expandWord(word, instruction) } catch {
@@ -124,14 +124,14 @@ public struct ImageConfigEditor: Sendable {
     }
   }
 
-  /// Expands the variables in a word, throwing the underlying expansion error.
+  /// Expands the variables in one argument of an instruction. Throws the expander's own `ExpansionError` on failure.
   func expandWord(_ word: String, _ instruction: DockerfileInstruction) throws(DockerfileWordExpander.ExpansionError)
     -> String
   {
     try DockerfileWordExpander.expandToString(word, variables, escape: instruction.escape)
   }
 
-  /// Expands the variables in each of several words.
+  /// Expands the variables in each of the given arguments of an instruction.
   func expandWords(_ words: [String], _ instruction: DockerfileInstruction) throws(DockerfileWordExpander
     .ExpansionError) -> [String]
   {
@@ -173,7 +173,7 @@ public struct ImageConfigEditor: Sendable {
     return set
   }
 
-  /// Sets a label and returns its `key=value` text for the history.
+  /// Sets a label and returns its `key=value` text for the image's history.
   public mutating func setLabel(_ key: String, _ value: String) -> String {
     config.labels.removeAll { $0.key == key }
     config.labels.append(ImageConfig.Label(key, value))

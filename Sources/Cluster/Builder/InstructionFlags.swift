@@ -12,7 +12,7 @@ struct InstructionFlags {
   private(set) var owner: String?
   private(set) var platform: String?
   private(set) var health = HealthCheck()
-  /// The first flag that the classic builder rejects. It accepts and ignores others, such as `--link`.
+  /// The first flag that the classic builder rejects. That builder ignores some other BuildKit flags, such as `--link`.
   private(set) var buildKitOnly: String?
 
   /// The type of a flag's value.

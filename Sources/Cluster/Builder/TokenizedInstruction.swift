@@ -56,7 +56,7 @@ struct TokenizedInstruction: Hashable {
 
   private var plainWords: [String] { rest.split(whereSeparator: \.isDockerfileBlank).map(String.init) }
 
-  /// Moves the leading `--` words into `flags`, whether or not the instruction accepts flags.
+  /// Moves the leading arguments that start with `--` into `flags`, whether or not the instruction accepts flags.
   private mutating func parseFlags() {
     var left = rest[...]
     while left.hasPrefix("--") {

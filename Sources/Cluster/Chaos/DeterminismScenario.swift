@@ -6,8 +6,8 @@ import Simulation
 import SwarmNode
 import World
 
-/// A fixed run for comparing the determinism of builds, processes or machines: a swarm forms, runs a service, loses its
-/// leader, gets it back, and scales.
+/// A fixed scenario for checking that different builds, processes or machines simulate identically. A swarm forms and
+/// runs a service, its leader fails and comes back, and the service is scaled.
 public enum DeterminismScenario {
   /// Runs three managers and two workers for 150 virtual seconds, and returns the final simulation.
   public static func run(
@@ -39,7 +39,7 @@ public enum DeterminismScenario {
     sendIgnoringErrors("POST", "/services/web/update?version=\(version)", webServiceSpec(replicas: replicas), of: &lab)
   }
 
-  /// Sends an API request to the leader and ignores errors, because a failure is part of the run too.
+  /// Sends an API request to the leader. Errors are ignored, because a failed request must be deterministic too.
   @discardableResult
   private static func sendIgnoringErrors(_ method: String, _ path: String, _ body: JSON?, of lab: inout Simulation)
     -> JSON

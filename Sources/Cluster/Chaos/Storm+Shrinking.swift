@@ -1,7 +1,7 @@
 import Invariants
 import Simulation
 
-/// Shrinks a failing storm.
+/// Reduces a failing storm (a randomized fault test) to the fewest steps that still reproduce its failure.
 extension Storm {
   /// Returns a plan with as few steps as possible that still violates the same invariant, or still fails to recover;
   /// nil if `plan` does not fail. Steps are removed in halves, quarters and so on, down to single steps.
@@ -30,8 +30,8 @@ extension Storm {
     return best
   }
 
-  /// Runs a storm and returns the first violated invariant, an empty string if the swarm does not recover, or nil if
-  /// clean.
+  /// Runs a storm and returns the name of the first violated invariant. Returns an empty string if no invariant was
+  /// violated but the swarm did not recover, and nil if the storm passed.
   private static func runAndIdentifyFailure(_ plan: StormPlan) throws(SwarmSetupError) -> String? {
     var storm = try Storm(plan)
     let report = storm.run()

@@ -24,7 +24,8 @@ extension Storm {
       lab.startCommand(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
   }
 
-  /// Requests port 8080 on every node whose tasks behind it are listening, and returns a message for each failure.
+  /// Sends a request to published port 8080 on each node where a listening task backs that port. Returns a message for
+  /// each request that fails.
   mutating func probePublishedPort() -> [String] {
     var lost: [String] = []
     for host in lab.world.hosts where lab.world[host].isUp && lab.isPortServed(8080, at: host) {

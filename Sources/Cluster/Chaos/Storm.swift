@@ -40,7 +40,7 @@ public struct Storm: Sendable {
   private var users = StormUsers()
   private var broken: [InjectedFault] = []
   private var stepsDone = 0
-  /// The open requests of the services' clients.
+  /// The unfinished requests that simulated clients have sent to the storm's services.
   var clientRequests: [RequestID] = []
 
   /// Forms a swarm and creates its initial services.
@@ -53,8 +53,8 @@ public struct Storm: Sendable {
     users.createInitialObjects(&lab)
   }
 
-  /// Runs all steps, heals all faults and waits for the swarm to recover. `between` is called after each step, so that
-  /// a test can inspect or damage the cluster.
+  /// Runs all steps, heals all faults and waits for the swarm to recover. `afterEachStep` lets a test inspect or damage
+  /// the cluster while the storm runs.
   public mutating func run(between: (inout Storm) -> Void = { _ in }) -> StormReport {
     while step() { between(&self) }
     healAllFaults()
@@ -62,7 +62,8 @@ public struct Storm: Sendable {
     return report
   }
 
-  /// Pauses and then takes one random step. Returns false once the plan is done or an invariant is violated.
+  /// Lets some virtual time pass, then takes one random step: a user request, a fault or a repair. Returns false once
+  /// all steps have been taken or an invariant is violated.
   public mutating func step() -> Bool {
     if stepsDone >= plan.lastStep || lab.checker?.violations.isEmpty == false { return false }
     stepsDone += 1
@@ -172,7 +173,7 @@ public struct Storm: Sendable {
     }
   }
 
-  /// Injects one of the faults that occur only in wide storms.
+  /// Injects a random fault of a type that only storms with `StormPlan.isWide` use, such as packet loss or a lost disk.
   private mutating func injectWideFault(_ hosts: [HostID], _ rng: inout SeededRNG) {
     guard let host = rng.pick(hosts) else { return }
     switch rng.nextBelow(8) {

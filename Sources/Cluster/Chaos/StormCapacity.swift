@@ -6,7 +6,8 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// What a storm's cluster can run once all faults are healed. A real swarm leaves anything more pending for ever.
+/// The resources that a storm's cluster has for tasks once all faults are healed. Services must fit within them,
+/// because a real swarm leaves any excess tasks pending forever.
 struct StormCapacity {
   static let workerConstraint: String = "node.role==worker"
 
@@ -32,7 +33,7 @@ struct StormCapacity {
     }
   }
 
-  /// Returns the service, reduced to what the cluster can run and update.
+  /// Returns a copy of the service that is scaled down until the cluster has the capacity to run and update it.
   func reducedToFit(_ wanted: StormService) -> StormService {
     var service = wanted
     if service.constraint == Self.workerConstraint, !hasWorker { service.constraint = "" }
@@ -47,8 +48,8 @@ struct StormCapacity {
     return service
   }
 
-  /// Returns why a service no longer fits, or nil if it fits. A promotion, a rollback or concurrent requests can cause
-  /// that.
+  /// Returns the reason why a service exceeds the cluster's capacity, or nil if it fits. A node promotion, a rollback
+  /// or concurrent requests can make a service exceed it.
   func capacityProblem(to spec: ServiceSpec) -> String? {
     if !hasWorker, spec.task.placement?.constraints.contains(Self.workerConstraint) == true {
       return "it needs a worker, and all nodes are managers"

@@ -1,12 +1,12 @@
 import SimBase
 
-/// The parameters of a storm, drawn from its seed before it begins.
+/// The parameters of a storm (a randomized fault test), which are derived from its seed before it begins.
 public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
-  /// The seed of the world and of the storm.
+  /// The random seed for both the simulated cluster and the storm's own choices.
   public var seed: UInt64
   public var managers = 3
   public var workers = 3
-  /// The number of steps, each a user request, a fault or a remedy.
+  /// The number of steps. Each step sends a user request, injects a fault or heals one.
   public var steps: Int
   /// The longest pause between two steps.
   public var longestPause: Duration

@@ -17,7 +17,7 @@ public struct StormReport: Sendable, CustomStringConvertible {
   public var kills = 0
   /// How many nodes were started again.
   public var restarts = 0
-  /// How many cuts, partitions and other faults that kill no node were injected.
+  /// The number of injected faults that kill no node, such as cut links and partitions.
   public var cuts = 0
   /// How many steps could not be taken. The log has the reasons.
   public internal(set) var skippedSteps: Int = 0

@@ -24,7 +24,7 @@ struct StormService: Sendable {
   var forced: Int64 = 0
   var mode: Mode
   var behaviour = Behaviour.runs
-  /// Changes with each update, so that tasks are replaced.
+  /// A counter that changes with each update, so that the update replaces the service's tasks.
   var edit: Int64 = 0
   var startsFirst = false
   var failureAction = "continue"

@@ -1,11 +1,13 @@
 import SimBase
 import SwarmModel
 
-/// How long a storm waits, in virtual time. A rolling update of a global service takes time in proportion to the nodes.
+/// The virtual-time limits for updates and recovery in a storm. They grow with the number of nodes, because a rolling
+/// update of a global service does too.
 enum StormTimeouts {
-  /// The most batches that an update has in a small cluster. The base timeouts allow for them.
+  /// The largest number of rolling-update batches in a small cluster. The base timeouts already cover this many.
   private static let baseBatches: Int = 8
-  /// Twice what a batch needs: up to two seconds of delay, and the stop and start of a task.
+  /// The time allowed for one update batch. It is twice the real need: a delay of up to two seconds, plus stopping and
+  /// starting a task.
   private static let secondsPerBatch: Int64 = 8
 
   /// Returns how long an update may run before users consider it stuck and replace it.

@@ -7,7 +7,8 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// User requests that occur only in wide storms: changes to a service's dependencies, cluster settings and membership.
+/// The extra user requests of a storm with `StormPlan.isWide`: changes to a service's dependencies, to cluster settings
+/// and to swarm membership.
 extension StormUsers {
   mutating func sendWideRequest(_ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG)
     -> String?

@@ -24,7 +24,8 @@ extension StormUsers {
     for box in store.services.values { repairService(box.value, store, at: leader, &lab) }
   }
 
-  /// Returns a message for each acknowledged service that is missing and each repair that is unfinished.
+  /// Returns one message for each service that was created successfully but no longer exists, and one for each repair
+  /// that is still unfinished.
   func unmetExpectations(_ lab: Simulation) -> [String] {
     guard let store = committedStore(lab) else { return ["nothing is committed"] }
     var missing: [String] = isIdle ? [] : ["users wait for answers"]

@@ -10,7 +10,8 @@ import World
 
 /// The requests that users send during a storm.
 extension StormUsers {
-  /// Sends a random request to a manager and returns its description; nil if no manager is up or it has no target.
+  /// Sends a random request to a manager and returns its description. Returns nil if no manager is running, or if there
+  /// is no object for the chosen request to act on.
   mutating func sendRandomRequest(_ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
     guard let host = rng.pick(managers), let store = committedStore(lab) else { return nil }

@@ -77,8 +77,8 @@ extension StormUsers {
     sendRequest("POST", "/swarm/init", body, at: best, &lab)
   }
 
-  /// Returns the position of a manager's last log entry. If any log has all committed entries, the most advanced one
-  /// does.
+  /// Returns the term and index of a manager's last Raft log entry. The manager with the highest position is the best
+  /// one to recover from: if any manager has all committed entries, that manager does.
   private func lastLogPosition(of host: HostID, in world: World) -> (term: UInt64, index: UInt64) {
     guard let status = world[host].raftStatus else { return (0, 0) }
     return (world[host].logEntry(at: status.lastIndex)?.term ?? status.term, status.lastIndex)
@@ -118,7 +118,8 @@ extension StormUsers {
 
   // MARK: Services
 
-  /// Returns whether a slot counts as filled although none of its tasks is to run and the last would not be restarted.
+  /// Returns whether the service has a slot that the orchestrator counts as filled, although none of the slot's tasks
+  /// is desired to run and its last task would not be restarted.
   ///
   /// A slot that was scaled away under the restart policy `none` stays in this state through its task history, even
   /// after the policy changes. The service then has enough slots but too few running tasks, and each update leaves
@@ -167,7 +168,7 @@ extension StormUsers {
 
   // MARK: Timing
 
-  /// Tracks the condition named `what`, and returns how long it has held; nil if it does not hold now.
+  /// Records whether the named condition is true now, and returns how long it has been true; nil if it is false.
   mutating func trackCondition(_ what: String, isSo: Bool, _ now: Instant) -> Duration? {
     if !isSo {
       since[what] = nil

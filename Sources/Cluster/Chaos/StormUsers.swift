@@ -22,7 +22,7 @@ struct StormUsers: Sendable {
     var intent: Intent
   }
 
-  /// What a request is meant to do, so that users can record the result when it succeeds.
+  /// The purpose of a request, which determines what the simulated users record when the request succeeds.
   enum Intent: Sendable {
     case createService(StormService)
     case removeService(String)
@@ -89,7 +89,7 @@ struct StormUsers: Sendable {
     collectResponses(&lab)
   }
 
-  /// Processes the responses that have arrived.
+  /// Collects the responses that have arrived for pending requests, and records each success or error.
   mutating func collectResponses(_ lab: inout Simulation) {
     var waiting: [PendingRequest] = []
     for one in pending {
@@ -140,7 +140,8 @@ struct StormUsers: Sendable {
     return service
   }
 
-  /// Requests an update to `wanted`, reduced to what the cluster can run, and returns it; nil if the service is gone.
+  /// Requests a service update, after reducing the spec to fit the cluster's capacity. Returns the spec that was sent,
+  /// or nil if the service no longer exists.
   @discardableResult
   mutating func requestServiceUpdate(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService?
   {
@@ -157,7 +158,7 @@ struct StormUsers: Sendable {
     sendRequest("DELETE", "/services/\(name)", nil, .removeService(name), at: host, &lab)
   }
 
-  /// Stops requiring that the services acknowledged so far still exist.
+  /// Forgets which services were created successfully, so that the final check no longer requires them to exist.
   mutating func forgetAcknowledgedServices() { promised.removeAll() }
 
   /// Requests a change to a node's spec.

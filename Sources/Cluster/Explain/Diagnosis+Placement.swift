@@ -52,7 +52,7 @@ extension Diagnosis {
     }
   }
 
-  /// Suggests halving each task's reservation until all tasks fit.
+  /// Suggests a smaller resource reservation for the service, found by halving the reservation until all tasks fit.
   private mutating func suggestSmallerReservation(for service: Service, _ tally: TaskTally, in swarm: SwarmRowBuilder) {
     let task = service.spec.value.task
     guard let reserved = task.resources?.reservations else { return }

@@ -67,8 +67,8 @@ extension Diagnosis {
     suggestRollback(of: service)
   }
 
-  /// Diagnoses tasks of the current spec that failed or exited. If the service has all its tasks, only those from the
-  /// last minute count.
+  /// Diagnoses the tasks of the service's current spec that failed or exited. If the service has its desired number of
+  /// tasks, only failures from the last minute are considered.
   private mutating func diagnoseFailedTasks(of service: Service, _ tally: TaskTally, in swarm: SwarmRowBuilder) {
     let spec = service.spec.value
     let ended = tally.all.filter { task in
@@ -93,8 +93,8 @@ extension Diagnosis {
     }
   }
 
-  /// Returns a task's error. A container stopped for a failed health check may exit with 0, so its health is checked
-  /// too.
+  /// Returns the reason why a task failed. The container's health status is checked too, because a container that was
+  /// stopped for failing its health check may exit with code 0.
   private func failureMessage(of task: SwarmTask, in swarm: SwarmRowBuilder) -> String {
     guard task.status.error.isEmpty, let host = task.nodeID.flatMap(swarm.host), world.isPresent(host),
       let container = world[host].engine.containers.first(where: { $0.task?.value.taskID == task.id.description })

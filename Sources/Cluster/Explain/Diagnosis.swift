@@ -37,7 +37,7 @@ struct Diagnosis {
   mutating func addCause(_ cause: String) { if !causes.contains(cause) { causes.append(cause) } }
   mutating func suggestRemedy(_ steps: [RemedyStep]) { if !remedies.contains(steps) { remedies.append(steps) } }
 
-  /// Suggests a docker command on the leader, if there is one.
+  /// Adds a remedy that runs `docker` with these arguments on the leader. Does nothing if there is no leader.
   mutating func suggestDockerCommand(_ words: [String]) {
     if let manager { suggestRemedy([.command(on: manager, ["docker"] + words)]) }
   }
@@ -49,7 +49,7 @@ struct Diagnosis {
 
   // MARK: Nodes
 
-  /// Returns a machine's swarm node. If it has joined more than once, the newest node counts.
+  /// Returns the swarm node object of a machine. If the machine has joined more than once, returns its newest node.
   private static func swarmNode(_ host: HostID, in swarm: SwarmRowBuilder) -> Node? {
     let own = swarm.world[host].nodeID.flatMap { swarm.store.nodes[$0]?.value }
     let hostname = swarm.world[host].hostname

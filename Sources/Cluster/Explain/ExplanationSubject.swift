@@ -7,7 +7,7 @@ import SwarmStore
 import Timeline
 import World
 
-/// The error for a name that matches no service, task or node, or is ambiguous.
+/// The error for a name given to `swarmlab explain` that matches no service, task or node, or matches several.
 public struct UnknownSubjectError: Error {
   /// The error message, which lists the existing services and nodes.
   public let message: String
@@ -19,7 +19,7 @@ enum ExplanationSubject {
   case service(ServiceID, task: TaskID? = nil)
   case node(HostID)
 
-  /// Finds the subject by name, or else by ID prefix.
+  /// Finds the service, task or node with this name or, if there is none, with this ID prefix.
   init(_ name: String, in world: World) throws(UnknownSubjectError) {
     let swarms = TimelineRecorder(world).swarms(in: world)
     let services = swarms.flatMap { $0.store.services.values.map(\.value) }
@@ -73,7 +73,7 @@ enum ExplanationSubject {
   }
 }
 
-/// A service's tasks, compared with its desired task count.
+/// A service's tasks grouped by state, for comparison with its desired task count.
 struct TaskTally {
   /// All of the service's tasks, newest first.
   let all: [SwarmTask]

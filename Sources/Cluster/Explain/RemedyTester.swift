@@ -21,11 +21,13 @@ enum RemedyStep: Equatable {
   }
 }
 
-/// Tries remedies, each in a copy of the simulation. A remedy works if the subject becomes healthy and stays healthy.
+/// Tests suggested fixes, each in a copy of the simulation. A fix works if the affected service or node becomes healthy
+/// and stays healthy.
 struct RemedyTester {
   private let subject: ExplanationSubject
   private let start: Simulation
-  /// The remaining budget of simulation events, which is limited because the lab cannot respond while trials run.
+  /// How many more simulation events the trials may run. The number is limited because the lab server cannot respond to
+  /// clients during a trial.
   private var eventsLeft: Int = 1_500_000
   private var trialsLeft: Int = 16
 
@@ -58,7 +60,8 @@ struct RemedyTester {
     return nil
   }
 
-  /// Runs a remedy. Returns the time until the subject was healthy, if ever, and the final world unless a step failed.
+  /// Runs a remedy's steps in a copy of the simulation. Returns the time that the service or node took to become
+  /// healthy (nil if it did not), and the final simulation state (nil if a step failed).
   mutating func tryRemedy(_ steps: [RemedyStep]) -> (recovery: Duration?, world: World?) {
     var copy = start
     func eventsSpent() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
@@ -81,7 +84,7 @@ struct RemedyTester {
 }
 
 extension Simulation {
-  /// Performs a step and returns whether it succeeded. Commands run as by `docker exec` in the node's container.
+  /// Performs one step of a remedy and returns whether it succeeded. A command runs on its node, as with `docker exec`.
   fileprivate mutating func performRemedyStep(_ step: RemedyStep) -> Bool {
     switch step {
     case .chaos(let words): return (try? injectFault(words)) != nil

@@ -14,8 +14,8 @@ extension SwarmCheckerState {
     }
   }
 
-  /// Checks a task's transition. The log does not record the writer, so any writer's permission is enough here; the
-  /// leader's own transaction checks the actual writer.
+  /// Checks that a task's state transition is legal. The Raft log does not record which component wrote the change, so
+  /// the transition passes if any component may make it. The leader's own transaction checks the actual writer.
   ///
   /// Source: moby/swarmkit `design/tla/Tasks.tla` (`Transitions`).
   private func checkTransition(from old: SwarmTask?, to new: SwarmTask, _ findings: inout CheckResults) {
@@ -67,8 +67,8 @@ extension SwarmCheckerState {
     findings.broken.append((.slots, "\(place.text) of \(tasks[0].serviceSpec.value.name): \(listed)"))
   }
 
-  /// Returns whether the updater may have created this global task to replace an ended one, alongside another
-  /// replacement.
+  /// Returns whether the updater may have created this task of a global service to replace a task that had ended. Such
+  /// a task may legally exist alongside a second replacement from the orchestrator.
   ///
   /// As in Docker, the updater acts on the state at its start. If the node changes before the updater reaches it, the
   /// orchestrator also creates a task, which runs immediately. The node's next change removes the duplicate.
@@ -119,7 +119,8 @@ private struct NodeUsage {
   private var memoryBytes: Int64 = 0
   private var generic: [GenericResource] = []
 
-  /// Counts only what the task sets a limit on. Most set none, and a scan for each of them would take quadratic time.
+  /// Sums a node's usage of only those resources that `task` reserves or limits. Most tasks set none, and scanning the
+  /// node's tasks for each of them would take quadratic time.
   init(on node: NodeID, beside task: SwarmTask, in store: Store) {
     if task.spec.placement?.maxReplicas ?? 0 > 0, let service = task.serviceID {
       replicas = store.tasks(of: service).count { $0.value.nodeID == node && $0.value.isLive }

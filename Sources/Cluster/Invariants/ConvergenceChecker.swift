@@ -10,9 +10,10 @@ import World
 
 /// Checks whether a swarm has reached its desired state, as it must after all faults have been healed.
 ///
-/// The nodes that are up agree on one leader and have applied all it has; every node is Ready; every service has the
-/// tasks that its spec asks for, all running, on the engines too; no engine runs a task's container that the swarm does
-/// not want; secrets are only on the nodes that currently need them.
+/// A swarm has converged when:
+/// - the running managers agree on one leader and have applied its whole log, and every node is Ready;
+/// - every service has the tasks that its spec asks for, and they run both in the store and on the engines;
+/// - no engine runs a container for an unwanted task, and secrets are only on the nodes that currently need them.
 ///
 /// Source: moby/swarmkit `design/tla/SwarmKit.tla` (`EventuallyAsDesired`).
 public enum ConvergenceChecker {

@@ -53,7 +53,7 @@ public struct InvariantChecker: Sendable {
   private var swarms = SortedMap<ClusterID, SwarmCheckerState>()
   private var nextSweep = Instant.zero
 
-  /// How the checker responds to an invariant violation.
+  /// Whether the checker collects invariant violations or traps at the first one.
   public enum Mode: Sendable {
     /// Collects violations in `violations`.
     case collects
@@ -291,13 +291,13 @@ public struct InvariantCheckCounts: Sendable, Equatable {
   public var looks = 0
   /// The number of full sweeps.
   public var sweeps = 0
-  /// Committed entries whose changes were checked.
+  /// The number of committed entries whose changes were checked.
   public var entries = 0
-  /// Stores that were compared whole.
+  /// The number of times that a manager's whole store was compared with the checker's store.
   public var comparisons = 0
-  /// Elections that were won.
+  /// The number of Raft elections that a manager won.
   public var elections = 0
-  /// Tasks that were given a node.
+  /// The number of tasks that were assigned to a node.
   public var placements = 0
 
   public init() {}

@@ -16,7 +16,7 @@ public enum Invariant: String, Sendable, CaseIterable {
   case taskStates = "task states never go back"
   /// Each task write is one that its writer is permitted to make (`TaskPermissions`).
   case taskMoves = "each move of a task is made by its owner"
-  /// Once set, a task's node stays.
+  /// A task's node never changes once the task has been assigned.
   case taskNode = "a task's node never changes"
   /// A slot has one desired task, plus one more for each start-first update.
   case slots = "no two live tasks share a slot beyond what the update's order allows"
@@ -26,13 +26,14 @@ public enum Invariant: String, Sendable, CaseIterable {
   case publishedPorts = "a published port belongs to one service"
   /// A host port of a node belongs to one task.
   case hostPorts = "no host port is used twice on a node"
-  /// A task goes to a node that was ready, active, allowed, large enough and not full when the scheduler decided.
+  /// The scheduler assigns a task only to a node that is Ready and active, meets the task's constraints, has enough
+  /// resources and is below the replica limit.
   case placement = "the scheduler's limits hold at assignment"
   /// A slot keeps no more ended tasks than the cluster's limit.
   case history = "history stays within its limit"
-  /// A node holds a secret only if one of its tasks uses it, and gives it up soon after the last one has ended.
+  /// A node holds a secret only if one of its tasks uses it, and deletes the secret soon after the last such task ends.
   case secrets = "a secret is only on nodes that need it"
-  /// A task that left load balancing gets no new connections, once gossip must have spread that.
+  /// A task that was removed from load balancing gets no new connections once gossip has had time to reach all nodes.
   case rotation = "no connection goes to a task that has left its service's rotation"
   /// A DNS name resolves only to addresses that have, or recently had, that name.
   case names = "a name never leads to another service"

@@ -3,7 +3,8 @@ import SwarmModel
 import SwarmStore
 
 extension Store {
-  /// Describes the first difference from another store, or returns nil if they are equal. Shared objects are skipped.
+  /// Describes the first difference from another store, or returns nil if the stores are equal. Objects that both
+  /// stores share by reference are not compared.
   func difference(from other: Store) -> String? {
     if cluster != other.cluster { return "the cluster object differs" }
     return firstDifference(nodes, other.nodes, "node") ?? firstDifference(services, other.services, "service")

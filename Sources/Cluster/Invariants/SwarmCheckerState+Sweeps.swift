@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// The time-dependent invariants, which are checked in sweeps.
+/// Checks the invariants that depend on elapsed time. They are checked periodically instead of after each change.
 extension SwarmCheckerState {
   /// Describes the slots that exceed the task history limit although the reaper has had time to trim them.
   ///
@@ -29,7 +29,8 @@ extension SwarmCheckerState {
     return found
   }
 
-  /// Resets a slot's over-limit timer once it is trimmed, so that trimming and refilling between two sweeps is allowed.
+  /// Clears the record of when a slot exceeded the task history limit, if the slot is now within the limit. A slot that
+  /// is trimmed and then grows again between two periodic checks is therefore not reported.
   mutating func resetTimerIfTrimmed(_ place: ServiceSlot) {
     if overlong.contains(place), let limit = historyLimit(place), (places[place]?.count ?? 0) <= limit {
       overlong[place] = nil

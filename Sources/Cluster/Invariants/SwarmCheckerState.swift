@@ -44,7 +44,7 @@ struct SwarmCheckerState: Sendable {
   /// The store's contents as of the last committed entry.
   private(set) var store: Store
   var claims = ResourceClaims()
-  /// Tasks by slot of a replicated service or node of a global one.
+  /// The tasks in each slot of a replicated service, and on each node for a global service.
   var places = SortedMap<ServiceSlot, SlotOccupancy>()
   /// The recent former versions of each node, which a scheduling pass may still have used.
   private(set) var nodeVersions = SortedMap<NodeID, [(until: Instant, node: Shared<Node>)]>()
@@ -139,7 +139,7 @@ struct SwarmCheckerState: Sendable {
 
   // MARK: Tasks
 
-  /// A task before and after an entry, which may have written it more than once.
+  /// The net change that one Raft entry made to a task. The entry may have written the task more than once.
   private struct TaskChange {
     var old: Shared<SwarmTask>?
     var new: Shared<SwarmTask>?

@@ -6,7 +6,7 @@ import SimSockets
 import Workloads
 import World
 
-/// The output and exit code of a network command.
+/// The output and exit code of a simulated network command such as `curl` or `ping`.
 public struct CommandReport: Sendable {
   /// The command's output, in order.
   public var output: [(stream: OutputStream, bytes: [UInt8])] = []
@@ -42,7 +42,7 @@ extension Simulation {
     return id
   }
 
-  /// Returns whether all tasks that a node knows behind a routing mesh port are listening.
+  /// Returns whether every task that this node balances a published port to is listening on its target port.
   public mutating func isPortServed(_ port: UInt16, at host: HostID) -> Bool {
     world.areBackendsListening(port, at: host)
   }

@@ -38,12 +38,12 @@ extension Simulation {
 }
 
 extension Simulation: SwarmSetupClient {
-  /// Sends a request to a node's engine, and runs the world until the response arrives.
+  /// Sends a request to a node's engine, and runs the simulation until the response arrives.
   public mutating func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? {
     try? send(request, to: HostID(node))
   }
 
-  /// Sends several requests concurrently, and runs the world until all responses arrive.
+  /// Sends several requests concurrently, and runs the simulation until all responses arrive.
   public mutating func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
     let open = requests.map { self.openRequest($0.request, at: HostID($0.node)) }
     return open.map { request in
@@ -52,6 +52,6 @@ extension Simulation: SwarmSetupClient {
     }
   }
 
-  /// Runs the world for 50 ms.
+  /// Advances the simulation by 50 ms of virtual time, as the wait between two polls.
   public mutating func pause() { advance(by: .milliseconds(50)) }
 }

@@ -26,7 +26,7 @@ extension Simulation {
       method, "/v1.51\(path)", headers: [HTTPHeader("Content-Type", "application/json")], body: Array(body.text.utf8))
   }
 
-  /// Sends a request to a node and runs the world until the response arrives.
+  /// Sends a request to a node and runs the simulation until the response arrives.
   ///
   /// Throws if the node is down or does not respond within `timeout`.
   public mutating func sendJSONRequest(

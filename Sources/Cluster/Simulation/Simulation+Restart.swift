@@ -2,13 +2,14 @@ import SimBase
 import World
 
 extension Simulation {
-  /// Encodes the changes to the machines' disks since `persisted`, for a server to save, and updates `persisted`.
+  /// Encodes the changes to the machines' disks since the state in `persisted`, so that the lab server can save them.
+  /// Then updates `persisted` to the current state.
   public mutating func encodeDiskChanges(since persisted: inout PersistedWorld) -> [[UInt8]] {
     persisted.encodeChanges(in: &world)
   }
 
   /// Stops all machines and restarts them from their encoded disks, as when the user's computer reboots. With
-  /// `inGoodOrder`, containers shut down first. Open client connections are lost.
+  /// `gracefully`, containers shut down first. Open client connections are lost.
   ///
   /// `persisted` is the previously saved state, and is updated with the later changes. Returns their size in bytes.
   @discardableResult

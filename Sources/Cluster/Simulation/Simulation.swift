@@ -7,7 +7,8 @@ import SwarmNode
 import Timeline
 import World
 
-/// A running simulation: a world, and the observers of every event in it.
+/// A running simulation: the simulated machines and network (`World`), plus the invariant checker and the recorders
+/// that observe every event.
 ///
 /// A server calls `accept`, `run` and `drainOutputs`. In process, the caller drives the clock instead: it sends a
 /// request, and the world runs until the response arrives. This is a value type, so a copy behaves the same given the
@@ -83,7 +84,8 @@ public struct Simulation: Sendable {
     return true
   }
 
-  /// Runs the world like `World.run`, but event by event if there are observers.
+  /// Runs the simulation until `limit` or for at most `events` events, and returns the number of events handled. If
+  /// there is an invariant checker or a recorder, it is called after each event.
   @discardableResult
   public mutating func run(until limit: Instant, atMost events: Int = .max) -> Int {
     if checker == nil && recorder == nil && timeline == nil { return world.run(until: limit, atMost: events) }
@@ -95,13 +97,13 @@ public struct Simulation: Sendable {
     return events
   }
 
-  /// Handles the next events, whenever they are due.
+  /// Handles the given number of upcoming events, advancing the clock as far as they require.
   public mutating func step(events: Int) {
     for _ in 0..<events where world.nextEventAt != nil { run(until: .distantFuture, atMost: 1) }
     collectOutputs()
   }
 
-  /// Runs the simulation until an instant, or until the world produces an output.
+  /// Runs the simulation until it produces output for a client, or until the clock reaches `limit`.
   public mutating func advance(toOutputOr limit: Instant) {
     while run(until: limit, atMost: 1) > 0, !collectOutputs() {}
   }
@@ -109,7 +111,8 @@ public struct Simulation: Sendable {
   /// Runs a full sweep of the invariant checker now.
   public mutating func checkAllInvariants() { checker?.checkAllNodes(world) }
 
-  /// Passes an input to the world after all events of the current instant, so a replay needs only its instant.
+  /// Passes an external input to the simulation. All events due at the current instant are handled first, so that a
+  /// replay needs to know only the input's instant.
   public mutating func accept(_ input: Input) {
     if world.nextEventAt == now { run(until: now) }
     recorder?.recordInput(input, into: world)
@@ -122,7 +125,7 @@ public struct Simulation: Sendable {
 
   // MARK: Requests
 
-  /// Sends a request to a node and runs the world until the whole response has arrived.
+  /// Sends a request to a node and runs the simulation until the whole response has arrived.
   ///
   /// Throws if the node is down or does not respond within `timeout`.
   public mutating func send(
@@ -153,7 +156,7 @@ public struct Simulation: Sendable {
     return RequestID(lastRequest)
   }
 
-  /// Submits an input that opens a request, without advancing time.
+  /// Submits an input that starts an API request or a command, and returns its request ID. Time does not advance.
   mutating func beginRequest(_ input: Input) -> RequestID {
     guard let id = input.openedRequest else { preconditionFailure("\(input) opens nothing") }
     streams[id] = ResponseBuffer()
@@ -162,7 +165,7 @@ public struct Simulation: Sendable {
     return id
   }
 
-  /// Runs the world until a response has ended, at most until `limit`.
+  /// Runs the simulation until the response to a request has ended, or until the clock reaches `limit`.
   mutating func waitForEnd(of id: RequestID, by limit: Instant) {
     while streams[id]?.isEnded == false, stepTowards(limit) {}
   }
@@ -170,7 +173,8 @@ public struct Simulation: Sendable {
   /// Returns a command's output so far.
   func commandReport(of id: RequestID) -> CommandReport { streams[id]?.report ?? CommandReport() }
 
-  /// Runs the world until the head of a streaming response arrives, at most until `limit`, and returns that head.
+  /// Runs the simulation until the status and headers of a streaming response arrive, and returns them; nil if they do
+  /// not arrive by `limit`.
   public mutating func waitForResponseHead(of id: RequestID, by limit: Instant) -> EngineResponse? {
     while let stream = streams[id], stream.head == nil, !stream.isEnded {
       if !stepTowards(limit) { break }
@@ -178,7 +182,8 @@ public struct Simulation: Sendable {
     return streams[id]?.head
   }
 
-  /// Runs the world until more of a streaming response arrives, and returns it; nil at its end or at `limit`.
+  /// Runs the simulation until more of a streaming response's body arrives, and returns those bytes. Returns nil if the
+  /// response has ended or the clock reaches `limit`.
   public mutating func readResponseBody(_ id: RequestID, by limit: Instant) -> [UInt8]? {
     while let stream = streams[id] {
       if !stream.body.isEmpty { return streams[existing: id].takeBody() }
@@ -188,7 +193,7 @@ public struct Simulation: Sendable {
     return nil
   }
 
-  /// The unread parts of a request's response. The world does not run.
+  /// The unread parts of a request's response. Reading them does not advance the simulation.
   public subscript(response id: RequestID) -> ResponseBuffer {
     get { streams[id] ?? ResponseBuffer(isEnded: true, wasCut: true) }
     set { streams.update(id) { $0 = newValue } }
@@ -241,7 +246,8 @@ public struct Simulation: Sendable {
     pendingWrites = SortedMap()
   }
 
-  /// Handles the next event, if it comes by `limit`; false, with the clock at the limit, if none does.
+  /// Handles the next event and returns true if that event is due by `limit`. Otherwise advances the clock to `limit`
+  /// and returns false.
   private mutating func stepTowards(_ limit: Instant) -> Bool {
     guard let next = world.nextEventAt, next <= limit else {
       advance(to: limit)
@@ -267,14 +273,14 @@ public struct Simulation: Sendable {
     checker?.checkAcknowledgedWrite(promise, in: pending.cluster, at: world.now)
   }
 
-  /// Removes and returns the world's outputs, for a server that forwards them itself.
+  /// Removes and returns the pending response parts, for a server that sends them to its clients itself.
   public mutating func drainOutputs() -> [EngineResponsePart] {
     let outputs = world.drainOutputs()
     for output in outputs where !pendingWrites.isEmpty { verifyAcknowledgement(output) }
     return outputs
   }
 
-  /// Appends the world's outputs to their response buffers. Returns whether there were any.
+  /// Moves the pending response parts into their requests' buffers. Returns whether there were any.
   @discardableResult
   public mutating func collectOutputs() -> Bool {
     let outputs = drainOutputs()

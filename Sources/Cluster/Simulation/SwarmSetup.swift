@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// Why a swarm could not be formed.
+/// An error that prevented a swarm from being set up.
 public struct SwarmSetupError: Error, Sendable, Equatable {
   /// A human-readable description of the failure.
   public var reason: String
@@ -20,7 +20,7 @@ public protocol SwarmSetupClient {
 /// Sets up a swarm with the requests that a user's commands would send: init, join, and wait until all nodes are Ready.
 /// The first nodes become the managers.
 ///
-/// Managers join one after another, since each is a change of the Raft group; workers all at once.
+/// Managers join one at a time, because each join changes the Raft membership. Workers join concurrently.
 public struct SwarmSetup {
   let nodes: [(name: String, address: String)]
   let managers: Int

@@ -3,7 +3,7 @@ import World
 
 /// Records a simulation's inputs and one line per event, for replay and for finding where two runs diverge.
 ///
-/// Like all observers, it is outside the world and does not affect it.
+/// Recording has no effect on the simulation.
 public struct TraceRecorder: Sendable {
   /// An event, with the trace hash after it.
   public struct EventLine: Sendable, Equatable, CustomStringConvertible {

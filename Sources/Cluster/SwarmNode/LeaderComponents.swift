@@ -59,7 +59,8 @@ struct LeaderComponents: Sendable {
   // These two methods are `mutating`, although they change nothing, so that the components are read in place. A
   // non-mutating call through an optional would copy them, and they are large.
 
-  /// Returns whether a component has changes to write. Usually none has, and no transaction is started.
+  /// Returns whether the component at this index has changes to write. Checking first avoids starting a transaction in
+  /// the usual case, in which it has none.
   mutating func hasPendingWrites(_ place: Int) -> Bool {
     switch place {
     case 0: keys.wantsToWrite
@@ -103,8 +104,8 @@ struct ComponentStartVisitor: LeaderComponentVisitor {
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int) { part.start(store, at: now, rng: &rng) }
 }
 
-/// Delivers a commit to each component: the write confirmation if it was the writer, each change, then the commit's
-/// end.
+/// Notifies each leader component of a commit. The component that proposed the commit first gets a confirmation. Every
+/// component then receives each change, followed by a signal that the commit has ended.
 struct CommitDeliveryVisitor: LeaderComponentVisitor {
   let store: Store
   let events: [StoreEvent]

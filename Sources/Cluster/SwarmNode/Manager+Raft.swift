@@ -38,7 +38,8 @@ extension Manager {
   /// A manager that restarts with more than this many bytes of log entries takes a snapshot.
   static let longLogBytes: Int = 64 << 10
 
-  /// Processes Raft's `Ready` batches, and lets leader components write, until idle or waiting for the disk.
+  /// Processes Raft's `Ready` batches and lets the leader components propose writes. Returns when there is no more
+  /// work, or when log records must be written to disk first.
   mutating func runReadyLoop(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     flushComponentOutput(at: now, rng: &rng, into: &out)
     while unpersisted == nil, !isRemoved {
@@ -116,7 +117,8 @@ extension Manager {
     }
   }
 
-  /// Updates the role manager's view of the Raft members if a node has changed, which is when it reads that view.
+  /// Gives the role manager the current Raft membership if any of the events changed a node. The role manager reads the
+  /// membership only after a node change.
   private mutating func updateRoleManagerView(_ events: [StoreEvent]) {
     guard events.contains(where: { if case .node = $0 { true } else { false } }) else { return }
     let view = view
@@ -304,8 +306,8 @@ extension Manager {
 
   /// Handles a request to join Raft. The leader first connects back to the node, and only then proposes it.
   ///
-  /// If the node is already a member that has replicated entries, it lost that log along with its role, so the old
-  /// member is removed first. (**Differs from Docker**, where the member is reused and its daemon panics.)
+  /// If the node is already a Raft member that has replicated entries, it must have lost its log when it was demoted,
+  /// so the old member is removed first. (**Differs from Docker**, where the member is reused and its daemon panics.)
   mutating func handleRaftJoinRequest(
     _ ref: ManagerCallID, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
@@ -328,7 +330,8 @@ extension Manager {
     out.post(.probe(ref, addr: addr))
   }
 
-  /// Proposes a joining node as a Raft member if the probe reached it (`refusal` is nil), or else rejects the join.
+  /// Handles the result of the leader's test connection to a joining manager. If `refusal` is nil, the node was
+  /// reachable and is proposed as a Raft member; otherwise the join is rejected.
   public mutating func handleProbeResult(
     _ ref: ManagerCallID, refusal: APIError?, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>

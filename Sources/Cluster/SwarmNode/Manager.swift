@@ -31,7 +31,8 @@ public struct Manager: Sendable {
   /// A `Ready` whose records are being written to disk.
   var unpersisted: RaftReady<ManagerLogEntry>?
   var components: CopyOnWriteBox<LeaderComponents>?
-  /// Whether this manager leads and has proposed its bootstrap, whose commit starts the leader components.
+  /// Whether this manager has been elected and has proposed its initial (bootstrap) entry, which is not committed yet.
+  /// The leader components start when it commits.
   var isBootstrapping = false
   var bootstrap: SwarmBootstrap
   var pendingProposal: PendingProposal?
@@ -40,7 +41,8 @@ public struct Manager: Sendable {
   public internal(set) var refusedMoves: [RejectedTaskWrite] = []
   var peers = SortedMap<RaftID, RaftPeer>()
   var peerConnections = SortedMap<ConnectionID, RaftID>()
-  /// The inbound connections of members that this manager does not know yet. It has no other way to reply to them.
+  /// The inbound connections from Raft members that this manager does not know yet. Replies to those members must use
+  /// these connections, because their addresses are unknown.
   var unknownMemberConnections = SortedMap<RaftID, ConnectionID>()
   var calls = SortedMap<ManagerCallID, PendingManagerCall>()
   /// The pending calls that arrived over connections.
@@ -63,7 +65,7 @@ public struct Manager: Sendable {
   /// A snapshot is due once the log is applied up to this index; nil unless the manager has restarted with a long log.
   var compactionIndex: UInt64?
 
-  /// The approximate maximum length of `refusedMoves`.
+  /// The approximate maximum length of `rejectedTaskWrites`.
   static let refusedMovesLimit = 100
 
   /// A Raft proposal that has not been committed yet.

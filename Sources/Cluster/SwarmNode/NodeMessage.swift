@@ -62,7 +62,7 @@ public enum ManagerReply: Sendable {
   case control(Result<ControlReply, APIError>)
   /// One part of a log stream.
   case logs(LogReply)
-  /// The call was not served: the manager cannot forward it, or the caller is not allowed to make it.
+  /// The manager refused the call, because it cannot forward it to a leader or the caller is not allowed to make it.
   case refused(ControlError)
 
   /// Whether this is the last reply to its call. Sessions, assignments and subscriptions are streams, which only an

@@ -15,7 +15,8 @@ public struct PersistedNode: Sendable {
     self.files = files
   }
 
-  /// Returns the names of the objects that contain these bytes, for a corruption report.
+  /// Returns the names of the stored objects that contain these bytes, to identify the damaged data in a corruption
+  /// report.
   public func objectsContaining(of bytes: [UInt8]) -> [String] {
     engine.describeFilesAndImages(of: bytes) + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
   }
@@ -32,7 +33,8 @@ public struct PersistedNode: Sendable {
   }
 }
 
-/// The disk has two parts, stored separately as in Docker's data root. Either can be removed or restored from a copy.
+/// A node's disk has two sections, engine data and swarm state, stored separately as in Docker's data root. Either can
+/// be removed, or restored from a copy.
 extension PersistedNode {
   /// One of the two separately stored parts of a node's disk.
   public enum Part: CaseIterable, Sendable {
@@ -48,12 +50,12 @@ extension PersistedNode {
   /// Whether the disk holds a swarm identity.
   public var isInSwarm: Bool { files.recordCount(SwarmNode.identityFile) > 0 }
 
-  /// Returns whether nothing has been written to one part since the copy `old` was made.
+  /// Returns whether nothing has been written to this section of the disk since the copy `old` was made.
   public func isUnchanged(_ half: Part, since old: PersistedNode) -> Bool {
     half == .engine ? engine.isUntouched(since: old.engine) : files.isUntouched(since: old.files)
   }
 
-  /// Encodes the changes to one part since `old`, which may be an empty disk, in the form that `restore` reads.
+  /// Encodes the changes to one section of the disk since `old`, which may be an empty disk, for `restoreFromChanges`.
   public func encodeChanges(in half: Part, since old: PersistedNode) -> [[UInt8]] {
     var a = Archive()
     var disk = self
@@ -61,7 +63,7 @@ extension PersistedNode {
     return a.exactPieces
   }
 
-  /// Restores one part of a new disk by applying changes to an empty one. Returns false if they are corrupt.
+  /// Restores one section of an empty disk by applying encoded changes. Returns false if the changes are corrupt.
   public mutating func restoreFromChanges(_ changes: [[[UInt8]]], as half: Part) -> Bool {
     if half == .engine { engine = .blank }
     return changes.allSatisfy { pieces in

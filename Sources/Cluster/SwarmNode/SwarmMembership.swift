@@ -33,7 +33,7 @@ struct SwarmMembership: Sendable {
   static let renewalBackoff = Duration.seconds(5)
   static let maxRenewalBackoff = Duration.hours(1)
   static let joinTimeout = Duration.seconds(20)
-  /// How long after a new swarm's first node becomes active its engine still ignores store events.
+  /// How long the engine of a new swarm's first node ignores store events after the node becomes active.
   static let foundingEventDelay = Duration.milliseconds(1)
   static let raftJoinTimeout = Duration.seconds(25)
   static let raftJoinPause = Duration.seconds(1)
@@ -52,7 +52,8 @@ struct SwarmMembership: Sendable {
   var sessionError: String?
   /// The number of times that the agent has tried to connect since the node started.
   var agentAttempts = 0
-  /// Whether the agent tries another manager after getting no local session at startup; the node may have been demoted.
+  /// Whether the agent should connect to another manager because its own manager gave it no session at startup. That
+  /// happens if the node was demoted while it was down.
   var triesOtherManager = false
   var agentCalls = SortedMap<UInt64, AgentSession.CallKind>()
   /// The agent's status report that is being sent, and the next one.

@@ -156,7 +156,8 @@ extension SwarmNode {
     if !engine.config.behavesAsInFormat1 { becomeActiveIfReady(at: now) }
   }
 
-  /// Handles a manager removed from Raft without a worker certificate: first requests one, and next time rejoins Raft.
+  /// Handles a timeout on a manager that was removed from Raft but has no worker certificate yet. At the first timeout
+  /// the node requests a certificate; at the second it rejoins Raft.
   mutating func handleDemotionTimeout(at now: Instant) {
     if swarm?.hasAskedForDemotion == false {
       swarm?.hasAskedForDemotion = true

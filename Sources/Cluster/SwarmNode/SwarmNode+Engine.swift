@@ -24,7 +24,7 @@ extension SwarmNode {
     return try change(&engine, &out)
   }
 
-  /// Removes and returns the engine's pending actions for the real container engine.
+  /// Removes and returns the actions that this simulated engine has queued for the real Docker engine to perform.
   public mutating func drainRealActions() -> [RealEngineAction] { engine.drainRealActions() }
 
   /// The node's own network attachments, as last reported to its agent.

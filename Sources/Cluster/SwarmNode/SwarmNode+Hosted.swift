@@ -11,7 +11,7 @@ public enum HostedDaemonEvent: Sendable {
   case reloaded(DaemonFlags)
   /// The manager's port could not be bound, for this reason.
   case cannotListen(String)
-  /// A real process with this PID is ready to represent the next container.
+  /// A real placeholder process with this PID has started, and will serve as the next container's process.
   case spareProcess(Int)
   /// A container's process has received the named signal.
   case signal(String, process: Int)
@@ -73,7 +73,8 @@ extension SwarmNode {
     }
   }
 
-  /// Handles a failed bind. A first `init` or `join` is undone; any other node keeps its state for the next start.
+  /// Handles a failure to bind the manager's port. If the node is running its first `init` or `join`, that is undone.
+  /// Otherwise the node keeps its swarm state for the next start.
   ///
   /// **Differs from Docker:** the node does not retry by itself.
   ///

@@ -186,7 +186,7 @@ extension SwarmNode {
     finishLeaveIfTasksRemoved()
   }
 
-  /// Keeps the cluster's data, with this node as its only manager.
+  /// Handles `swarm init --force-new-cluster`: keeps the cluster's data and makes this node its only manager.
   private mutating func forceNewCluster(
     _ request: SwarmInitRequest, for id: RequestID, at now: Instant
   ) {

@@ -10,7 +10,8 @@ import SwarmWorker
 
 /// Drives the manager: performs its disk and network actions, and delivers its replies to callers on this node.
 extension SwarmNode {
-  /// Sends a control API request for an Engine API request. The reply arrives as a completion.
+  /// Sends a control API request on behalf of an Engine API request. The reply is queued later as a
+  /// `SwarmRequestResult`.
   public mutating func sendControlRequest(
     _ request: ControlRequest, for id: RequestID, at now: Instant
   ) {
@@ -25,7 +26,8 @@ extension SwarmNode {
     performManagerActions(&out, at: now)
   }
 
-  /// Subscribes an Engine API request to service or task logs. The lines arrive as completions.
+  /// Subscribes an Engine API request to service or task logs. Log lines are queued as `SwarmRequestResult` values as
+  /// they arrive.
   public mutating func subscribeToLogs(
     _ selector: LogSelector, for id: RequestID, at now: Instant
   ) {

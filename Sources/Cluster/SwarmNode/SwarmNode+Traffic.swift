@@ -25,7 +25,7 @@ extension SwarmNode {
   /// Reserves the routing mesh's published ports on this node.
   public mutating func reserveMeshPorts(_ ports: [MeshPort]) { engine.reserveMeshPorts(ports) }
 
-  /// The TCP ports on which the machine's own services listen: the swarm's on a member, and an NFS server's.
+  /// The TCP ports on which the machine itself listens: the swarm ports if it is a member, and those of its NFS server.
   public var ownPorts: [UInt16] {
     let manager = swarm?.identity.flatMap { NetAddress($0.listenAddr, defaultPort: Self.managerPort)?.port }
     return (engine.exportedFolders.isEmpty ? [] : [ExternalServerAddress.nfsPort])

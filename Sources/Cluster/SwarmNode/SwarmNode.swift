@@ -50,20 +50,20 @@ public struct SwarmNode: Sendable {
 
   public var journal: EngineJournal = EngineJournal.ofFirstStart
 
-  /// The node's pending network operations, which the world performs.
+  /// The node's pending network operations, which the enclosing `World` simulation performs.
   public var uplink = Uplink<NodeMessage>()
 
   /// The node's swarm membership; nil if it is not in a swarm.
   var swarm: SwarmMembership?
-  /// A leave that is waiting for the last task container to be removed.
+  /// A `swarm leave` request that is waiting for the last task container to be removed.
   var departure: PendingLeave?
   var connectionPurposes = SortedMap<ConnectionID, ConnectionPurpose>()
   var rng: SeededRNG
   /// The bytes left in the Raft log's preallocated space, which is used up while the disk is full.
   var raftReserve: Int = SwarmNode.raftSegmentSize
-  /// The results that this node's Engine API requests were waiting for. The world drains them.
+  /// The results that this node's Engine API requests were waiting for, until `drainCompletions()` removes them.
   public internal(set) var completions: [(request: RequestID, completion: Completion)] = []
-  /// The engine events since the world last drained them.
+  /// The engine events that have occurred since the last call of `drainEngineNotices()`.
   public internal(set) var notices: [EngineNotice] = []
   /// The cluster store changes for this node's event stream, while it is a manager.
   public internal(set) var storeEvents: [StoreEvent] = []
@@ -277,8 +277,8 @@ public struct SwarmNode: Sendable {
     uplink.crash(silently: losingPower)
   }
 
-  /// Shuts the machine down gracefully: stops its swarm component, then asks its containers to stop. What they write
-  /// until they exit reaches the disk.
+  /// Shuts the machine down gracefully: stops its swarm component, then asks its containers to stop. Data that the
+  /// containers write before they exit is saved to the disk.
   ///
   /// Source: moby/moby `daemon/cluster/cluster.go` (`Cleanup`), `daemon/daemon.go` (`Shutdown`).
   public mutating func shutDown(at now: Instant) {

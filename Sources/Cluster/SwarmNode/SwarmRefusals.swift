@@ -88,8 +88,12 @@ extension APIError {
     .unavailable,
     "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.")
 
-  /// Returns the error for a manager that leaves without force. `counts` counts the managers, including this one, and
-  /// is nil if they could not be queried. `isActive` is whether the manager serves the control API.
+  /// Returns the error for a manager that tries to leave the swarm without `--force`.
+  ///
+  /// - Parameters:
+  ///   - isActive: whether the manager serves the control API.
+  ///   - counts: the numbers of reachable and unreachable managers, including this one; nil if they could not be
+  /// queried.
   public static func managerLeaveError(
     isActive: Bool, isReachable: Bool, counts: (reachable: Int, unreachable: Int)?
   ) -> APIError {

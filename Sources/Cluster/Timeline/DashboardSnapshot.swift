@@ -29,7 +29,7 @@ struct DashboardSnapshot: Sendable {
     for (name, row) in new { set(kind, name, row) }
   }
 
-  /// Returns and clears the changes since the last call.
+  /// Returns the rows that have changed since the last call, and clears that record.
   mutating func takeChanges() -> Rows {
     defer { changes = Rows() }
     return changes

@@ -5,7 +5,8 @@ import SwarmModel
 import SwarmNode
 import World
 
-/// A cheap summary of a node's state, compared after every event. The node's row changes only if this does.
+/// A cheap summary of a node's state. It is compared after every event to decide whether the node's dashboard row must
+/// be rebuilt.
 struct NodeFingerprint: Sendable, Equatable {
   let isUp: Bool
   let isFrozen: Bool

@@ -49,7 +49,7 @@ struct RequestTally: Sendable {
 
   /// Failures that are closer together than this belong to one outage.
   private static let outageGap = Duration.seconds(30)
-  /// An outage is over once a request was answered, and none has failed for so long.
+  /// An outage ends once a request has succeeded and no request has failed for this duration.
   private static let recoveryDelay: Duration = .seconds(5)
 
   /// Returns and resets the request counts.

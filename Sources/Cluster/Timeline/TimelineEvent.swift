@@ -6,7 +6,8 @@ import SimBase
 /// A cause is a key that refers to the latest earlier event with that key. So a recording that starts midway can refer
 /// to causes that it has not seen, and they resolve once the earlier events are prepended.
 struct TimelineEvent: Sendable {
-  /// The event's category. The first four are marked on the timeline; details appear only in an object's history.
+  /// The event's category. The first four cases get a marker on the dashboard's timeline. A detail event is shown only
+  /// in the history of the object that it concerns.
   enum Kind: String, Sendable {
     case election, failure, deploy, repair, news, detail
   }
@@ -56,7 +57,7 @@ struct TimelineEvent: Sendable {
 }
 
 extension [TimelineEvent] {
-  /// Returns the events with these subjects added to each.
+  /// Returns the events with these objects (node names, service IDs or task IDs) added to the `about` list of each.
   func addingSubjects(_ subjects: [String]) -> [TimelineEvent] {
     map { happening in
       var happening = happening

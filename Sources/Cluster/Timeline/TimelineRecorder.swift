@@ -44,7 +44,7 @@ public struct TimelineRecorder: Sendable {
     _ = takeFrames(of: world)
   }
 
-  /// Reads the swarm's state from the managers' disks when all are down, by restarting them in a copy of the world.
+  /// Loads the swarm's state when all managers are down, by booting them from their disks in a copy of the simulation.
   private mutating func loadStateFromStoppedManagers(in world: World) {
     var copy = world
     for host in world.machines where !world[host].isUp {
@@ -54,10 +54,10 @@ public struct TimelineRecorder: Sendable {
     }
   }
 
-  /// Returns a frame with all rows, as of the last finished frame.
+  /// Returns a frame that contains every dashboard row, with the values that the rows had in the last finished frame.
   public func fullFrame(at now: Instant) -> TimelineFrame { TimelineFrame(since: now, at: now, rows: scene.rows) }
 
-  /// Returns each swarm's committed state.
+  /// Returns a row builder for the committed state of each swarm.
   package func swarms(in world: World) -> [SwarmRowBuilder] {
     swarms.values.map { SwarmRowBuilder(store: $0.store, world: world, roster: roster) }
   }
@@ -79,7 +79,8 @@ public struct TimelineRecorder: Sendable {
 
   // MARK: Recording
 
-  /// Runs the world like `World.run`, recording each event.
+  /// Runs the simulation until `limit` or for at most `events` events, and records the changes after each event.
+  /// Returns the number of events handled.
   public mutating func run(_ world: inout World, until limit: Instant, atMost events: Int) -> Int {
     for handled in 0..<events {
       if let since = open?.since, min(world.nextEventAt ?? limit, limit) > since + TimelineRecorder.frameLength {
@@ -97,8 +98,8 @@ public struct TimelineRecorder: Sendable {
     recordChanges(at: world)
   }
 
-  /// Returns the number of simulation events until the next notable timeline event, by running a copy of the world.
-  /// Returns nil if there is none within a minute.
+  /// Returns how many simulation events remain until the next timeline event that gets a marker on the dashboard, or
+  /// nil if there is none within a minute. The answer is found by running a copy of the simulation.
   public func eventsUntilNextNotable(in world: World) -> Int? {
     var scout = self
     var future = world

@@ -1,7 +1,8 @@
 import EngineTypes
 import SimBase
 
-/// A recorded timeline for the dashboard to scrub through: a full initial scene, and the frames of changes after it.
+/// A recorded timeline that the dashboard can scrub through: an initial frame with all rows, followed by frames of
+/// changes.
 ///
 /// Its size is bounded. Frames without timeline events are merged first, so that hours of request traffic do not evict
 /// earlier events. Only then are the oldest frames dropped.
@@ -13,7 +14,7 @@ public struct TimelineRecording: Sendable {
   /// Whether the oldest frames have been dropped.
   public private(set) var hasLostBeginning = false
 
-  /// Creates a recording that starts with a full scene. The default limit is about 10 MB of JSON.
+  /// Creates a recording whose first frame contains all rows. The default size limit is about 10 MB of JSON.
   public init(opening: TimelineFrame, limit: Int = 40_000) {
     self.opening = opening
     self.limit = limit
@@ -57,6 +58,6 @@ public struct TimelineRecording: Sendable {
     frames = Array(rest)
   }
 
-  /// The initial scene, followed by all frames.
+  /// The initial frame with all rows, followed by all frames of changes.
   public var all: [TimelineFrame] { [opening] + frames }
 }

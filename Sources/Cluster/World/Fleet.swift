@@ -2,7 +2,8 @@ import Engine
 import SimBase
 import SimKernel
 
-/// Tracks which machines are containers on the laptop's Docker engine, and which were added after the lab was created.
+/// Tracks which of the lab's machines are containers on the simulated client machine (the "laptop"), and which machines
+/// were added after the lab was created.
 ///
 /// The laptop is the first machine added, on the first request to its engine. The lab's initial machines then appear
 /// there as containers that have been running all along.
@@ -16,7 +17,7 @@ struct Fleet: Sendable, Equatable {
   /// Machines whose containers were removed. Their host IDs are never reused.
   var gone: [HostID] = []
 
-  /// Returns the laptop's container that represents the machine.
+  /// Returns the container that represents this machine on the simulated client machine's Docker engine.
   func container(of host: HostID) -> ContainerID? { machines.first { $0.value == host }?.key }
 }
 
@@ -40,7 +41,7 @@ extension Fleet: Archivable {
   }
 }
 
-/// The Docker network on the laptop that connects the lab's initial machines.
+/// The Docker network on the simulated client machine that connects the lab's initial machines.
 struct MachineNetwork {
   static let name = "lab"
   let subnet: IPv4Subnet

@@ -11,7 +11,8 @@ extension Input {
   /// Headers that depend on how the request was sent, and that no engine reads.
   private static let transportHeaders: [String] = ["host", "user-agent"]
 
-  /// Hashes the part of the input that `World.replayHash` covers. Journals store the hash, so the algorithm is fixed.
+  /// Hashes the part of the input that `World.replayHash` covers. Journals on disk store that hash, so the algorithm
+  /// must never change.
   func mixPayload(into hasher: inout TraceHasher) {
     switch self {
     case .request(_, _, let request):
@@ -25,7 +26,7 @@ extension Input {
     }
   }
 
-  /// Hashes what `mixPayload` omits: the kind of input, its target, and the whole of a fault.
+  /// Hashes the parts of the input that `mixPayload` omits: the kind of input, its target, and all fields of a fault.
   func mixDetails(into hasher: inout TraceHasher) {
     switch self {
     case .request(let id, let node, let request):

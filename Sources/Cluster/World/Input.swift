@@ -6,7 +6,8 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-/// An external input to the world. The lab server writes it to the journal before the world accepts it.
+/// An external input to the simulation, such as an API request or a fault. The lab server writes each input to its
+/// journal before the simulation accepts it.
 public enum Input: Sendable {
   /// A request to a node's Engine API.
   case request(RequestID, node: HostID, EngineRequest)
@@ -26,7 +27,7 @@ public enum Input: Sendable {
   case daemon(HostID, DaemonEvent)
   /// A report from the real engine that runs containers for a node.
   case real(HostID, RealEngineReport)
-  /// A shell prompt in a lab file or in the dashboard has changed a node's files.
+  /// A shell command in a lab file or in the dashboard has changed a node's files.
   case files(HostID, FileChanges)
 
   /// The node that a new API request or a real engine's report is addressed to; nil for other inputs.

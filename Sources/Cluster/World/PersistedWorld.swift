@@ -48,8 +48,8 @@ public struct PersistedWorld: Sendable {
       to: now, faults, outside, fleet, outsideFiles, nodes.enumerated().map { (HostID($0), $1) })
   }
 
-  /// Returns the names of the stored items that consist of these bytes, for a corruption report. `planned` holds the
-  /// names of the lab's initial nodes.
+  /// Returns the names of the stored items whose content is these bytes, to identify the damaged data in a corruption
+  /// report.
   public func itemNames(of bytes: [UInt8], planned: [String]) -> [String] {
     zip(nodes, planned + fleet.added.map(\.name)).flatMap { node, name in
       node.objectsContaining(of: bytes).map { "\($0) on \(name)" }

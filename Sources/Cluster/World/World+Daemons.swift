@@ -12,11 +12,12 @@ public enum DaemonEvent: Sendable {
   case told(HostedDaemonEvent)
   /// The daemon begins a graceful shutdown.
   case stopping
-  /// The daemon's process has exited, and its disk leaves the world with it.
+  /// The daemon's process has exited, and its disk is removed from the simulation.
   case ended
 }
 
-/// Supports worlds whose nodes are daemons on the laptop. They share its addresses, and their managers differ by port.
+/// Supports simulations whose nodes are `dockerd` processes on the user's machine. Those nodes share the machine's IP
+/// addresses, so their managers listen on different ports.
 extension World {
   /// The base of the per-daemon addresses, which only container-to-container traffic uses. Source: RFC 6598.
   private static let firstDaemonAddress = IPv4Address(100, 64, 0, 0)

@@ -5,9 +5,9 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// Synchronizes node files. The node owns them; shells, the editor and the node's container on the laptop (used by
-/// `docker exec` and `docker cp`) get a view and send their writes to `applyFileChanges(_:to:)`. A stale view cannot
-/// change the node.
+/// Synchronizes a node's files with their read-only copies, called views. Shells, the editor and the node's container
+/// on the simulated client machine (used by `docker exec` and `docker cp`) each get a view, and send their writes to
+/// `applyFileChanges(_:to:)`. A stale view therefore cannot change the node.
 ///
 /// The swarm state and volumes under `/var/lib/docker` are expensive to render, so a container's view includes them
 /// only while a process may read them.
@@ -33,8 +33,8 @@ extension World {
     applyFileChanges(files.takeWrites(), to: host)
   }
 
-  /// Propagates file changes after a step. For the laptop, sends nodes the writes made through their containers. For a
-  /// node, refreshes its container's view.
+  /// Propagates file changes after a machine has been stepped. For the simulated client machine, sends each node the
+  /// writes that were made through the node's container. For a node, refreshes the files that its container shows.
   mutating func propagateFileChanges(at host: HostID) {
     if host == laptop { return deliverNodeWrites() }
     guard let viewed = nodeSlots[host].filesInView, !viewed.isCopy(of: self[host].engine.machineFiles),
@@ -43,7 +43,8 @@ extension World {
     refreshFileView(of: host, in: container)
   }
 
-  /// Refreshes the view in a node's container, and syncs writes between the node and the container's mounts.
+  /// Refreshes the copy of a node's files that its container shows, and syncs writes between the node and the
+  /// container's mounts.
   mutating func refreshFileView(of host: HostID, in container: ContainerID) {
     replaceFileView(of: host, in: container)
     let now = now
@@ -51,7 +52,7 @@ extension World {
     deliverNodeWrites()
   }
 
-  /// Gives a node's container a view that includes the swarm state and the volumes under `/var/lib/docker`.
+  /// Makes the swarm state and the volumes under `/var/lib/docker` visible in the container that represents a node.
   mutating func exposeDataRoot(in container: ContainerID) {
     guard let host = fleet.machines[container] else { return }
     let files = files(of: host)

@@ -5,21 +5,22 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// Simulates the laptop's Docker engine, and the machines that run as containers on it.
+/// Simulates the Docker engine of the user's client machine (the "laptop"), and the lab machines that run as its
+/// containers.
 ///
 /// The laptop is an ordinary machine, except that its `docker:dind` containers are machines of the lab: `docker run`
 /// adds one, `docker stop` switches it off and `docker pause` freezes it. When a machine changes state for another
 /// reason, its container is updated to match.
 extension World {
-  /// Whether the laptop exists. It is created on the first request to its engine.
+  /// Whether the simulated client machine exists. It is created on the first request to its engine.
   public var hasLaptop: Bool { plan.nodes.count > laptop.index }
-  /// The lab's machines, excluding the laptop that they run on.
+  /// The lab's machines, excluding the simulated client machine on which they run as containers.
   public var machines: [HostID] { hosts.filter { $0 != laptop } }
 
   /// Returns whether the machine has not been removed.
   public func isPresent(_ host: HostID) -> Bool { !fleet.gone.contains(host) }
 
-  /// Returns the node that a container on the laptop represents; nil for any other container.
+  /// Returns the node that a container on the simulated client machine represents; nil for any other container.
   func representedNode(_ container: ContainerID, on host: HostID) -> HostID? {
     host == laptop ? fleet.machines[container] : nil
   }
@@ -36,7 +37,8 @@ extension World {
 
   // MARK: The laptop
 
-  /// Creates the laptop, with the lab's machines as containers that have run since the lab was created.
+  /// Creates the simulated client machine. The lab's machines appear on it as containers that have been running since
+  /// the lab was created.
   mutating func createLaptop() {
     if hasLaptop { return }
     let network = MachineNetwork(of: plan.nodes)
@@ -61,7 +63,8 @@ extension World {
     }
   }
 
-  /// Updates a machine's container on the laptop after the machine stopped or started for another reason.
+  /// Starts or stops the container that represents a machine on the simulated client machine, after the machine itself
+  /// has started or stopped, for example because of a fault.
   mutating func updateLaptopContainer(of host: HostID, isUp: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
@@ -76,7 +79,8 @@ extension World {
     }
   }
 
-  /// Pauses or unpauses a machine's container on the laptop after the machine was frozen or thawed.
+  /// Pauses or unpauses the container that represents a machine on the simulated client machine, after the machine
+  /// itself was frozen or thawed.
   mutating func updateLaptopContainer(of host: HostID, isFrozen: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
@@ -93,8 +97,8 @@ extension World {
 
   // MARK: Node containers
 
-  /// Queues the laptop's pending node container events. Each becomes a separate world event, so that one event touches
-  /// one machine.
+  /// Queues the pending events of the containers that represent machines. Each becomes a separate simulation event, so
+  /// that one event affects only one machine.
   mutating func queueMachineEvents() {
     let news = withUplink(laptop) { slot in
       slot.node.changeEngine(at: .zero) { engine, _ in engine.drainMachineEvents() }

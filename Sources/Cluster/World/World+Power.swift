@@ -69,7 +69,7 @@ extension World {
   /// Returns whether a machine is powered on, even if its engine is not running.
   public func isOn(_ host: HostID) -> Bool { self[host].isUp || nodeSlots[host].runsWithoutEngine }
 
-  /// Powers a machine on, and marks its container on the laptop as running.
+  /// Powers a machine on, and marks the container that represents it on the simulated client machine as running.
   mutating func boot(_ host: HostID) {
     if nodeSlots[host].isStopping { finishStop(of: host) }
     if nodeSlots[host].node.isUp { return }
@@ -106,7 +106,7 @@ extension World {
     return true
   }
 
-  /// Ends a machine's processes. With `inGoodOrder`, its containers are asked to stop first.
+  /// Ends a machine's processes. With `gracefully`, its containers are asked to stop first.
   mutating func switchOff(_ host: HostID, inGoodOrder: Bool) {
     if !nodeSlots[host].node.isUp { return }
     if inGoodOrder, !isShuttingDown, let cluster = traffic.clusters[host] {

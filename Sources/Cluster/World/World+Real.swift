@@ -4,8 +4,8 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// Connects the world to a real engine. Nodes' actions are outputs of the world and the engine's reports are inputs
-/// (`Input.real`), so a run with real containers can be replayed without them.
+/// Connects the simulation to a real Docker engine. The nodes' requests to that engine are simulation outputs, and its
+/// reports are inputs (`SimulationInput.real`), so a run with real containers can be replayed without them.
 extension World {
   /// Removes and returns the nodes' pending actions for the real engine, in order.
   public mutating func drainRealActions() -> [(host: HostID, order: RealEngineAction)] {

@@ -69,8 +69,8 @@ extension World {
     return nil
   }
 
-  /// Answers a call to an external registry. It stores only pushed images that were built here or are real; other
-  /// images are looked up elsewhere.
+  /// Answers a call to a registry outside the lab. The simulation stores a pushed image for such a registry only if the
+  /// image was built in the lab or comes from a real engine; other images are looked up elsewhere.
   private mutating func callExternalRegistry(_ call: RegistryCall, from host: HostID) -> RegistryReply {
     if faults.contains(.cut(host)) {
       return .unavailable(

@@ -16,7 +16,8 @@ struct ShareMount: Sendable {
   var synced: FileTree
 }
 
-/// Simulates NFS and SMB volumes. A node works on a copy, which is synced with the server around each of its steps.
+/// Simulates NFS and SMB volumes. A node works on a copy of the shared folder, which is synced with the server before
+/// and after each event that the node handles.
 ///
 /// **Differs from Docker:** nothing hangs while the server is unreachable; the node buffers writes and sends them
 /// later.
@@ -30,7 +31,7 @@ extension World {
     nodeSlots[host].node.changeFiles { $0[mountedShare: volume] = files }
   }
 
-  /// Sends a node's writes to its file servers. With `fetching`, also fetches the writes of other nodes.
+  /// Sends a node's writes on NFS and SMB volumes to their servers. With `fetching`, also fetches other nodes' writes.
   mutating func syncShares(of host: HostID, fetching: Bool) {
     for index in shareMounts.indices.reversed() where shareMounts[index].host == host {
       var mount = shareMounts[index]

@@ -26,7 +26,7 @@ public struct World: Sendable {
     case stopping(HostID, boot: UInt32)
     /// An application traffic event.
     case traffic(TrafficEvent)
-    /// A node's container on the laptop's Docker engine has changed.
+    /// A container that represents a node on the simulated client machine has changed.
     case machine
     /// A waiting node administration command resumes.
     case nodeCommand(Int)
@@ -43,7 +43,8 @@ public struct World: Sendable {
   /// All nodes, indexed by host ID. Each is boxed, so that snapshots share the nodes that have not changed.
   struct NodeSlots: Sendable {
     private var places: [CopyOnWriteBox<NodeSlot>] = []
-    /// The nodes modified since `drainTouched`, in order of first modification. `isTouched` indexes the same set by
+    /// The nodes modified since `drainModifiedHosts()`, in order of first modification. `isTouched` indexes the same
+    /// set by
     /// host.
     private var touched: [HostID] = []
     private var isTouched: [Bool] = []
@@ -113,7 +114,8 @@ public struct World: Sendable {
   public internal(set) var plan: WorldPlan
   /// The existing nodes, in the plan's order.
   public internal(set) var hosts: [HostID]
-  /// The host ID of the laptop, whose engine runs the machines as containers. It is valid once `hasLaptop` is true.
+  /// The host ID of the simulated client machine, whose Docker engine runs the lab's machines as containers. It is
+  /// valid once `hasLaptop` is true.
   public let laptop: HostID
   var fleet: Fleet
   /// A revision number that changes whenever machines are added, removed, or switched on or off on the laptop.
@@ -202,7 +204,7 @@ public struct World: Sendable {
     fleetRevision += 1
   }
 
-  /// Creates the node that a plan describes, with an RNG derived from `label`.
+  /// Creates the node that a plan describes, with an RNG stream derived from the given label.
   func makeNode(of node: WorldPlan.NodePlan, as host: HostID, kept: PersistedNode?, rng label: String) -> SwarmNode {
     var engine = plan.engine
     engine.daemon = node.daemon
@@ -349,7 +351,7 @@ public struct World: Sendable {
   /// Returns the nodes modified since the last call.
   mutating func drainTouchedHosts() -> [HostID] { nodeSlots.drainTouched() }
 
-  /// Marks all nodes as modified for `drainTouchedHosts`.
+  /// Marks all nodes as modified, so that the next `drainModifiedHosts()` returns them all.
   mutating func touchAllHosts() { nodeSlots.touchAll() }
 
   private mutating func handleEvent(_ entry: EventQueue<Event>.Entry) {
@@ -534,7 +536,7 @@ public struct World: Sendable {
 }
 
 extension World.NodeSlot {
-  /// Resumes open API requests until neither they nor the node have more work for each other.
+  /// Resumes the node's open API requests, and repeats until neither the requests nor the node produce further events.
   mutating func resume(at now: Instant, into out: inout Outbox<EngineResponsePart>) {
     while node.hasPendingEvents || service.canServeQueuedRequests(node) {
       service.deliverNodeEvents(on: &node, at: now, into: &out)

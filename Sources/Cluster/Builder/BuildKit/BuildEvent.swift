@@ -28,8 +28,8 @@ public enum BuildEvent: Hashable, Sendable {
   case built(String)
   /// The build has failed, which also ends the current step.
   case failed(BuildKitError)
-  /// The build has stopped because a base image has `ONBUILD` triggers; the request must be resent with the full
-  /// context.
+  /// The build has stopped because a base image has `ONBUILD` triggers, which may read any file. The client must send
+  /// the request again with the whole build context.
   case needsWholeContext
 
   /// The event encoded as a JSON array: the event's name, then its values.

@@ -4,7 +4,7 @@ import SimBase
 
 /// A BuildKit client's build request, together with all files and secrets fetched from the client for it.
 ///
-/// It is a single request, and so a single input in a lab's history. The response is a stream of ``BuildEvent``.
+/// The whole build is one HTTP request, so a lab records it as one input. The response is a stream of ``BuildEvent``.
 public struct BuildKitRequest: Sendable {
   /// The options of BuildKit's Dockerfile frontend: `target`, `build-arg:NAME`, `context:NAME`.
   public var options: SortedMap<String, String>
@@ -32,7 +32,7 @@ public struct BuildKitRequest: Sendable {
     self.names = names
   }
 
-  /// Returns the options with a prefix such as `label`, keyed by the rest of their name.
+  /// Returns the options named `PREFIX:NAME`, such as `label:version`, keyed by `NAME`.
   public func optionsWithPrefix(_ kind: String) -> SortedMap<String, String> {
     SortedMap(
       options.filter { $0.key.hasPrefix(kind + ":") }.map { (String($0.key.dropFirst(kind.count + 1)), $0.value) })

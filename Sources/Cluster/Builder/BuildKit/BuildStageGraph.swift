@@ -6,7 +6,7 @@ import Workloads
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go`.
 public struct BuildStageGraph: Sendable {
-  /// What a name in `FROM` or `--from` refers to.
+  /// The image, stage or build context that a name in `FROM` or `--from` refers to.
   public enum Source: Sendable, Hashable {
     /// The empty `scratch` image.
     case scratch
@@ -16,7 +16,7 @@ public struct BuildStageGraph: Sendable {
     case image(ImageReference)
     /// A build context from the client, by name.
     case folder(String)
-    /// The result of another build, by image ID, as used between `bake` targets.
+    /// The image that another build produced, by its ID. One `bake` target uses this to build on another.
     case result(String)
   }
 
@@ -148,7 +148,7 @@ public struct BuildStageGraph: Sendable {
     return sources
   }
 
-  /// Resolves a `--from` value in a stage. Without one, the source is the build context.
+  /// Resolves the `--from` value of an instruction in the given stage. If `name` is nil, returns the build context.
   public func resolveSource(from name: String?, in stage: Int) throws(BuildKitError) -> Source {
     guard let name, !name.isEmpty else { return .folder(BuildKitRequest.context) }
     if name.contains("$") {

@@ -5,7 +5,7 @@ import SimBase
 // Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go` (`dispatchRun`, `processCmdEnv`).
 
 extension ImageConfigEditor {
-  /// Expands the variables in a word of an instruction, throwing a BuildKit error on failure.
+  /// Expands the variables in one argument of a Dockerfile instruction. Throws a `BuildKitError` if expansion fails.
   public func expandForBuildKit(of word: String, _ instruction: DockerfileInstruction) throws(BuildKitError) -> String {
     do throws(InstructionError) { return try expandVariables(of: word, instruction) } catch {
       throw BuildKitError(error.message)
@@ -38,7 +38,8 @@ extension ImageConfigEditor {
     return name.uppercased() + text.dropFirst(name.count)
   }
 
-  /// Returns the command line of a `RUN` with its here-documents, and the script file if one starts with `#!`.
+  /// Returns the command line of a `RUN`, including its here-documents. If the command is a here-document that starts
+  /// with `#!`, also returns the script file that the command line executes.
   public func runStepCommandLine(
     _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction
   ) -> (words: [String], file: (path: String, text: String)?) {
@@ -53,7 +54,7 @@ extension ImageConfigEditor {
 }
 
 extension DockerfileInstruction {
-  /// The here-document, if it is the entire command of a `RUN`.
+  /// The here-document that forms the entire command of this `RUN` instruction; nil if there is no such document.
   fileprivate var script: HereDocument? {
     guard case .run(let command) = kind, documents.count == 1, HereDocument(command.words[0]) != nil else { return nil }
     return documents[0]

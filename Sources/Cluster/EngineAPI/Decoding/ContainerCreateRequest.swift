@@ -54,7 +54,7 @@ struct ContainerCreateRequest {
 }
 
 extension JSONObjectDecoder {
-  /// Returns warnings for the block I/O weights that the container's resources request.
+  /// Returns a warning for each block I/O weight setting in the request, because the simulated kernel ignores them.
   ///
   /// Source: moby/moby `daemon/daemon_unix.go` (`verifyPlatformContainerResources`), a kernel without block I/O
   /// weights.
@@ -135,7 +135,7 @@ extension EndpointSettings {
   /// Decodes the settings of a network endpoint; nil if none are set.
   ///
   /// - Parameters:
-  ///   - network: the network's name when a container is being created; error messages then include it.
+  ///   - network: the network's name if a container is being created, so that error messages can include the name.
   ///   - isDefaultBridge: whether the network is the default bridge, where static addresses are not allowed.
   init?(_ json: JSON, of network: String?, isDefaultBridge: Bool = false) throws(JSONDecodingError) {
     if json.isNull { return nil }
@@ -201,7 +201,7 @@ extension JSONObjectDecoder {
     hasValue(key) ? try decodeStrings(key) : nil
   }
 
-  /// Decodes an array of objects with `read`; nil if absent or null.
+  /// Decodes an array of objects, each with the given closure. Returns nil if the field is absent or `null`.
   func decodeOptionalList<T>(
     _ key: String, _ type: String, _ read: (JSONObjectDecoder) throws(JSONDecodingError) -> T
   ) throws(JSONDecodingError) -> [T]? {

@@ -90,7 +90,7 @@ public struct LogOptions: Sendable, Equatable {
     return number
   }
 
-  /// Rejects an invalid `tail`, as service logs do.
+  /// Throws if `tail` is invalid. Only service logs use this check; container logs treat an invalid value as `all`.
   public func checkTail() throws(APIError) {
     if tail.isEmpty || tail == "all" { return }
     guard let number = Int(tail) else {
@@ -100,8 +100,8 @@ public struct LogOptions: Sendable, Equatable {
   }
 }
 
-/// Parses times in queries. They arrive as seconds of simulated time: the server has already converted the client's
-/// dates.
+/// Parses time parameters such as `since` and `until`. Their values are seconds of simulated time, because the HTTP
+/// server has already converted the client's dates.
 enum TimeParameterParser {
   /// Parses a time parameter; nil if it is empty or `0`.
   static func parseInstant(_ text: String) throws(APIError) -> Instant? {

@@ -175,7 +175,7 @@ extension Mount.VolumeOptions {
   }
 }
 
-/// Normalises a service's `PrivilegesNormalizer` object, which the model stores as the JSON text that Docker would write.
+/// Normalises a service's `Privileges` object, which the model stores as the JSON text that Docker would write.
 private enum PrivilegesNormalizer {
   static func normalizedJSONText(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) -> String {
     let credential = try fields.nestedObject("CredentialSpec", "CredentialSpec").map {

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// An invalid request body. The case decides at which stage the request is rejected.
+/// An error in a request's JSON body. The case determines whether any node rejects the request, or only a manager.
 enum JSONDecodingError: Error, Equatable {
   /// The JSON type does not match the field. Rejected before any other check.
   case malformed(String)
@@ -16,7 +16,7 @@ enum JSONDecodingError: Error, Equatable {
 /// counts as absent.
 struct JSONObjectDecoder {
   private let json: JSON
-  /// The root struct and the field path, for error messages: `ServiceSpec.TaskTemplateContext`.
+  /// The Go root struct and the field path, for error messages: `ServiceSpec.TaskTemplate`.
   private let path: String
   /// The Go package of the root struct, and by default of its fields' types: `swarm`.
   private let package: String
@@ -31,7 +31,7 @@ struct JSONObjectDecoder {
     self.init(json: json, path: String(parts.last ?? ""), package: String(parts.first ?? ""))
   }
 
-  /// Returns an empty object, to stand in for an absent one.
+  /// Returns a decoder for an empty JSON object of the given Go type, for use when an object is absent.
   static func emptyObject(_ type: String) -> JSONObjectDecoder {
     JSONObjectDecoder(json: .null, path: type, package: "swarm")
   }
@@ -42,7 +42,7 @@ struct JSONObjectDecoder {
     self.package = package
   }
 
-  /// These fields, treated as a struct embedded in the root struct. Go's error messages then omit the root's name.
+  /// A decoder for the same fields that treats them as a Go embedded struct, so error messages omit the root's name.
   var embedded: JSONObjectDecoder { JSONObjectDecoder(json: json, path: "", package: package) }
 
   /// Returns whether a field is present, even if it is `null`.
@@ -203,7 +203,8 @@ struct JSONObjectDecoder {
   /// Returns a field's raw JSON value; `null` if absent.
   func rawJSON(_ key: String) -> JSON { json.field(key) }
 
-  /// Builds Go's type mismatch error. An array element is identified by its index and is not called a struct field.
+  /// Returns the error that Go's JSON decoder gives for a value of the wrong type. For an array element, the message
+  /// has the element's index and omits the words "struct field".
   private func typeMismatchError(
     _ key: String, at index: Int? = nil, _ value: JSON, _ type: String
   ) -> JSONDecodingError {

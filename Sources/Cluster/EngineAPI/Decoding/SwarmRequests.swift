@@ -48,7 +48,8 @@ public struct SwarmJoinParameters: Sendable, Equatable {
 }
 
 extension SwarmInitParameters {
-  /// Decodes the body of `POST /swarm/init`. A node already in a swarm reports that instead of a conversion error.
+  /// Decodes the body of `POST /swarm/init`. If the node is already in a swarm, the client gets that error instead of
+  /// any invalid-value error thrown here.
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
     let fields = try JSONObjectDecoder(json, "swarm.InitRequest")
     let listen = try fields.decodeString("ListenAddr")

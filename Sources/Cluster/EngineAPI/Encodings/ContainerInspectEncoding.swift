@@ -75,7 +75,8 @@ extension JSONWriter {
     if let instant { field(key, instant) } else { field(key, "0001-01-01T00:00:00Z") }
   }
 
-  /// Writes the storage paths of a container or image. They are derived from the ID and do not exist.
+  /// Writes the `GraphDriver` storage paths of a container or image. The paths are made up from the ID; no such files
+  /// exist.
   mutating func writeGraphDriver(_ id: String, isContainer: Bool) {
     let root = "/var/lib/docker/overlay2/\(SHA256.hexDigest("layer \(id)"))"
     object("Data") { writer in

@@ -152,7 +152,8 @@ extension EventsQuery {
       }
   }
 
-  /// Matches an `event` filter value. Actions that carry extra text are matched by prefix.
+  /// Returns whether an event's action matches a value of the `event` filter. An action with extra text, such as
+  /// `exec_start: sh`, is matched by prefix.
   private func matchesAction(_ word: String, of event: EventView) -> Bool {
     if ["health_status", "exec_create", "exec_start"].contains(word) { return event.action.hasPrefix(word) }
     return word == event.action

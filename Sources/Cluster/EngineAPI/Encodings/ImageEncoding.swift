@@ -32,7 +32,7 @@ struct ImageView {
     self.digests = digests
   }
 
-  /// Returns this view with only the tags and digests that `isKept` accepts.
+  /// Returns a copy with only the tags and digests for which the predicate returns true.
   func filteringNames(_ isKept: (String) -> Bool) -> ImageView {
     ImageView(self, tags: tags.filter(isKept), digests: digests.filter(isKept))
   }

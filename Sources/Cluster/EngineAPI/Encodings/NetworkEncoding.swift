@@ -101,10 +101,10 @@ public struct NetworkView: Sendable, Equatable {
   /// The services on the network, by name; left out where there are none.
   var services: [NetworkServiceView] = []
 
-  /// Creates the view of an unnamed local network.
+  /// Creates an unnamed local network with default settings.
   public init() {}
 
-  /// Creates the view of a swarm network from the cluster store, without any node's endpoints.
+  /// Describes a swarm network from the cluster store, without any node's endpoints.
   public init(_ network: Network) {
     name = network.spec.annotations.name
     id = network.id.description

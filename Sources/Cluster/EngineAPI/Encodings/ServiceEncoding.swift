@@ -70,8 +70,8 @@ extension JSONWriter {
     writeUnlessEmpty("Ports", spec.ports) { $0.writePort($1) }
   }
 
-  /// Writes a service's endpoint. A service that needs no addresses shows an empty endpoint spec, whatever it
-  /// requested.
+  /// Writes a service's `Endpoint`. For a service that needs no addresses, the endpoint's spec is written as empty,
+  /// regardless of the endpoint spec that the service was created with.
   private mutating func writeEndpoint(_ endpoint: Endpoint?) {
     object("Spec") { writer in
       if let spec = endpoint?.spec { writer.writeEndpointSpec(spec) }

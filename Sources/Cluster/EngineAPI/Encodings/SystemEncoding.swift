@@ -38,7 +38,7 @@ public struct EngineInfo: Sendable, Equatable {
   public var genericResources: [GenericResource] = []
   /// The available volume drivers.
   public var volumeDrivers = ["local"]
-  /// The daemon's flags. Their `hosted` is set if the daemon runs as a process on the user's machine, not in a lab.
+  /// The daemon's command-line flags. `daemon.hosted` is set if it runs as a real process instead of inside a lab.
   public var daemon: DaemonFlags = DaemonFlags()
   public var hosted: HostedDaemonSettings? { daemon.hosted }
   /// The number of clients subscribed to events.
@@ -169,7 +169,8 @@ extension EngineAnswer {
     }
   }
 
-  /// Returns the `GET /info` response. Before API 1.50, Docker adds legacy fields through a map, so keys are sorted.
+  /// Returns the `GET /info` response. For API versions before 1.50 the JSON keys are sorted, because Docker adds the
+  /// legacy fields through a Go map.
   public static func infoResponse(_ info: EngineInfo, for version: APIVersion = .newest) -> EngineAnswer {
     .jsonResponse(sortingKeys: version < APIVersion("1.50")) { $0.writeInfo(info, version) }
   }

@@ -58,9 +58,11 @@ public enum ReplyEncoding: Sendable, Equatable {
 
 /// An Engine API call that changes the node's own swarm membership.
 public enum SwarmCall: Sendable {
-  /// Initialises a swarm. A failure is the error to return if the node is not already in a swarm.
+  /// Initialises a swarm. If the body was invalid, the result holds the error, which is returned only if the node is
+  /// not already in a swarm.
   case initialize(Result<SwarmInitParameters, APIError>)
-  /// Joins a swarm. A failure is the error to return if the node is not already in a swarm.
+  /// Joins a swarm. If the body was invalid, the result holds the error, which is returned only if the node is not
+  /// already in a swarm.
   case join(Result<SwarmJoinParameters, APIError>)
   /// Leaves the swarm.
   case leave(force: Bool)
@@ -232,6 +234,7 @@ public enum EngineSystemCall: Sendable {
   case login(user: String, password: String, server: String)
   /// Prunes the build cache.
   case pruneBuilds(FilterArguments)
-  /// Uploads files from a path outside the lab, so that this machine's containers can mount them.
+  /// Uploads an archive of files from a path on the user's real machine, so that simulated containers can bind-mount
+  /// them.
   case showFiles(String, archive: [UInt8])
 }

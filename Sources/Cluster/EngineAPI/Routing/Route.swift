@@ -64,7 +64,7 @@ struct Route: Sendable {
   }
 }
 
-/// A route's rejection of a request.
+/// An error in decoding a routed request. The case determines which nodes report the error to the client.
 enum RouteError: Error {
   /// Every node returns this error.
   case refused(APIError)
@@ -88,7 +88,8 @@ struct RouteInput {
     do { return try RequestBodyParser.parseJSON(of: request, isNeeded: isNeeded) } catch { throw .refused(error) }
   }
 
-  /// Decodes the body. Only managers report a conversion error.
+  /// Decodes the JSON body. An invalid field value is reported only by managers; other nodes reply that they are not
+  /// one.
   func decodeBody<Value>(_ decode: (JSON) throws(JSONDecodingError) -> Value) throws(RouteError) -> Value {
     let json = try parseJSONBody()
     do { return try decode(json) } catch {
@@ -110,12 +111,13 @@ struct RouteInput {
     }
   }
 
-  /// Runs `body` and rethrows its error as one that every node returns.
+  /// Runs `body`, and rethrows its error as a `RouteError.refused`, which any node returns to the client.
   func withRouteError<Value>(_ body: () throws(APIError) -> Value) throws(RouteError) -> Value {
     do { return try body() } catch { throw .refused(error) }
   }
 
-  /// Runs `body` and rethrows its error as one that only managers return.
+  /// Runs `body`, and rethrows its error as a `RouteError.refusedByManager`, which only a manager returns to the
+  /// client.
   func withManagerOnlyError<Value>(_ body: () throws(APIError) -> Value) throws(RouteError) -> Value {
     do { return try body() } catch { throw .refusedByManager(error) }
   }

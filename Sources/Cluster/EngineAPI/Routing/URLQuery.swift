@@ -34,7 +34,7 @@ public struct URLQuery: Sendable, Equatable {
     !["", "0", "no", "false", "none"].contains(self[name].trimmed().lowercased())
   }
 
-  /// Parses a Boolean parameter, returning `absent` if it is not present.
+  /// Parses a Boolean parameter, and returns the given default if the parameter is not present.
   public func boolValue(_ name: String, absent: Bool) -> Bool { contains(name) ? boolValue(name) : absent }
 
   /// Parses a Boolean parameter as Go's `ParseBool` does; false if absent or empty, nil if invalid.

@@ -14,7 +14,8 @@ protocol EngineOperation: Sendable {
   /// Advances the operation in response to an event from the node, the client or its own deadline.
   mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode)
-  /// Releases what the operation holds on the node (followed logs, an exec's input) after its client has disconnected.
+  /// Releases the operation's resources on the node, such as followed logs or an exec's input, after the client
+  /// disconnects.
   mutating func abandon(at now: Instant, on node: inout SwarmNode)
   /// The time at which the operation next receives `.due`; nil for never.
   var nextDeadline: Instant? { get }
@@ -27,7 +28,7 @@ extension EngineOperation {
   var nextDeadline: Instant? { nil }
 }
 
-/// An event delivered to an `EngineOperation`.
+/// An input that resumes an API request in progress: a reply, an engine or store event, client input, or a deadline.
 enum OperationEvent: Sendable {
   /// The result of the operation's control API, membership or logs request.
   case completion(SwarmNode.Completion)

@@ -17,7 +17,7 @@ public enum EngineResponsePart: Sendable {
   case closed(RequestID)
   /// Output of a command that runs directly on a machine.
   case wrote(RequestID, OutputStream, [UInt8])
-  /// A file that a command on a machine wants to save, as `wget` does.
+  /// A file that a command on a simulated machine, such as `wget`, has produced for its caller to save.
   case saved(RequestID, path: String, [UInt8])
   /// The exit code of a command on a machine.
   case exited(RequestID, Int32)

@@ -120,7 +120,7 @@ enum StreamFrameEncoder {
   /// The width of a date in a log line: RFC 3339 with nine decimals.
   private static let dateWidth = 30
 
-  /// Wraps content in a frame. `dates` is the number of timestamps in it, which count towards the length.
+  /// Wraps content in a frame. The number of timestamps in the content is needed to compute the frame's length.
   static func encodeFrame(_ content: DatedBytes, stream: UInt8, dates: Int) -> DatedBytes {
     let length = UInt32(content.bytes.count + dates * dateWidth)
     var frame = DatedBytes([stream, 0, 0, 0])

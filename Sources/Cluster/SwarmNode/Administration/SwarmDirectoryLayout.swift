@@ -61,8 +61,8 @@ extension SwarmNode {
   /// The machine's files as a shell sees them, including the swarm directory.
   public var filesForShell: FileTree { addingSwarmFolder(to: engine.filesForShell) }
 
-  /// Applies writes to the machine's files. It is the only way in which a shell, `docker cp` or the editor changes a
-  /// node.
+  /// Applies writes to the machine's files. Every change that a shell, `docker cp` or the editor makes to a node goes
+  /// through this method.
   public mutating func applyFileChanges(_ changes: FileChanges) {
     guard changes.overlaps(SwarmDirectoryLayout.root) else { return engine.applyFileChanges(changes) }
     let edited = editedPaths
@@ -96,7 +96,8 @@ extension SwarmNode {
     return files
   }
 
-  /// Loads the edited swarm files as the node's state. Nothing changes if one of them is damaged.
+  /// Loads the files that the user has edited in `/var/lib/docker/swarm` as the node's swarm state. Throws, and changes
+  /// nothing, if any of the files is damaged.
   mutating func loadEditedSwarmFiles(at now: Instant) throws(DaemonFlags.ConfigurationError) {
     let edited = editedPaths
     let files = engine.machineFiles

@@ -24,7 +24,7 @@ extension SwarmNode {
     }
   }
 
-  /// Reads `daemon.json` again, as on SIGHUP.
+  /// Reloads the daemon's configuration from `daemon.json`, as `dockerd` does on SIGHUP.
   public mutating func reloadDaemonConfiguration(with flags: DaemonFlags, at now: Instant) {
     do throws(DaemonFlags.ConfigurationError) {
       // If this is merged into one expression with the next line, Swift 6.3 releases the flags twice.

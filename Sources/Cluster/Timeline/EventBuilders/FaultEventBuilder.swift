@@ -74,7 +74,7 @@ struct FaultEventBuilder {
 }
 
 extension World {
-  /// Returns the keys of the most severe faults that may make a machine unreachable on these ports.
+  /// Returns the timeline keys of the most severe active faults that may make a machine unreachable on these ports.
   func unreachabilityCauses(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort]) -> [TimelineEvent.Key] {
     func severity(_ fault: Fault) -> Int {
       switch fault {

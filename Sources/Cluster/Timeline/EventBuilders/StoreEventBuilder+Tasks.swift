@@ -23,7 +23,8 @@ extension StoreEventBuilder {
 
   private func taskLabel(_ task: SwarmTask) -> String { task.label(on: task.nodeID.map(nodeName)) }
 
-  /// Returns the tasks that previously occupied the slots of these tasks' services, by task label.
+  /// For the services of the given new tasks, returns the task that previously occupied each slot, keyed by its short
+  /// name.
   private func previousTasks(ofSlotsLike made: [SwarmTask]) -> SortedMap<String, SwarmTask> {
     var holders = SortedMap<String, SwarmTask>()
     for service in Set(made.compactMap(\.serviceID)).sorted() {

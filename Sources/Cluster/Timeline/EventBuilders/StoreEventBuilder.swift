@@ -14,7 +14,7 @@ struct StoreEventBuilder {
   let world: World
   let roster: MembershipCache
 
-  /// Returns the events for nodes, then services, then tasks, so that causes precede their effects.
+  /// Returns the timeline events for nodes, then for services, then for tasks, so that causes precede their effects.
   func events() -> [TimelineEvent] {
     new.nodes.differences(from: old.nodes).flatMap { nodeEvents($0.old, $0.new) }
       + new.services.differences(from: old.services).flatMap { serviceEvents($0.old, $0.new) }
@@ -130,7 +130,8 @@ extension Availability {
 }
 
 extension UpdateStatus {
-  /// The key of the task failure that stopped an update. Docker's message ends with that task's ID.
+  /// The timeline key of the task failure that stopped this update, if any. The task's ID is parsed from the end of
+  /// Docker's status message.
   fileprivate var failedTaskKeys: [TimelineEvent.Key] {
     message.split(separator: " ").suffix(1).compactMap { TaskID(String($0)) }.map { .init(.end, $0) }
   }

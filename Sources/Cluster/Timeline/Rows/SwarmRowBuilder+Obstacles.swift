@@ -13,7 +13,8 @@ package struct PlacementObstacle {
   package var message: String = ""
 }
 
-/// Explains why tasks are pending. Docker only counts the unsuitable nodes; this names each node and its reason.
+/// Explains why tasks are pending. Docker reports only the number of unsuitable nodes; these methods name each node and
+/// give its reason.
 extension SwarmRowBuilder {
   /// Adds a row with the placement obstacles for each service that has an unschedulable task.
   func addObstacles(to rows: inout SortedMap<String, JSON>) {
@@ -27,7 +28,7 @@ extension SwarmRowBuilder {
     }
   }
 
-  /// Returns the placement obstacles for each task.
+  /// Returns, for each task, the reasons why nodes cannot run it.
   package func placementObstacles(to tasks: [SwarmTask]) -> [[PlacementObstacle]] {
     // A separate scheduler instance applies the same filters as the leader's scheduler.
     var scheduler = Scheduler()

@@ -29,7 +29,8 @@ package struct SwarmRowBuilder {
     compare(.networks, \.networks, makeRow)
   }
 
-  /// Adds rows for the objects that differ in a manager's own store from the committed state.
+  /// Adds a dashboard row for each object whose state in this manager's own store differs from the swarm's committed
+  /// state.
   func addDivergentRows(of host: HostID, to beliefs: inout SortedMap<String, JSON>) {
     guard let own = world[host].store else { return }
     let manager = world.name(of: host)

@@ -28,8 +28,8 @@ struct NodeCommand: Sendable {
   }
 }
 
-/// Runs `systemctl`, `reboot`, `ufw` and similar commands. They start in a node's container on the laptop, and the
-/// laptop's engine forwards them to the world.
+/// Runs `systemctl`, `reboot`, `ufw` and similar commands. A user starts them in the container that represents a node
+/// on the simulated client machine, whose engine forwards them here.
 extension World {
   /// How long a reboot takes, including the shutdown.
   private static let rebootTime: Duration = .seconds(20)

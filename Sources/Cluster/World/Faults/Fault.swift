@@ -3,7 +3,7 @@ import SimBase
 import SimKernel
 import SimSockets
 
-/// An injected failure, or a remedy that ends one.
+/// A failure that can be injected into the simulation, or a remedy that ends such a failure.
 public enum Fault: Sendable, Equatable {
   /// The node's processes die; its disk stays.
   case kill(HostID)
@@ -23,7 +23,7 @@ public enum Fault: Sendable, Equatable {
   case heal(HostID)
   /// All traffic between two nodes is dropped.
   case block(HostID, HostID)
-  /// The first node cannot open connections to the second; those that the second opens work.
+  /// The first node cannot open connections to the second node. Connections that the second node opens still work.
   case blockOneWay(HostID, HostID)
   /// Traffic flows between two nodes again.
   case unblock(HostID, HostID)

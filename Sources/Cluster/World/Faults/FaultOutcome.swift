@@ -48,7 +48,7 @@ public enum FaultOutcome: Sendable, Equatable {
     }
   }
 
-  /// Returns whether an active fault keeps broken what the remedy is meant to heal.
+  /// Returns whether an active fault would keep the remedy from working, because that fault breaks the same thing.
   private static func preventsRemedy(_ lasting: Fault, _ remedy: Fault) -> Bool {
     switch remedy {
     case .unblock(let a, let b): lasting.separates(a, b) || [.cut(a), .cut(b), .blockOneWay(b, a)].contains(lasting)

@@ -49,7 +49,7 @@ public enum FaultParser {
     }
   }
 
-  /// Parses a verb's arguments. `word` is the verb as typed, which may be an alias, for error messages.
+  /// Parses the arguments of a fault verb. `typedVerb` is the verb or alias that the user typed, for error messages.
   private static func parseFaults(
     _ verb: FaultVerb, typedAs word: String, _ words: [String], _ targets: inout FaultTargetResolver,
     in world: any FaultContext

@@ -32,7 +32,8 @@ public struct ActiveFault: Sendable, Equatable {
   }
 }
 
-/// The active faults. They stack: what two faults break stays broken until both are healed.
+/// The list of active faults. Faults can overlap: if two faults break the same thing, it works again only after both
+/// are healed.
 public struct FaultTable: Sendable, Equatable {
   /// The faults, oldest first.
   public private(set) var active: [ActiveFault] = []

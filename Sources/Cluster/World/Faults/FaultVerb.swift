@@ -31,7 +31,7 @@ public enum FaultVerb: String, CaseIterable, Sendable {
   case registryLimit = "registry-limit"
   case heal
 
-  /// Looks up a verb by its word. `start` is an alias of `restart`.
+  /// Creates a verb from the name that a user typed. `start` is an alias of `restart`.
   public init?(word: String) { self.init(rawValue: word == "start" ? FaultVerb.restart.rawValue : word) }
 
   /// The word that users type, such as `power-cut`.

@@ -37,7 +37,8 @@ struct LoadGenerator: NetProgram {
     sent < plan.requests ? began.map { $0 + plan.interval * sent } : nil
   }
 
-  /// Records which container accepted the connection on this socket. Only the world knows that.
+  /// Records which container accepted the connection on this socket. The simulation must report this, because the
+  /// program cannot see it.
   mutating func recordResponder(_ answerer: String, on socket: SocketNumber) {
     if case .own(let number) = socket { pending.update(number) { $0.answerer = answerer } }
   }

@@ -29,7 +29,8 @@ public struct ObservedExchange: Sendable {
 }
 
 extension World {
-  /// Records a request's outcome if the network event, which is being delivered to the caller, decides the outcome.
+  /// Examines a network event that is being delivered to the end that opened a connection. If the event shows how the
+  /// pending request ended, records that outcome.
   mutating func observeCallerEvent(_ event: NetEvent, on id: FlowID, _ flow: Flow) {
     switch event {
     case .received(_, let bytes):

@@ -201,7 +201,7 @@ struct NetworkPath: Sendable, Equatable {
   }
 }
 
-/// The place from which a connection is opened or a DNS query is sent.
+/// The container, node or external machine from which a connection is opened or a DNS query is sent.
 public enum Origin: Sendable, Hashable {
   /// In a container.
   case container(HostID, ContainerID)

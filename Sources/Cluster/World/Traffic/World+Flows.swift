@@ -260,7 +260,8 @@ extension World {
     flushSegments(id, fromCaller: fromCaller)
   }
 
-  /// Hands an arrived event to its recipient. Data that arrives at a closed end resets the other end.
+  /// Delivers a network event to its recipient. If data arrives at a closed end of a connection, the other end is
+  /// reset.
   mutating func completeDelivery(_ delivery: Delivery, cause: UInt64) {
     guard let (id, toCaller) = delivery.flow else {
       return deliverNetworkEvent(delivery.to, delivery.event, cause: cause)

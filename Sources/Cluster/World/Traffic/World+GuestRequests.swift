@@ -45,7 +45,8 @@ extension World {
     traffic.schedule.append((.asked(id), now + World.socketTime))
   }
 
-  /// Returns the node whose engine the origin can reach; nil outside the nodes, or in a container without the socket.
+  /// Returns the node whose Docker socket is available at the origin. Returns nil for an external machine, and for a
+  /// container that does not mount the socket.
   private func engineHost(of origin: Origin) -> HostID? {
     switch effectiveOrigin(origin) {
     case .node(let host): return host
@@ -84,7 +85,8 @@ extension World {
     }
   }
 
-  /// Hands the oldest in-transit input of a guest request to the engine.
+  /// Delivers the oldest in-transit input of an Engine API request that a program inside the lab has made to its
+  /// engine.
   mutating func deliverGuestInput(_ id: RequestID) {
     guard let input = traffic.guestRequests[id]?.inTransit.first else { return }
     traffic.guestRequests.update(id) { $0.inTransit.removeFirst() }

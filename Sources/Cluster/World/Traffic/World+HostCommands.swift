@@ -18,10 +18,11 @@ struct HostCommand: Sendable {
   var armed: Instant?
 }
 
-/// Handles traffic that users originate outside containers: network commands that the world runs for them, and raw
-/// connections of external clients.
+/// Handles traffic that users originate outside containers: network commands such as `curl` that run directly on a
+/// machine, and raw connections from external clients.
 extension World {
-  /// Runs a network command on a machine. Its output and exit code become outputs of the world.
+  /// Starts a network command such as `curl` on a machine. Its output and exit code are sent as the response to request
+  /// `id`.
   mutating func startHostCommand(_ words: [String], for id: RequestID, at origin: Origin) {
     let machine: any NetProgram
     var wantsAnswerers = false
@@ -62,7 +63,7 @@ extension World {
     traffic.hostCommands.update(id) { $0.machine = load }
   }
 
-  /// Passes an event to a host command and performs the actions that it returns.
+  /// Passes an event to a command that runs directly on a machine, and performs the network actions that it returns.
   mutating func stepHostCommand(_ id: RequestID, _ event: NetEvent) {
     if case .connected(let socket) = event { reportResponder(of: id, on: socket) }
     // Read only the origin: copying the whole command would copy its program's state at every event.
@@ -135,7 +136,7 @@ extension World {
     return true
   }
 
-  /// Converts an event on an external client's connection into an output of the world.
+  /// Converts an event on an external client's raw connection into a response part, and queues it for that client.
   private mutating func notifyClient(_ id: RequestID, _ event: NetEvent) {
     switch event {
     case .received(_, let bytes): emitOutput(.bytes(id, DatedBytes(bytes)))

@@ -33,8 +33,8 @@ extension World {
     return resolveExternally(question, from: origin, quick, isRefused: !networks.isEmpty)
   }
 
-  /// Resolves a name from a machine's point of view: to another machine, or to a container that shares a network with
-  /// it on the laptop's Docker engine.
+  /// Resolves a name as a machine would see it. The name may be another machine's, or that of a container on the
+  /// simulated client machine that shares a Docker network with this machine.
   func machineAddress(named name: String, seenFrom host: HostID?) -> IPv4Address? {
     if let node = hosts.first(where: { self[$0].hostname == name }) ?? self.host(named: name) {
       return address(of: node)
@@ -154,7 +154,8 @@ extension World {
 }
 
 extension World {
-  /// Returns whether the address is a container or gateway on a network that the machine shares on the laptop.
+  /// Returns whether the address belongs to a container or gateway on one of the simulated client machine's Docker
+  /// networks that this machine is attached to.
   private func isOnSharedNetwork(_ host: HostID, _ address: IPv4Address) -> Bool {
     sharedNetworks(of: host).contains { record in
       record.gateway == address || self[laptop].engine.container(at: address, on: record.id) != nil

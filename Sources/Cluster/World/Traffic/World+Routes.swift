@@ -58,7 +58,8 @@ extension World {
     }
   }
 
-  /// Returns the origin, with a laptop container that represents a node replaced by that node.
+  /// Returns the node if the origin is the container that represents that node on the simulated client machine. Returns
+  /// any other origin unchanged.
   func effectiveOrigin(_ origin: Origin) -> Origin {
     if case .container(let host, let container) = origin, let machine = representedNode(container, on: host) {
       return .node(machine)
@@ -88,7 +89,8 @@ extension World {
     )
   }
 
-  /// Routes from a machine to an ordinary container that shares a network with it on the laptop's Docker engine.
+  /// Routes a connection from a machine to an ordinary container on the simulated client machine, over a Docker network
+  /// that both are attached to.
   private mutating func routeOnLaptop(
     from host: HostID, to target: SocketAddress, over transport: TransportProtocol
   ) -> RouteResult? {
@@ -101,7 +103,7 @@ extension World {
     return nil
   }
 
-  /// Returns the networks of the laptop's Docker engine that the machine is attached to.
+  /// Returns the Docker networks of the simulated client machine that this machine is attached to.
   func sharedNetworks(of host: HostID) -> [NetworkRecord] {
     guard hasLaptop, let id = fleet.container(of: host), let container = self[laptop].engine.container(id) else {
       return []
@@ -264,7 +266,8 @@ extension World {
     addresses.firstIndex(of: ip).map { HostID($0) }.flatMap { fleet.gone.contains($0) ? lastHost(at: ip) : $0 }
   }
 
-  /// Returns the newest node with this address, for an address that a removed machine had before.
+  /// Returns the most recently added node with this IP address. Several nodes match if a removed machine's address was
+  /// reused.
   private func lastHost(at ip: IPv4Address) -> HostID? { hosts.last { addresses[$0.index] == ip } }
 
   func address(of host: HostID) -> IPv4Address { addresses[host.index] }

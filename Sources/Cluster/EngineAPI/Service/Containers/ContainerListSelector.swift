@@ -120,7 +120,7 @@ struct ContainerListSelector {
     return ["true", "1"].contains(word) == (container.task != nil)
   }
 
-  /// Matches ports against a filter whose values are ports (`80`, `80/udp`) or ranges (`8000-8080`).
+  /// Returns whether the ports match the named filter, whose values are ports (`80`, `80/udp`) or ranges (`8000-8080`).
   private func matchesPorts(_ name: String, _ ports: [ContainerPort]) -> Bool {
     let wanted = filters[name]
     return wanted.isEmpty

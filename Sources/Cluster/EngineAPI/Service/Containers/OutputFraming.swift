@@ -17,7 +17,7 @@ struct OutputFraming: Sendable {
   static let raw = "application/vnd.docker.raw-stream"
   private static let multiplexed = "application/vnd.docker.multiplexed-stream"
 
-  /// Wraps output in one frame. `dates` is the number of timestamps in `content`.
+  /// Wraps output in one frame. The number of timestamps in `content` is needed to compute the frame's length.
   func encodeFrame(_ content: DatedBytes, _ stream: OutputStream, dates: Int = 0) -> DatedBytes {
     isRaw ? content : StreamFrameEncoder.encodeFrame(content, stream: stream.rawValue, dates: dates)
   }

@@ -3,7 +3,8 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-/// Handles `docker stats`: reports resource usage every second, or once with the previous second's sample to compare.
+/// Handles `docker stats`. A streaming request gets a resource usage sample every second. A non-streaming request gets
+/// one sample, together with the sample of the second before for comparison.
 ///
 /// A one-shot request is answered immediately. A container that is not running reports no usage.
 ///

@@ -46,7 +46,8 @@ struct DistributionInspectOperation: EngineOperation {
     }
   }
 
-  /// Converts an engine error to the registry's own error message. A pull words these errors differently.
+  /// Converts an engine error to an API error with the registry's own wording, which differs from that of `docker
+  /// pull`.
   private static func registryError(_ error: EngineError) -> APIError {
     switch error {
     case .pullDenied:

@@ -58,7 +58,8 @@ struct ImageArchiveWriter {
     throw APIError(.notFound, hasTag ? "reference does not exist" : "No such image: \(name)")
   }
 
-  /// Returns the names under which an image is saved: a bare repository stands for all of its tags, an ID for none.
+  /// Returns the names to record for a saved image. A repository name without a tag gives all of its tags, and an image
+  /// ID gives no names.
   private static func savedReferences(_ name: String, _ image: Image, _ engine: Engine) -> [ImageReference] {
     let bare = name.hasPrefix("sha256:") ? String(name.dropFirst(7)) : name
     guard let reference = try? ImageReference(name), reference.digest == nil else { return [] }

@@ -71,7 +71,7 @@ struct ProgressLine {
     return lineEndingInCRLF(writer)
   }
 
-  /// Encodes a machine-readable `aux` message. Those of a push also have an empty `progressDetail`.
+  /// Encodes a machine-readable `aux` message. For a push, the message also has an empty `progressDetail` field.
   static func encodeAuxMessage(ofPush: Bool = true, _ write: (inout JSONWriter) -> Void) -> DatedBytes {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in

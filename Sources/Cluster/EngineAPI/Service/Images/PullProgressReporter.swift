@@ -11,13 +11,13 @@ struct PullProgressReporter: Sendable {
   private var layers = SortedMap<String, LayerProgressReporter>()
   private var hasBegun = false
 
-  /// Creates a reporter. `known` is the image that had this name before the pull.
+  /// Creates a reporter. `previousImage` is the image that had this name before the pull.
   init(_ reference: ImageReference, known: ImageID?) {
     self.reference = reference
     self.known = known
   }
 
-  /// Returns the progress lines for what has changed since the last call.
+  /// Returns the progress lines that describe the pull's advance since the last call.
   mutating func newProgressLines(_ state: ActiveImagePull, at now: Instant) -> [DatedBytes] {
     var lines = headerLines()
     for (layer, state) in state.progress(at: now) { lines += layerProgressLines(layer, state) }
@@ -79,7 +79,8 @@ private struct LayerProgressReporter: Sendable {
 
   init(_ layer: Image.Layer) { self.layer = layer }
 
-  /// Returns the lines for a layer's new state: those of all skipped phases, then the current one.
+  /// Returns the progress lines for a layer's new state: one for each phase passed since the last call, then the
+  /// current one.
   mutating func progressLines(_ state: ActiveImagePull.LayerState) -> [ProgressLine] {
     let id = String(layer.digest.prefix(12))
     func line(_ status: String) -> ProgressLine { ProgressLine(status: status, layer: id) }

@@ -6,7 +6,8 @@ import SwarmModel
 import SwarmNode
 
 extension NetworkCall {
-  /// Returns the operation that executes the network call. A manager queries the swarm first, whatever the network.
+  /// Returns the operation that executes this network call. On a manager, the operation queries the swarm's networks
+  /// first, even if the call concerns a local network.
   func makeOperation(for version: APIVersion) -> APICallOutcome {
     switch self {
     case .list(let filter): .operation(NetworkListOperation(filter, for: version))

@@ -31,7 +31,7 @@ public struct NetworkLookup {
     return try findUniqueNetwork(term, here + swarmOnlyNetworks(here).filter { scope.isEmpty || $0.scope == scope })
   }
 
-  /// Finds the one network that `term` identifies, for removal.
+  /// Finds the network with this name, ID or ID prefix, for removal. Throws if there is no match or more than one.
   public func findUniqueNetwork(_ term: String) throws(APIError) -> NetworkView {
     let all = local + swarmOnlyNetworks(local)
     if let hit = all.first(where: { $0.id == term }) { return hit }

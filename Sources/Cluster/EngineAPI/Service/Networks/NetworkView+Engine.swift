@@ -6,7 +6,7 @@ import SwarmModel
 import SwarmNode
 
 extension NetworkView {
-  /// Creates the view of an engine's network, without endpoints.
+  /// Describes one of an engine's networks, without its endpoints.
   init(_ record: NetworkRecord) {
     self.init()
     name = record.name
@@ -33,7 +33,7 @@ extension NetworkView {
     labels = record.labels
   }
 
-  /// Creates the view of a network with its endpoints on a node: containers, and the ingress and load balancer
+  /// Describes a network with its endpoints on a node: those of containers, and of the ingress and load balancer
   /// sandboxes.
   init(_ record: NetworkRecord, inUseOn node: SwarmNode) {
     self.init(record)
@@ -49,8 +49,8 @@ extension NetworkView {
     containers = endpoints.sorted { $0.key < $1.key }
   }
 
-  /// Returns the node's own endpoint on a network: the routing mesh's on ingress and on the gateway bridge, or the load
-  /// balancer's on an overlay that local containers use.
+  /// Returns the endpoint that the node itself has on a network, if any. On the ingress network and the gateway bridge
+  /// it belongs to the routing mesh. On an overlay network that local containers use it belongs to the load balancer.
   fileprivate static func sandboxEndpoint(on record: NetworkRecord, isUsed: Bool, _ node: SwarmNode) -> Endpoint? {
     if record.lacksSandbox { return nil }
     let id = EndpointID(hashOf: "sandbox \(record.id) \(node.hostname)")

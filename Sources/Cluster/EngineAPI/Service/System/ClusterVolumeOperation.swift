@@ -5,7 +5,8 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// A volume request that a manager passes to the swarm: every list, and any request for a volume that is not local.
+/// Handles a volume request that a manager must forward to the swarm's control API. That is every list request, and any
+/// request for a volume that does not exist on the local engine.
 ///
 /// It sends one control API request; after creating a volume, it sends a second to fetch it.
 ///
@@ -13,7 +14,7 @@ import SwarmNode
 struct ClusterVolumeOperation: EngineOperation {
   /// The requested cluster volume operation.
   enum Action: Sendable {
-    /// Lists the cluster volumes after these local ones.
+    /// Lists volumes: the given local volumes first, followed by the cluster volumes.
     case list([Volume])
     case inspect(String)
     case create(ClusterVolumeSpec)

@@ -153,7 +153,7 @@ struct ClassicCopyStep {
 }
 
 extension ImageConfigEditor {
-  /// Expands the variables in a word of an instruction.
+  /// Expands the variables in one argument of a Dockerfile instruction. Throws a `BuildError` if expansion fails.
   func expandForClassicBuild(_ word: String, _ instruction: DockerfileInstruction) throws(BuildError) -> String {
     do throws(InstructionError) { return try expandVariables(of: word, instruction) } catch {
       throw BuildError(error.message)

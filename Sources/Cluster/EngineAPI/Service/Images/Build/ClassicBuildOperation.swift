@@ -17,7 +17,7 @@ import Workloads
 ///
 /// Source: moby/moby `daemon/builder/dockerfile` (`builder.go`, `dispatchers.go`, `internals.go`, `evaluator.go`).
 struct ClassicBuildOperation: EngineOperation {
-  /// The event that the build is waiting for.
+  /// The image pull or `RUN` command that the build is waiting for.
   private enum PendingWork: Sendable {
     /// The pull of a base image or a `COPY --from` image.
     case pull(PullID, PullProgressReporter, ClassicBuildPlan.Step)
@@ -336,7 +336,8 @@ struct ClassicBuildOperation: EngineOperation {
     setCurrentImage(sealed)
   }
 
-  /// Creates the container for a step. A stage on `scratch` without an image gets only a fake container ID.
+  /// Creates the container for a build step. If the stage is `FROM scratch` and has no image yet, no container is
+  /// created and a made-up ID is returned.
   private mutating func createStepContainer(
     _ words: [String], environment: [String] = [], _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) -> ContainerID {
@@ -434,7 +435,8 @@ struct ClassicBuildOperation: EngineOperation {
     commitImage(Image.Layer(from: before, to: after), words, at: context.now, on: &node)
   }
 
-  /// Returns the files of a stage or image, with placeholder compiler outputs; nil while the image is being pulled.
+  /// Returns the file tree of the stage or image that `COPY --from` names; nil while the image is being pulled. Source
+  /// paths that a compiler would have produced are filled in with placeholder files.
   private mutating func sourceFiles(
     of name: String, with sources: [String], for step: ClassicBuildPlan.Step, at now: Instant, on node: inout SwarmNode
   ) throws(BuildError) -> FileTree? {

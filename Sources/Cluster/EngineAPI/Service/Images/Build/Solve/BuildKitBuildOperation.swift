@@ -21,7 +21,7 @@ struct BuildKitBuildOperation: EngineOperation {
     case tell([BuildEvent])
     /// Waits for the registry to return an image's manifest.
     case resolve(ImageReference)
-    /// Waits for an image's layers. `told` is the number of layers already reported as complete.
+    /// Waits for an image's layers. `told` is the number of layers already reported to the client as complete.
     case fetch(ImageReference, told: Int)
     case beginStage(Int)
     /// Initialises the stage from its base image, which is present by now.

@@ -127,7 +127,8 @@ struct BuildKitRunStep: Sendable {
     return exitCode != nil
   }
 
-  /// Returns the layer of the command's changes; nil while it runs. Cache mounts are saved to the engine's build cache.
+  /// Returns an image layer with the files that the command changed, or nil while the command is still running. Also
+  /// saves the contents of cache mounts to the engine's build cache.
   func collectResultLayer(at now: Instant, on node: inout SwarmNode) throws(BuildKitError) -> Image.Layer? {
     guard let exitCode, let container else { return nil }
     if exitCode != 0 { throw processFailureError("exit code: \(exitCode)") }

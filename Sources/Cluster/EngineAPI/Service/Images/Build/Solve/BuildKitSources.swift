@@ -19,7 +19,7 @@ struct BuildKitSources: Sendable {
     for (name, archive) in archives { folders[name] = try FileTree(buildContext: archive) }
   }
 
-  /// Starts pulling an image, unless it is present and `anew` is false.
+  /// Starts pulling an image. An image that is already present is pulled only if `alwaysPull` is set.
   mutating func requestImage(for reference: ImageReference, anew: Bool, at now: Instant, on node: inout SwarmNode) {
     if !anew, (try? node.engine.findImage(reference.familiar)) != nil { return }
     pulls[reference.familiar] = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
@@ -52,7 +52,7 @@ struct BuildKitSources: Sendable {
     for pull in pulls.values { node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) } }
   }
 
-  /// Returns a new stage based on a source.
+  /// Returns a new build stage that starts from the given image, earlier stage or build context.
   func makeStage(_ source: BuildStageGraph.Source, _ engine: Engine) throws(BuildKitError) -> BuildKitStage {
     switch source {
     case .scratch: return BuildKitStage(on: .scratch(at: .zero))
@@ -76,7 +76,8 @@ struct BuildKitSources: Sendable {
     }
   }
 
-  /// Returns the files of a source. `paths` are those that the step will read, which may need placeholders.
+  /// Returns the file tree of an image, stage or build context. Any of `paths` that a compiler would have produced is
+  /// filled in with a placeholder file.
   func sourceFiles(of source: BuildStageGraph.Source, with paths: [String], _ engine: Engine) throws(BuildKitError)
     -> FileTree
   {

@@ -31,7 +31,7 @@ struct BuildKitStage: Sendable {
 
   var files: FileTree { FileTree(layers) }
 
-  /// Returns the stage's files, with placeholder compiler outputs at `paths`.
+  /// Returns the stage's file tree, with a placeholder file at each of `paths` that a compiler would have produced.
   func filesWithPlaceholders(with paths: [String]) -> FileTree {
     var files = files
     CompilerOutputPlaceholders(of: layers == base.layers && !base.isLocallyCreated && !hasRun ? base : image)?
