@@ -5,7 +5,7 @@ import SimBase
 import World
 import YAML
 
-/// The `--backend` file: how to reach real Docker engines, and the shell commands that inject and undo faults.
+/// The parsed `--backend` file, which lists real Docker engines and the shell commands that inject and undo faults.
 ///
 /// `docs/reference/real-swarm.md` is the reference of the format.
 package struct BackendFile {

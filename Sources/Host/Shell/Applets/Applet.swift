@@ -47,7 +47,7 @@ enum Applet: String, CaseIterable, Sendable {
     case copy(BlockCopyFilter, from: BlockCopyFilter.FileLocation?, to: BlockCopyFilter.FileLocation?)
     case sleep(Duration)
     case yes([UInt8])
-    /// Another command runs in the applet's place, optionally with different variables, as with `env`.
+    /// Another command runs instead of the applet, optionally with different variables, as with `env`.
     case run([String], ShellVariables?)
   }
 
