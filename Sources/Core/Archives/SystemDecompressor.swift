@@ -73,7 +73,8 @@ final class SystemDecompressor {
       var source = [Int(bitPattern: input.baseAddress), input.count, 0]
       var target = [Int(bitPattern: output.baseAddress), output.count, 0]
       let code = decode(stream, &target, &source)
-      return (source[2], target[2], code == 0 ? .finished : code > 0 ? .more : .failed)
+      if code == 0 { return (source[2], target[2], .finished) }
+      return (source[2], target[2], code > 0 ? .more : .failed)
     }
     let availableIn = stream + 8
     let availableOut = stream + 32
@@ -90,10 +91,10 @@ final class SystemDecompressor {
       code = decode(stream, 0)
     }
     let streamEnd: Int32 = format == .bzip2 ? 4 : 1
-    return (
-      input.count - Int(availableIn.load(as: UInt32.self)), output.count - Int(availableOut.load(as: UInt32.self)),
-      code == streamEnd ? .finished : code == 0 ? .more : .failed
-    )
+    let consumed = input.count - Int(availableIn.load(as: UInt32.self))
+    let produced = output.count - Int(availableOut.load(as: UInt32.self))
+    if code == streamEnd { return (consumed, produced, .finished) }
+    return (consumed, produced, code == 0 ? .more : .failed)
   }
 
   private func loadSymbol<Function>(_ name: String) -> Function {

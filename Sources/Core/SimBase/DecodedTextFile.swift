@@ -73,7 +73,7 @@ public struct DecodedTextFile: Sendable, Equatable {
     var start = bytes.startIndex
     for place in (feeds.isEmpty ? places(of: back) : feeds) + [bytes.endIndex] where start < bytes.endIndex {
       var line = bytes[start..<place]
-      var end = place == bytes.endIndex ? "" : feeds.isEmpty ? "\r" : "\n"
+      var end = if place == bytes.endIndex { "" } else if feeds.isEmpty { "\r" } else { "\n" }
       while line.suffix(width).elementsEqual(back) {
         line.removeLast(width)
         end = "\r" + end

@@ -120,7 +120,12 @@ struct YAMLSourceReader {
   // MARK: Bytes
 
   private static func utf8SequenceLength(_ lead: UInt8) -> Int {
-    lead < 0x80 ? 1 : lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4
+    switch lead {
+    case ..<0x80: 1
+    case ..<0xE0: 2
+    case ..<0xF0: 3
+    default: 4
+    }
   }
 
   /// Throws at the first invalid UTF-8 sequence or character that YAML forbids.

@@ -34,9 +34,11 @@ extension Engine {
     let sinceStart = now - (container.state.startedAt ?? now)
     let isEarly = sinceStart < check.startPeriod && container.health?.status == .starting
     let wait =
-      isEarly
-      ? (check.startInterval == .zero ? .seconds(5) : check.startInterval)
-      : (check.interval == .zero ? .seconds(30) : check.interval)
+      if isEarly {
+        check.startInterval == .zero ? .seconds(5) : check.startInterval
+      } else {
+        check.interval == .zero ? .seconds(30) : check.interval
+      }
     memory.running[existing: number].nextProbe = now + wait
   }
 
@@ -103,7 +105,8 @@ extension Engine {
     // The check may have failed on a 501 from the simulated proxy where the real proxy would have succeeded.
     let isExcused = code > 0 && runningProxyConfig(of: number)?.unmodelledFeatures.isEmpty == false
     let note = isExcused ? "swarmlab: taken as passed, as this proxy is not fully modelled" : note
-    let code = code == 0 || isExcused ? (memory.running[existing: number].failsProbes ? 1 : 0) : code
+    var code = code
+    if code == 0 || isExcused { code = memory.running[existing: number].failsProbes ? 1 : 0 }
     endChildCommands(of: .probe(number))
     memory.running[existing: number].probe = nil
     var printed = Array(probe.output.prefix(HealthProbe.outputLimit))

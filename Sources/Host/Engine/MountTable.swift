@@ -94,7 +94,7 @@ struct MountTable {
     }
     func formatSize(_ size: Int64) -> String {
       guard letters.contains("h"), size > 0 else { return String(letters.contains("m") ? size >> 10 : size) }
-      let power = size >= 1 << 20 ? 2 : size >= 1 << 10 ? 1 : 0
+      let power = if size >= 1 << 20 { 2 } else if size >= 1 << 10 { 1 } else { 0 }
       let tenths = (size * 10) >> (10 * power)
       return "\(tenths / 10).\(tenths % 10)\(["K", "M", "G"][power])"
     }

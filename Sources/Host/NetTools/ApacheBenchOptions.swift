@@ -59,7 +59,8 @@ struct ApacheBenchOptions {
 
   /// Returns the bytes of the HTTP request.
   func requestBytes(_ body: [UInt8]?) -> [UInt8] {
-    let method = options["m"] ?? (options.has("i") ? "HEAD" : body == nil ? "GET" : "POST")
+    let defaultMethod = if options.has("i") { "HEAD" } else if body == nil { "GET" } else { "POST" }
+    let method = options["m"] ?? defaultMethod
     var lines = ["\(method) \(url.target) HTTP/1.0"]
     if keepsAlive { lines.append("Connection: Keep-Alive") }
     if let body {

@@ -18,10 +18,16 @@ struct CurlError: Error, Equatable {
     CurlError(code: 6, text: "Could not resolve host: \(host)", reason: ": timeout")
   }
   static func connectionFailed(_ failure: ConnectFailure, to place: String, after time: Duration) -> CurlError {
-    CurlError(
+    let reason: String? =
+      switch failure {
+      case .refused: ": connection refused"
+      case .timedOut: ": timeout"
+      default: nil
+      }
+    return CurlError(
       code: failure == .timedOut ? 28 : 7,
       text: "Failed to connect to \(place) after \(time.milliseconds) ms: Could not connect to server",
-      reason: failure == .refused ? ": connection refused" : failure == .timedOut ? ": timeout" : nil)
+      reason: reason)
   }
   static func connectTimeout(_ phase: String, after time: Duration) -> CurlError {
     CurlError(code: 28, text: "\(phase) timed out after \(time.milliseconds) milliseconds", reason: ": timeout")

@@ -191,7 +191,8 @@ struct CurlOptions {
 
   /// Builds the request line and headers. `isRedirected` is true once a redirect has changed a POST into a GET.
   func requestHead(of url: WebURL, body: [UInt8]?, form: CurlForm?, isRedirected: Bool) -> String {
-    let method = options["X"] ?? (isHead ? "HEAD" : body == nil ? "GET" : "POST")
+    let defaultMethod = if isHead { "HEAD" } else if body == nil { "GET" } else { "POST" }
+    let method = options["X"] ?? defaultMethod
     var given = options.allValues("H")
     if options.has("json") {
       for line in ["Content-Type: application/json", "Accept: application/json"] {

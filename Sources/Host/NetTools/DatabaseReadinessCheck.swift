@@ -73,6 +73,10 @@ struct DatabaseReadinessCheck: NetProgram {
       let reason = "Can't connect to MySQL server on '\(host):\(port)' (111)"
       out.writeError("mysqladmin: connect to server at '\(host)' failed\nerror: '\(reason)'")
     }
-    out.post(.exit(isUp ? 0 : isPostgres ? 2 : 1))
+    if isUp {
+      out.post(.exit(0))
+    } else {
+      out.post(.exit(isPostgres ? 2 : 1))
+    }
   }
 }

@@ -17,7 +17,8 @@ enum GNUWgetProgressMeter {
       }
       if let size { text += "\(size == 0 ? 100 : end * 100 / size)%".leftPadded(to: 4) }
       text += " " + formatRate(count, in: time, units: ["B", "K", "M", "G"]).leftPadded(to: 5)
-      text += row == last ? "=\(formatSeconds(time))s\n" : (size == nil ? "\n" : " 0s\n")
+      let ending = if row == last { "=\(formatSeconds(time))s\n" } else if size == nil { "\n" } else { " 0s\n" }
+      text += ending
     }
     return text
   }
@@ -48,7 +49,12 @@ enum GNUWgetProgressMeter {
     case ..<950_000:
       var step: Int64 = 1_000
       while microseconds >= step * 10 { step *= 10 }
-      let places = step == 1_000 ? 3 : step == 10_000 ? 2 : 1
+      let places =
+        switch step {
+        case 1_000: 3
+        case 10_000: 2
+        default: 1
+        }
       return formatFixedPoint(max(1, (microseconds + step / 2) / step), places: places)
     case ..<9_950_000: return formatFixedPoint((microseconds + 50_000) / 100_000, places: 1)
     default: return "\((microseconds + 500_000) / 1_000_000)"

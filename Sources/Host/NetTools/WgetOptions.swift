@@ -123,7 +123,7 @@ struct WgetOptions {
     if post != nil, flavor == .busybox {
       lines += headers.contains { $0.lowercased().hasPrefix("content-type:") } ? form.suffix(1) : form[...]
     }
-    let method = isSpider && flavor == .debian ? "HEAD" : post == nil ? "GET" : "POST"
+    let method = if isSpider && flavor == .debian { "HEAD" } else if post == nil { "GET" } else { "POST" }
     lines.insert("\(method) \(url.target) HTTP/1.1", at: 0)
     return Array((lines.joined(separator: "\r\n") + "\r\n\r\n" + (post ?? "")).utf8)
   }

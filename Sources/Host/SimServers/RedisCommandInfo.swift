@@ -85,7 +85,8 @@ struct RedisRequest {
   static func formatNumber(_ number: Double) -> [UInt8] {
     // Avoid `rounded()`, which would link the C math library.
     if abs(number) < 1e17, Double(Int64(number)) == number { return Array(String(Int64(number)).utf8) }
-    return Array((number.isInfinite ? number < 0 ? "-inf" : "inf" : "\(number)").utf8)
+    if number.isInfinite { return Array((number < 0 ? "-inf" : "inf").utf8) }
+    return Array("\(number)".utf8)
   }
 
   /// Converts Redis's inclusive start and stop indexes to a range. Negative indexes count from the end.

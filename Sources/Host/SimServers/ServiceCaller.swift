@@ -157,8 +157,9 @@ struct ServiceCaller: Sendable {
   }
 
   private static func resultBody(_ answer: WebMessage) -> [UInt8]? {
+    if (answer.status ?? 500) >= 400 { return nil }
     // Drop the trailing newline, because the result is embedded in another page.
-    (answer.status ?? 500) >= 400 ? nil : answer.body.last == 10 ? answer.body.dropLast() : answer.body
+    return answer.body.last == 10 ? answer.body.dropLast() : answer.body
   }
 
   private static func encodeHTTPRequest(_ method: String, _ path: String, _ host: String, _ body: [UInt8]?) -> [UInt8] {

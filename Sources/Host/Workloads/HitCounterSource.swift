@@ -33,7 +33,15 @@ struct HitCounterSource {
       let quote = rest[start]
       rest = rest[start...].dropFirst()
       while let next = rest.popFirst(), next != quote {
-        text.append(next == "\\" ? rest.popFirst().map { $0 == "n" ? "\n" : $0 == "t" ? "\t" : $0 } ?? next : next)
+        guard next == "\\", let escaped = rest.popFirst() else {
+          text.append(next)
+          continue
+        }
+        switch escaped {
+        case "n": text.append("\n")
+        case "t": text.append("\t")
+        default: text.append(escaped)
+        }
       }
       found.append((text, rest.prefix { $0 != "\n" }))
     }

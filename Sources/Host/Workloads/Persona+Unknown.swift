@@ -24,7 +24,8 @@ extension Persona {
     let words = applyingEntryPoint(words)
     guard words.count > 1, !words[1].hasPrefix("-"), program(for: words) == nil else { return nil }
     let name = LocalImage.baseName(words[0])
-    return isInterpreter(name) ? (name == "npm" ? "package.json" : words[1]) : nil
+    guard isInterpreter(name) else { return nil }
+    return name == "npm" ? "package.json" : words[1]
   }
 
   /// Returns the simulation of a container's main script: a generic server, or an error if the file does not exist.

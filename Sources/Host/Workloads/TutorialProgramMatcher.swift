@@ -90,11 +90,11 @@ enum TutorialProgramMatcher {
     }
     let exposed = image.config.exposedPorts
     let said = pythonKeywordArgument("port=", after: ".run(", in: text).flatMap { UInt16($0) }
-    guard
-      let port = said
-        ?? (exposed.count == 1 ? exposed[0].number : words.first == "flask" || text.includes(".run(") ? 5_000 : nil),
-      port != old
-    else { return persona }
+    let assumedPort: UInt16? =
+      if exposed.count == 1 { exposed[0].number } else if words.first == "flask" || text.includes(".run(") {
+        5_000
+      } else { nil }
+    guard let port = said ?? assumedPort, port != old else { return persona }
     persona.services[0] = PersonaService(port, persona.services[0].server)
     persona.binaries = persona.binaries.map { binary in
       var program = binary.program.value

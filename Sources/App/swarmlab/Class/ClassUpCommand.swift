@@ -93,7 +93,10 @@ struct ClassUpCommand: ParsableCommand {
       if address.port == 0 { address.port = record.listen.port }
       record.listen = address
     }
-    if let url { record.url = url.isEmpty ? nil : url.hasSuffix("/") ? url : url + "/" }
+    if let url {
+      let withSlash = url.hasSuffix("/") ? url : url + "/"
+      record.url = url.isEmpty ? nil : withSlash
+    }
     if let tlsCert, let tlsKey {
       record.tls = tlsCert.isEmpty ? nil : (Files.absolutePath(tlsCert), Files.absolutePath(tlsKey))
     }

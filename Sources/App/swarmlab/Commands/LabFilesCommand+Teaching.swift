@@ -78,7 +78,8 @@ extension LabFilesCommand {
         findings.append(finding)
       }
       Terminal.printLine("\(findings.count(where: \.isPassed)) of \(findings.count) done")
-      return ExitCode(findings.allSatisfy(\.isPassed) ? 0 : findings.allSatisfy(\.failures.isEmpty) ? 2 : 1)
+      if findings.allSatisfy(\.isPassed) { return ExitCode(0) }
+      return ExitCode(findings.allSatisfy(\.failures.isEmpty) ? 2 : 1)
     }
 
     /// Whether an argument names a file, and not an exercise of the lab's current lesson.

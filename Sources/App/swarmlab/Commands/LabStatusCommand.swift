@@ -54,7 +54,8 @@ enum NodeTable {
     var rows = [["NODE", "STATE", "ADDRESS", "TCP", "SOCKET"]]
     for node in document["nodes"].array ?? [] {
       let place = ["address", "tcp", "socket"].map { node[$0].string ?? "" }
-      let state = node["engineStopped"].bool == true ? "no engine" : node["up"].bool == false ? "dead" : "up"
+      let state =
+        if node["engineStopped"].bool == true { "no engine" } else if node["up"].bool == false { "dead" } else { "up" }
       rows.append([node["name"].string ?? "", state] + place)
     }
     Terminal.printTable(rows)

@@ -47,7 +47,13 @@ struct FirewallRule: Equatable {
     return parts
   }
 
-  var effect: Firewall.Action { action == "allow" ? .allow : action == "deny" ? .drop : .refuse }
+  var effect: Firewall.Action {
+    switch action {
+    case "allow": .allow
+    case "deny": .drop
+    default: .refuse
+    }
+  }
 }
 
 extension FileTree {

@@ -124,7 +124,11 @@ extension World {
   private func dockerStatus(on host: HostID) -> NodeCommandReply {
     let state = unitState(of: .docker, on: host)
     let (mark, detail) =
-      state == "active" ? ("●", "running") : state == "failed" ? ("×", "Result: exit-code") : ("○", "dead")
+      switch state {
+      case "active": ("●", "running")
+      case "failed": ("×", "Result: exit-code")
+      default: ("○", "dead")
+      }
     let since = Epoch.fixed.date(self[host].journal.lastChange?.instant ?? .zero).dateAndTime(" ")
     let head = """
       \(mark) docker.service - Docker Application Container Engine

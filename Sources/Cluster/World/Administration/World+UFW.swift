@@ -97,7 +97,8 @@ extension World {
       }
     }
     if !transport.isEmpty {
-      rule.target = transport == "esp" ? transport : (rule.target == "any" ? "1:65535" : rule.target) + "/" + transport
+      let ports = rule.target == "any" ? "1:65535" : rule.target
+      rule.target = transport == "esp" ? transport : ports + "/" + transport
     }
     if rule.filterRules == nil || rule.target.isEmpty || rule.target.contains(" ") {
       throw command.failureReply("ERROR: Bad port or address")
@@ -113,7 +114,8 @@ extension World {
       [named($0.target), $0.action.uppercased(), named($0.source)]
     }
     let lines = ([["To", "Action", "From"], ["--", "------", "----"]] + rows).enumerated().map { index, row in
-      let number = style != "numbered" ? "" : index < 2 ? "     " : "[\(String(index - 1).rightAligned(2))] "
+      let number =
+        if style != "numbered" { "" } else if index < 2 { "     " } else { "[\(String(index - 1).rightAligned(2))] " }
       return number + row[0].padded(to: 26) + " " + row[1].padded(to: 12) + row[2] + "\n"
     }
     return head + (rows.isEmpty ? "" : "\n" + lines.joined())

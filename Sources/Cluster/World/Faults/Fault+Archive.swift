@@ -97,7 +97,12 @@ extension Fault: Archivable {
       let port = UInt16(truncatingIfNeeded: amount)
       let protocolNumber = UInt8(truncatingIfNeeded: amount >> 16)
       let transport = protocolNumber == 0 ? nil : TransportProtocol(rawValue: protocolNumber - 1)
-      let make = kind == .blockPort ? Fault.blockPort : kind == .rejectPort ? Fault.rejectPort : Fault.unblockPort
+      let make =
+        switch kind {
+        case .blockPort: Fault.blockPort
+        case .rejectPort: Fault.rejectPort
+        default: Fault.unblockPort
+        }
       self = make(first, port, transport)
     case .slow: self = .slow(first, .nanoseconds(amount))
     case .lossy: self = .lossy(first, percent: Int(amount))

@@ -69,7 +69,8 @@ extension World: FaultContext {
   public func role(of host: HostID) -> SwarmRole? {
     if !self[host].isUp { return self[host].storedCertificate.map { $0.role == .manager ? .follower : .worker } }
     if self[host].isLeading, leaders.contains(host) { return .leader }
-    return self[host].isManager ? .follower : self[host].nodeID != nil ? .worker : nil
+    if self[host].isManager { return .follower }
+    return self[host].nodeID != nil ? .worker : nil
   }
 
   public func labels(of host: HostID) -> [String] {

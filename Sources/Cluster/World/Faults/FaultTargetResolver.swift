@@ -32,8 +32,10 @@ struct FaultTargetResolver {
     // `heal leader` after `cut leader` targets the node that was cut, even if another node leads now.
     let earlier =
       areForRemedy ? cluster.activeFaults.filter { $0.selectors.contains(word) }.flatMap(\.fault.hosts) : []
-    let others =
-      earlier.isEmpty ? try evaluateSelector(word) : word.contains("(") ? [] : (try? evaluateSelector(word)) ?? []
+    let others: [HostID] =
+      if earlier.isEmpty { try evaluateSelector(word) } else if word.contains("(") { [] } else {
+        (try? evaluateSelector(word)) ?? []
+      }
     let found = SortedMap((earlier + others).map { ($0, true) }).keys
     for host in found { selectors[host, default: []].append(word) }
     return found

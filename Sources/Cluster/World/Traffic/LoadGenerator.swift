@@ -69,9 +69,13 @@ struct LoadGenerator: NetProgram {
       finishRequest(socket, shot.reader.finishAtEndOfStream().map { $0.start } ?? "cut off", at: now, &out)
     case .reset(let socket): finishRequest(socket, "connection reset", at: now, &out)
     case .failed(let socket, let failure):
-      finishRequest(
-        socket, failure == .refused ? "connection refused" : failure == .noRoute ? "no route to host" : "timed out",
-        at: now, &out)
+      let reason =
+        switch failure {
+        case .refused: "connection refused"
+        case .noRoute: "no route to host"
+        default: "timed out"
+        }
+      finishRequest(socket, reason, at: now, &out)
     case .signal: finish(130, &out)
     case .input, .inputEnded, .accepted, .echoed, .answered: break
     }

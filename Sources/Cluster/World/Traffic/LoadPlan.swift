@@ -95,7 +95,10 @@ public struct LoadPlan: Sendable, Equatable {
 
   private mutating func parseURL(_ url: String) throws(ArgumentError) {
     onlyConnects = url.hasPrefix("tcp://")
-    let bare = url.hasPrefix("http://") ? String(url.dropFirst(7)) : onlyConnects ? String(url.dropFirst(6)) : url
+    let bare =
+      if url.hasPrefix("http://") { String(url.dropFirst(7)) } else if onlyConnects { String(url.dropFirst(6)) } else {
+        url
+      }
     if bare.includes("://") {
       throw ArgumentError(reason: "a lab supports only http:// and tcp://, not '\(url)'")
     }

@@ -73,7 +73,8 @@ extension World {
         func isOpen(datagrams: Bool) -> Bool {
           passes(from: a, to: b, datagrams: datagrams) || passes(from: b, to: a, datagrams: datagrams)
         }
-        return isOpen(datagrams: true) ? .whole : isOpen(datagrams: false) ? .withoutDatagrams : .none
+        if isOpen(datagrams: true) { return .whole }
+        return isOpen(datagrams: false) ? .withoutDatagrams : .none
       }
     }
   }

@@ -38,7 +38,7 @@ struct CutFilter: LineFilter {
     for part in text.split(separator: ",") {
       let ends = part.split(separator: "-", maxSplits: 1, omittingEmptySubsequences: false)
       let first = ends[0].isEmpty ? 1 : Int(ends[0])
-      let last = ends.count == 1 ? first : ends[1].isEmpty ? Int.max : Int(ends[1])
+      let last: Int? = if ends.count == 1 { first } else if ends[1].isEmpty { Int.max } else { Int(ends[1]) }
       guard let first, let last, first >= 1, first <= last else { return nil }
       ranges.append(first...last)
     }

@@ -81,9 +81,9 @@ struct ExprApplet {
     default:
       let order: Int
       if let left = Int64(a), let right = Int64(b) {
-        order = left < right ? -1 : left == right ? 0 : 1
+        order = if left < right { -1 } else if left == right { 0 } else { 1 }
       } else {
-        order = a == b ? 0 : a.utf8.lexicographicallyPrecedes(b.utf8) ? -1 : 1
+        order = if a == b { 0 } else if a.utf8.lexicographicallyPrecedes(b.utf8) { -1 } else { 1 }
       }
       let holds =
         switch sign {

@@ -33,7 +33,7 @@ enum FindApplet {
         continue
       }
       let base = word.split(separator: "/").last.map(String.init) ?? word
-      let letter = entry.isDirectory ? "d" : entry.isLink ? "l" : "f"
+      let letter = if entry.isDirectory { "d" } else if entry.isLink { "l" } else { "f" }
       if depths.contains(depth), name?.matches(base) ?? true, path?.matches(word) ?? true,
         kind.map({ $0 == letter }) ?? true
       {

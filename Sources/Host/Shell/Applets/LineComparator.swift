@@ -83,7 +83,7 @@ struct LineComparator: Sendable {
     if order.isNumeric || order.isHuman {
       let one = parseSortNumber(a, order)
       let other = parseSortNumber(b, order)
-      result = one < other ? -1 : one == other ? 0 : 1
+      result = if one < other { -1 } else if one == other { 0 } else { 1 }
     } else if order.isVersion {
       result = compareVersions(a, b)
     } else {
@@ -99,7 +99,7 @@ struct LineComparator: Sendable {
   }
 
   private func compareBytes(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>) -> Int {
-    a.elementsEqual(b) ? 0 : a.lexicographicallyPrecedes(b) ? -1 : 1
+    if a.elementsEqual(b) { 0 } else if a.lexicographicallyPrecedes(b) { -1 } else { 1 }
   }
 
   /// Compares as `sort -V` does: runs of digits by value, the rest byte by byte.
@@ -123,7 +123,8 @@ struct LineComparator: Sendable {
         other = other.dropFirst()
       }
     }
-    return one.isEmpty ? (other.isEmpty ? 0 : -1) : 1
+    guard one.isEmpty else { return 1 }
+    return other.isEmpty ? 0 : -1
   }
 
   private func parseSortNumber(_ text: ArraySlice<UInt8>, _ order: SortOptions) -> Double {

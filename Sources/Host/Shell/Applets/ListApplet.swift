@@ -138,7 +138,7 @@ enum ListApplet {
   }
 
   private static func formatPermissions(_ entry: FileEntry) -> String {
-    var text = entry.isDirectory ? "d" : entry.isLink ? "l" : "-"
+    var text = if entry.isDirectory { "d" } else if entry.isLink { "l" } else { "-" }
     for shift in [6, 3, 0] as [UInt16] {
       let bits = entry.mode >> shift & 7
       text += (bits & 4 != 0 ? "r" : "-") + (bits & 2 != 0 ? "w" : "-") + (bits & 1 != 0 ? "x" : "-")

@@ -111,7 +111,8 @@ enum PrintApplets {
     var reader = OptionReader(call.arguments)
     while let option = reader.nextOption() { letters.append(option) }
     let order = ["s", "n", "r", "v", "m", "o"]
-    let chosen = letters.contains("a") ? order : letters.isEmpty ? ["s"] : order.filter(letters.contains)
+    let chosen =
+      if letters.contains("a") { order } else if letters.isEmpty { ["s"] } else { order.filter(letters.contains) }
     call.sink.print(chosen.compactMap { fields[$0] }.joined(separator: " "))
     return .done(0)
   }
@@ -134,7 +135,9 @@ enum PathApplets {
     var parts = path.split(separator: "/").map(String.init)
     _ = parts.popLast()
     let isRooted = path.hasPrefix("/")
-    call.sink.print(parts.isEmpty ? (isRooted ? "/" : ".") : (isRooted ? "/" : "") + parts.joined(separator: "/"))
+    let joined = parts.joined(separator: "/")
+    let directory = if isRooted { "/" + joined } else if parts.isEmpty { "." } else { joined }
+    call.sink.print(directory)
     return .done(0)
   }
 

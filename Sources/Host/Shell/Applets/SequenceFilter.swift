@@ -18,7 +18,8 @@ struct SequenceFilter: StreamFilter {
       words.removeFirst()
       if first == "-w" { isPadded = true }
       if first.hasPrefix("-s") {
-        separator = first.count > 2 ? String(first.dropFirst(2)) : words.isEmpty ? "" : words.removeFirst()
+        separator =
+          if first.count > 2 { String(first.dropFirst(2)) } else if words.isEmpty { "" } else { words.removeFirst() }
       }
     }
     let numbers = words.compactMap { Int($0) }
@@ -44,7 +45,7 @@ struct SequenceFilter: StreamFilter {
     let hasAny = step > 0 ? first <= last : first >= last
     next = hasAny ? first : nil
     let (duration, isTooWide) = last.subtractingReportingOverflow(first)
-    let reached = !hasAny ? first : isTooWide ? last : last - duration % step
+    let reached = if !hasAny { first } else if isTooWide { last } else { last - duration % step }
     width = isPadded ? max(String(first).count, String(reached).count) : 0
   }
 

@@ -207,7 +207,11 @@ struct AwkCompiler {
       emit(.step(place, by: by, isPrefix: isPrefix))
     case .unary(let sign, let inner):
       compile(inner)
-      emit(sign == "!" ? .not : sign == "-" ? .negate : .number)
+      switch sign {
+      case "!": emit(.not)
+      case "-": emit(.negate)
+      default: emit(.number)
+      }
     case .binary(let sign, let a, let b):
       compile(a)
       compile(b)

@@ -9,11 +9,11 @@ extension AwkInterpreter {
       return .number(AwkInterpreter.applyArithmetic(sign, a.number, b.number))
     case .less, .lessOrEqual, .equal, .different, .greater, .greaterOrEqual:
       if a.isNumeric && b.isNumeric {
-        order = a.number < b.number ? -1 : a.number == b.number ? 0 : 1
+        order = if a.number < b.number { -1 } else if a.number == b.number { 0 } else { 1 }
       } else {
         let left = stringValue(a)
         let right = stringValue(b)
-        order = left == right ? 0 : left.utf8.lexicographicallyPrecedes(right.utf8) ? -1 : 1
+        order = if left == right { 0 } else if left.utf8.lexicographicallyPrecedes(right.utf8) { -1 } else { 1 }
       }
     }
     let holds =
@@ -50,7 +50,7 @@ extension AwkInterpreter {
 
   /// Truncates a number to `Int64`, clamping at the limits. NaN becomes 0.
   static func clampedInteger(_ value: Double) -> Int64 {
-    value.isNaN ? 0 : value >= 9.2e18 ? .max : value <= -9.2e18 ? .min : Int64(value)
+    if value.isNaN { 0 } else if value >= 9.2e18 { .max } else if value <= -9.2e18 { .min } else { Int64(value) }
   }
 
   // MARK: Strings

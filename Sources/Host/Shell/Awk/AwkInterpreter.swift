@@ -307,7 +307,8 @@ struct AwkInterpreter: Sendable {
       return .unset
     case .field:
       let number = Int(address) ?? 0
-      return number == 0 ? .input(record) : fields.indices.contains(number &- 1) ? fields[number - 1] : .unset
+      if number == 0 { return .input(record) }
+      return fields.indices.contains(number &- 1) ? fields[number - 1] : .unset
     }
   }
 

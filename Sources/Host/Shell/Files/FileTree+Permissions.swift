@@ -22,7 +22,7 @@ extension FileTree {
     guard let user, !user.capabilities.contains(.overrideModes) else { return }
     if real != "/" { try checkAccess(.enter, FileTree.parentDirectory(of: real)) }
     guard let entry = entryWithoutFollowingLink(real) else { return }
-    let shift: UInt16 = entry.user == user.userID ? 6 : user.isMemberOfGroup(entry.group) ? 3 : 0
+    let shift: UInt16 = if entry.user == user.userID { 6 } else if user.isMemberOfGroup(entry.group) { 3 } else { 0 }
     if (entry.mode >> shift) & use.rawValue == 0 { throw .denied }
   }
 

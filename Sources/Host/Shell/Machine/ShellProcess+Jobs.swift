@@ -140,9 +140,10 @@ extension ShellProcess {
           status = 127
         }
       default:
-        let what =
-          task.functions.contains(name)
-          ? "a shell function" : builtin != nil ? "a shell builtin" : path.map { "\($0)" }
+        let what: String? =
+          if task.functions.contains(name) { "a shell function" } else if builtin != nil { "a shell builtin" } else {
+            path.map { "\($0)" }
+          }
         if let what {
           printLine("\(name) is \(what)", &task, &context)
         } else {

@@ -64,7 +64,8 @@ struct GlobPattern: Sendable {
     case .any: return characterWidth(bytes, at)
     case .oneOf(let ranges, let isNegated):
       let isIn = ranges.contains { $0.contains(bytes[at]) }
-      return isIn != isNegated ? (isNegated ? characterWidth(bytes, at) : 1) : nil
+      guard isIn != isNegated else { return nil }
+      return isNegated ? characterWidth(bytes, at) : 1
     case .many: return nil
     }
   }

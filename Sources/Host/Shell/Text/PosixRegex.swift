@@ -17,7 +17,7 @@ package struct PosixRegex: Sendable {
 
     /// Returns the byte range of a capture group, or nil if it did not match. Group 0 is the whole match.
     func captureRange(_ number: Int) -> Range<Int>? {
-      number == 0 ? range : number <= groups.count ? groups[number - 1] : nil
+      if number == 0 { range } else if number <= groups.count { groups[number - 1] } else { nil }
     }
   }
 

@@ -135,7 +135,7 @@ extension PrintfFormat.Conversion {
     switch letter {
     case "d", "i":
       digits = String(value.magnitude)
-      sign = value < 0 ? "-" : hasPlus ? "+" : hasBlank ? " " : ""
+      sign = if value < 0 { "-" } else if hasPlus { "+" } else if hasBlank { " " } else { "" }
     case "u": digits = String(UInt64(bitPattern: value))
     case "o":
       digits = String(UInt64(bitPattern: value), radix: 8)
@@ -158,7 +158,8 @@ extension PrintfFormat.Conversion {
 
   /// Formats a number for `%f`, `%e` or `%g`.
   func formatFloat(_ value: Double) -> [UInt8] {
-    let sign = value.sign == .minus && !value.isNaN ? "-" : hasPlus ? "+" : hasBlank ? " " : ""
+    let sign =
+      if value.sign == .minus && !value.isNaN { "-" } else if hasPlus { "+" } else if hasBlank { " " } else { "" }
     if value.isNaN { return padToWidth(Array("nan".utf8)) }
     if value.isInfinite { return padToWidth(Array((sign + "inf").utf8)) }
     let magnitude = value.magnitude

@@ -166,7 +166,8 @@ extension RegexProgram {
     case .any: return byte < 0xC0 ? 1 : characterWidth(bytes[...], at)
     case .set(let ranges, let isNegated):
       let isIn = ranges.contains { $0.contains(byte) || (ignoresCase && $0.contains(swappingCase(byte))) }
-      return isIn == isNegated ? nil : isNegated && byte >= 0xC0 ? characterWidth(bytes[...], at) : 1
+      guard isIn != isNegated else { return nil }
+      return isNegated && byte >= 0xC0 ? characterWidth(bytes[...], at) : 1
     }
   }
 
@@ -184,6 +185,10 @@ extension RegexProgram {
 
   /// Swaps the case of an ASCII letter.
   private func swappingCase(_ byte: UInt8) -> UInt8 {
-    (65...90).contains(byte) ? byte + 32 : (97...122).contains(byte) ? byte - 32 : byte
+    switch byte {
+    case 65...90: byte + 32
+    case 97...122: byte - 32
+    default: byte
+    }
   }
 }

@@ -150,11 +150,13 @@ struct NginxConfigParser {
           : buildServerRoutes(of: server, port: port)
         for name in server.block.filter({ $0.name == "server_name" }).flatMap(\.arguments) {
           let host: ProxyRoute.Match =
-            name.hasPrefix("~")
-            ? .hostRegex(String(name.dropFirst()))
-            : name.hasPrefix(".") ? .any([.host("*" + name), .host(String(name.dropFirst()))]) : .host(name)
+            if name.hasPrefix("~") { .hostRegex(String(name.dropFirst())) } else if name.hasPrefix(".") {
+              .any([.host("*" + name), .host(String(name.dropFirst()))])
+            } else { .host(name) }
           let rank =
-            name.hasPrefix("~") ? 3 : name.hasSuffix("*") ? 2 : name.hasPrefix("*") || name.hasPrefix(".") ? 1 : 0
+            if name.hasPrefix("~") { 3 } else if name.hasSuffix("*") {
+              2
+            } else if name.hasPrefix("*") || name.hasPrefix(".") { 1 } else { 0 }
           sites.append((rank, own.map { ProxyRoute($0, onlyIf: host) }))
         }
         sites.append((listen.arguments.contains { $0.hasPrefix("default") } ? 4 : 5, own))

@@ -126,8 +126,8 @@ extension WebServer {
         [0, port].contains($0.port) && $0.match.matches(for: normal, ignoresCase: kind == .caddy)
       })
     else {
-      return sendProxyResponse(
-        kind == .haproxy ? 503 : kind == .caddy ? 200 : 404, nil, [], filling, socket, into: &out)
+      let status = if kind == .haproxy { 503 } else if kind == .caddy { 200 } else { 404 }
+      return sendProxyResponse(status, nil, [], filling, socket, into: &out)
     }
     let headers = route.responseHeaders.map {
       WebMessage.Header($0.name, filling.expandNginxVariables($0.value, port: port))
@@ -215,8 +215,13 @@ extension WebServer {
       let message = status == 503 ? "No server is available to handle this request.\n" : ""
       page = ("text/html", Array("<html><body><h1>\(status) \(reason)</h1>\n\(message)</body></html>\n".utf8))
     case .traefik?:
-      page.body = Array(
-        (status == 404 ? "404 page not found\n" : status == 503 ? "no available server\n" : reason).utf8)
+      let text =
+        switch status {
+        case 404: "404 page not found\n"
+        case 503: "no available server\n"
+        default: reason
+        }
+      page.body = Array(text.utf8)
     default: break
     }
     var head = WebResponseHead(

@@ -14,7 +14,7 @@ extension ParsableCommand {
     let inner = verb.verbs.map { $0._commandName }
     // `clock --name x speed 2` means `clock speed --name x 2`: the parser accepts an option only after its subcommand.
     let rest = words.dropFirst(start + 1)
-    let length = rest.first == "--name" ? 2 : rest.first?.hasPrefix("--name=") == true ? 1 : 0
+    let length = if rest.first == "--name" { 2 } else if rest.first?.hasPrefix("--name=") == true { 1 } else { 0 }
     if let second = rest.dropFirst(length).first, inner.contains(second) {
       words.insert(words.remove(at: start + 1 + length), at: start + 1)
     } else if let second = rest.first, !second.hasPrefix("-"), second != "help", !inner.isEmpty, name != "chaos" {

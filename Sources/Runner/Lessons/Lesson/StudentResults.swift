@@ -20,7 +20,9 @@ package struct StudentResults: Equatable, Sendable {
     /// The hints of the goals that the last check missed; empty if it passed.
     package var failure: String = ""
 
-    package var result: String { isPassed ? "passed" : checkCount > 0 ? "failed" : "not checked" }
+    package var result: String {
+      if isPassed { "passed" } else if checkCount > 0 { "failed" } else { "not checked" }
+    }
   }
 
   /// `Lesson.id` and `Lesson.name` of the lesson that the lab is made for.

@@ -129,10 +129,11 @@ package class ServedSimulation {
       let isLaptop = host == world.laptop
       // The name becomes a socket's file name, and a saved lab may contain any name.
       let isPlain = !node.name.hasPrefix(".") && !node.name.utf8.contains { $0 == UInt8(ascii: "/") || $0 < 0x20 }
-      return LabMachine(
-        name: isLaptop ? LabSockets.laptopName(besides: planned) : isPlain ? node.name : "machine-\(number)",
-        address: node.ip, isLaptop: isLaptop,
-        exists: world.isPresent(host))
+      let name =
+        if isLaptop { LabSockets.laptopName(besides: planned) } else if isPlain { node.name } else {
+          "machine-\(number)"
+        }
+      return LabMachine(name: name, address: node.ip, isLaptop: isLaptop, exists: world.isPresent(host))
     }
   }
 
