@@ -107,7 +107,7 @@ class Failures(Stage):
         self.click("Step")
         self.shows("#command", "No event is due")
         self.click("Cut worker1")
-        self.shows("#why", "is pulled")
+        self.shows("#why", "is disconnected from the network")
         self.click("Step")
         self.shows("#why li:first-child", "marks worker1 Down")
         self.page.get_by_label("Speed").select_option("5")

@@ -167,7 +167,7 @@ class Joining(ClassTest):
         self.room.teacher("joins", {"open": True})
         for name in names:
             self.join(f" {name}\r\n")
-        self.assertIn("under this name", ask(self.room.join_url, {"name": "ZOE\u0308,  JR."})[1]["message"])
+        self.assertIn("This name is taken", ask(self.room.join_url, {"name": "ZOE\u0308,  JR."})[1]["message"])
         self.assertIn("seats are taken", ask(self.room.join_url, {"name": "Ada"})[1]["message"])
         self.assertEqual([student["name"] for student in self.room.teacher("roster")["students"]], names)
         with request(self.room.teacher_url + "results.csv") as response:

@@ -103,7 +103,7 @@ struct PersonaFileTests {
     "a persona error gives the file, the line and a suggested fix",
     arguments: [
       ("", "web.yml:1: there is no image in it; begin with `image: NAME`."),
-      ("command: [a]", "web.yml:1: `image` is missing: which name it stands for."),
+      ("command: [a]", "web.yml:1: `image` is missing: the name of the image that this describes."),
       (
         "image: A/B",
         "web.yml:1: `image`: 'A/B': invalid reference format: repository name (B) must be lowercase."
@@ -124,7 +124,7 @@ struct PersonaFileTests {
       ("image: a\ndoes: {exit: 1}", "web.yml:2: `does`: it has no `entrypoint` and no `command`, so nothing runs."),
       (
         "image: a\nhealth: {retries: 3}",
-        "web.yml:2: `health`: `test` is missing: the command that tells whether it is well."
+        "web.yml:2: `health`: `test` is missing: the health check's command."
       ),
       ("image: a\nfiles: {etc: x}", "web.yml:2: `files.etc`: a file's path begins with '/'."),
       ("image: a\nimage: b", "web.yml:2: not YAML: the key `image` stands there twice."),
@@ -137,7 +137,7 @@ struct PersonaFileTests {
       failure("image: a\ncomand: [x]")?.hasPrefix("web.yml:2: `comand`: there is no such key; there are image, tags,")
         == true)
     #expect(
-      failure("image: a\nfrom: nobody")?.hasPrefix("web.yml:2: `from`: no built-in image is called so; there are")
+      failure("image: a\nfrom: nobody")?.hasPrefix("web.yml:2: `from`: no built-in image has this name; there are")
         == true)
     #expect(failure("image: [")?.contains(": not YAML: did not find expected node content") == true)
   }

@@ -83,7 +83,7 @@ import Testing
     for place in ["127.0.0.1:\(program.number)", "elsewhere.invalid:80", "node3:80"] {
       for line in ["GET http://\(place)/", "CONNECT \(place)"] {
         let answer = try ask(line)
-        #expect(answer.hasPrefix("HTTP/1.1 403 ") && answer.includes("is none of the lab's nodes"))
+        #expect(answer.hasPrefix("HTTP/1.1 403 ") && answer.includes("is not a node of the lab"))
       }
     }
     #expect(!program.hasVisitor)

@@ -133,7 +133,7 @@ import Testing
     let up = try command.run(["-c", script, Command.binary, "up", "--bare"] + nodes, program: "/bin/sh")
     #expect(up.code == 1)
     #expect(
-      up.error.contains("cannot write \(path("labs/lab/lab.json")): file too large. Make room there"), "\(up.error)")
+      up.error.contains("cannot write \(path("labs/lab/lab.json")): file too large. Free some space"), "\(up.error)")
     #expect(try names("labs") == [".lock"])
   }
 

@@ -13,7 +13,7 @@ import Testing
     lab.wait(seconds: 30)
     #expect(
       try lab.story(of: "makes a new") == [
-        "The cable of worker1 is pulled. Its containers go on running.",
+        "worker1 is disconnected from the network. Its containers keep running.",
         "The leader marks worker1 Down: no heartbeat has come in time.",
         "The orchestrator makes a new web.1, because worker1 is Down.",
       ])

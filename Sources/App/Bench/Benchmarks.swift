@@ -182,7 +182,7 @@ enum Benchmarks {
         lab.applyFault(.kill(HostID(0)))
         guard lab.advance(upTo: .seconds(60), until: { world in (1...2).contains { world[HostID($0)].isLeading } })
         else {
-          throw BenchError(description: "nobody was elected")
+          throw BenchError(description: "no leader was elected")
         }
       }
     }

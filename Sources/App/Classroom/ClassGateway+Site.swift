@@ -38,7 +38,8 @@ extension ClassGateway {
       lab.requestCount -= 1
       switch result {
       case .success(let answer) where !lab.byteLimit.tryConsume(answer.body.count):
-        client.refuse(ClassRequestError(429, "this lab's ports have served too much. Try again in a few seconds"))
+        client.refuse(
+          ClassRequestError(429, "this lab's ports have reached their traffic limit. Try again in a few seconds"))
       case .success(let answer): Self.forwardResponse(answer, of: host, root: root, to: client)
       case .failure(let error): client.refuse(error)
       }

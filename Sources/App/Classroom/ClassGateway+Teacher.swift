@@ -98,7 +98,7 @@ extension ClassGateway {
         skipped.append(["name": .string(lab.student.name), "reason": .string("\(error)")])
       }
       if failsIfNone, skipped.count == labs.count {
-        let reason = skipped.first?["reason"].string ?? "nobody has joined"
+        let reason = skipped.first?["reason"].string ?? "no student has joined"
         return client.refuse(ClassRequestError(409, "No lab was changed: \(reason)"))
       }
       client.answer(json: ["done": .int(Int64(labs.count - skipped.count)), "skipped": .array(skipped)])

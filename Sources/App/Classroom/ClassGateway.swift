@@ -55,7 +55,7 @@ final class ClassGateway: HTTPService {
       if isDocument { servePage(DashboardPage.teacher) } else { try handleTeacherRequest(request, rest ?? "", client) }
     default:
       throw ClassRequestError(
-        403, "This link is not, or no longer, one of this class. Ask your teacher for the join link.")
+        403, "This link is not valid for this class. Ask your teacher for the join link.")
     }
   }
 
@@ -92,7 +92,7 @@ final class ClassGateway: HTTPService {
     joinLimits = joinLimits.filter { !$0.value.isFull }
     // The limit allows for a whole classroom behind one IP address; the join page retries automatically.
     if !joinLimits[client.peerAddress, default: RateLimit(burst: 20, perSecond: 2)].tryConsume() {
-      throw ClassRequestError(429, "Many are joining at once. Try again in a moment.")
+      throw ClassRequestError(429, "Too many students are joining at once. Try again in a moment.")
     }
     let student = try classroom.enrollStudent(as: try request.object["name"].string ?? "")
     client.answer(json: ["name": .string(student.name), "lab": .string("../lab/\(student.key)/")])

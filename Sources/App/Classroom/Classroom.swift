@@ -66,7 +66,7 @@ final class Classroom {
     let name = try Self.validatedStudentName(typedName)
     if record.students.contains(where: { $0.name.lowercased() == name.lowercased() }) {
       throw ClassRequestError(
-        409, "Somebody has joined under this name. Add to yours, or ask your teacher for your lab's link.")
+        409, "This name is taken. Choose another, or ask your teacher for your lab's link.")
     }
     if record.students.count >= record.seats {
       throw ClassRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")

@@ -98,14 +98,14 @@ public struct Storm: Sendable {
     while let last = broken.popLast() { healFault(last) }
     for brief in lab.world.faults.active { lab.applyFault(.healFault(brief.id)) }
     lab.checkAllInvariants()
-    appendToLog("all is mended")
+    appendToLog("all faults are healed")
   }
 
   /// Waits until the swarm has converged to its desired state or the timeout expires, then completes the report.
   public mutating func awaitRecovery(between: (inout Storm) -> Void = { _ in }) {
     let end = lab.now + StormTimeouts.recoveryTimeout(nodeCount: lab.world.hosts.count)
     let start = lab.now
-    var unmet = ["the swarm was never asked"]
+    var unmet = ["no request was sent to the swarm"]
     while lab.now < end, !unmet.isEmpty, lab.checker?.violations.isEmpty != false {
       lab.advance(by: .seconds(1))
       between(&self)
@@ -260,7 +260,7 @@ public struct Storm: Sendable {
       appendToLog("join \(some.map(hostname)) | \(others.map(hostname))")
     case .lasting(let fault):
       for active in lab.world.faults.active where active.fault == fault { lab.applyFault(.healFault(active.id)) }
-      appendToLog("mend \(FaultParser.commandText(for: fault, in: lab.world))")
+      appendToLog("heal \(FaultParser.commandText(for: fault, in: lab.world))")
     }
   }
 

@@ -59,7 +59,7 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
   /// A one-line summary of the plan, printed before the storm runs.
   public var description: String {
     "seed \(seed): \(managers) managers, \(workers) workers, \(only.map { "\($0.count) of " } ?? "")\(steps) steps up to "
-      + "\(longestPause) apart, \(requestShare) % requests, \(healShare) % of the rest mends, "
+      + "\(longestPause) apart, \(requestShare) % requests, \(healShare) % of the other steps heal, "
       + "\(startsFirst ? "start" : "stop")-first, \(isWide ? "all kinds of faults" : "node and link faults only")"
   }
 }

@@ -84,7 +84,7 @@ extension StormUsers {
       what = "rotate the authority's root"
     case 3:
       isLocking.toggle()
-      what = isLocking ? "lock managers" : "lock managers no more"
+      what = isLocking ? "turn autolock on" : "turn autolock off"
     case 4:
       rotation = "&rotateManagerUnlockKey=true"
       what = "rotate the unlock key"
@@ -116,6 +116,6 @@ extension StormUsers {
   private mutating func unlockAndRejoin(_ store: Store, at host: HostID, _ lab: inout Simulation) -> String? {
     let isLocked = unlockManagers(&lab)
     rejoinStrayNodes(store, host, &lab)
-    return isLocked ? "unlock what is locked, bring back strays" : "bring back strays"
+    return isLocked ? "unlock locked managers, rejoin nodes that left" : "rejoin nodes that left"
   }
 }

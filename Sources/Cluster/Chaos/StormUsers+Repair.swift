@@ -28,7 +28,7 @@ extension StormUsers {
   func unmetExpectations(_ lab: Simulation) -> [String] {
     guard let store = committedStore(lab) else { return ["nothing is committed"] }
     var missing: [String] = isIdle ? [] : ["users wait for answers"]
-    for service in servicesToRecreate { missing.append("service \(service.name) is to be made again") }
+    for service in servicesToRecreate { missing.append("service \(service.name) must be recreated") }
     for box in store.nodes.values where box.value.spec.availability != .active {
       missing.append("\(box.value.hostname) is on \(box.value.spec.availability.word)")
     }

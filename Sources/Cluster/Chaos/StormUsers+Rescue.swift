@@ -153,7 +153,7 @@ extension StormUsers {
 
   /// Removes a service and queues it for recreation.
   mutating func removeForRecreation(_ service: StormService, at leader: HostID, _ lab: inout Simulation) {
-    rescues.append("remove and make again \(service.name), a slot of which counts without running")
+    rescues.append("remove and recreate \(service.name), which has a slot that is counted but not running")
     remove(service: service.name, at: leader, &lab)
     servicesToRecreate.append(service)
   }

@@ -45,7 +45,7 @@ public enum ConvergenceChecker {
       guard let other = world[host].raftStatus else { continue }
       if other.term != status.term || other.leader != status.leader || other.applied != status.applied {
         missing.append(
-          "\(world[host].hostname), a \(other.role) of \(other.leader.map { "\($0)" } ?? "nobody"), is at \(other.applied) in "
+          "\(world[host].hostname), a \(other.role) of \(other.leader.map { "\($0)" } ?? "no leader"), is at \(other.applied) in "
             + "term \(other.term), the leader \(world[leader].hostname), \(status.leader.map { "\($0)" } ?? ""), at "
             + "\(status.applied) in term \(status.term)")
       }

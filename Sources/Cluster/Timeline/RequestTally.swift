@@ -139,7 +139,7 @@ extension ObservedExchange.Outcome {
     switch self {
     case .answered: nil
     case .error: "the server answers with an error"
-    case .refused: "nobody listens"
+    case .refused: "nothing listens on the port"
     case .reset: "the connection breaks"
     case .unanswered: "no answer comes"
     }

@@ -38,13 +38,13 @@ struct PersonaParser {
 
   private mutating func readIdentity(_ fields: YAMLMappingFields) throws(YAMLFileError) {
     guard let image = fields["image"] else {
-      throw document.validationError("`image` is missing: which name it stands for.")
+      throw document.validationError("`image` is missing: the name of the image that this describes.")
     }
     let reference = try self.parseImageReference(image)
     if let base = fields["from"] {
       do { persona = try PersonaLibrary(isStrict: true).persona(for: try self.parseImageReference(base)) } catch {
         throw base.validationError(
-          "no built-in image is called so; there are \(PersonaLibrary.builtInNames.joined(separator: ", ")).")
+          "no built-in image has this name; there are \(PersonaLibrary.builtInNames.joined(separator: ", ")).")
       }
     }
     persona.name = reference.familiarName
@@ -140,7 +140,7 @@ struct PersonaParser {
       }
     }
     if check.test.isEmpty {
-      throw field.validationError("`test` is missing: the command that tells whether it is well.")
+      throw field.validationError("`test` is missing: the health check's command.")
     }
     return check
   }

@@ -96,7 +96,7 @@ extension LabError: CustomStringConvertible {
       return "cannot \(doing) \(displayPath(what)): \(errnoMessage(code)).\(advice(code))"
     case .damaged(let path, let why):
       return
-        "\(displayPath(path)) does not read as a lab's file: \(why). Put it back from a copy, if there is one; `swarmlab down` would "
+        "\(displayPath(path)) is not a valid lab file: \(why). Put it back from a copy, if there is one; `swarmlab down` would "
         + "remove the whole lab."
     case .laterFormat(let path, let format):
       return
@@ -118,8 +118,8 @@ extension LabError: CustomStringConvertible {
   /// Returns advice for a file system error.
   private func advice(_ code: Int32) -> String {
     switch code {
-    case ENOSPC, EDQUOT, EFBIG: " Make room there and try again: what was there before is unharmed."
-    case EACCES, EPERM: " `ls -ld` shows who may use it: give yourself the right to, or name another place."
+    case ENOSPC, EDQUOT, EFBIG: " Free some space and try again: the existing data is unchanged."
+    case EACCES, EPERM: " `ls -ld` shows who may use it: change its permissions, or name another path."
     case EROFS: " Set SWARMLAB_HOME to a folder that can be written."
     case ENOTDIR: " Something else is where a folder should be: move it away, or name another folder."
     default: ""

@@ -114,7 +114,7 @@ package final class RealSwarmBackend: ClusterBackend {
     case .clock(.rewind): throw recordSkippedCommand("a real swarm cannot go back", changesCluster: true)
     case .wait(let duration), .clock(.advance(let duration)):
       if duration > Self.longestWait {
-        throw recordSkippedCommand("a real swarm is waited for 15 minutes at most", changesCluster: true)
+        throw recordSkippedCommand("a wait on a real swarm is limited to 15 minutes", changesCluster: true)
       }
       program.sleep(duration)
     case .clock(.status), .clock(.resume): break

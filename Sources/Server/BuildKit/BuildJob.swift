@@ -45,7 +45,7 @@ final class BuildJob {
   /// Starts building the Dockerfile that an `LLBBridge.Solve` call names.
   func handleGatewaySolve(_ request: PBGatewayRequest, _ call: GRPCCall) {
     if outcome != nil { return call.finish(.canceled) }
-    if fetcher != nil { return call.finish(GRPCError("a lab solves one Dockerfile at a time for a build")) }
+    if fetcher != nil { return call.finish(GRPCError("a lab supports only one Dockerfile at a time in a build")) }
     gateway = (request, call)
     startBuild(request.frontend, request.options)
   }
@@ -106,7 +106,7 @@ final class BuildJob {
     } end: { [self] refusal in
       // The engine ends its response once the image is on disk. Only then may the client learn of the image.
       guard refusal == nil, let image else {
-        return handleBuildEvent(.failed(BuildKitError(refusal ?? "the build was cut short")), request)
+        return handleBuildEvent(.failed(BuildKitError(refusal ?? "the build was interrupted")), request)
       }
       reportResult(.success(image))
     }

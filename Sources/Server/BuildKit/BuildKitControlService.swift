@@ -46,10 +46,12 @@ final class BuildKitControlService {
     case "LLBBridge/Evaluate", "TraceService/Export": answer(PBEmpty())
     case "Control/ListenBuildHistory", "Control/UpdateBuildHistory":
       call.finish(
-        GRPCError("a lab keeps no records of builds: `docker history` tells how an image was made", .unimplemented))
+        GRPCError(
+          "a lab does not record build history: use `docker history` to see how an image was built", .unimplemented))
     default:
       call.finish(
-        GRPCError("a lab's BuildKit has no \(method): it builds Dockerfiles, by `docker build`", .unimplemented))
+        GRPCError(
+          "a lab's BuildKit does not implement \(method): build a Dockerfile with `docker build`", .unimplemented))
     }
   }
 

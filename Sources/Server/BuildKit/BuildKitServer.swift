@@ -56,7 +56,7 @@ public final class BuildKitServer {
           + "`docker buildx use default` or `--builder default`")
     }
     if path == "build", query.contains("remote=client-session") || query.contains("remote=upload-request") {
-      return .refuse("a lab speaks BuildKit only as buildx does: use `docker buildx build`, or set DOCKER_BUILDKIT=0")
+      return .refuse("a lab supports BuildKit only through buildx: use `docker buildx build`, or set DOCKER_BUILDKIT=0")
     }
     return nil
   }

@@ -96,7 +96,8 @@ package final class DashboardServer: HTTPService {
       relays.removeAll(where: \.isClosed)
       let relay = TerminalRelay(lessonPath: lessonPath, loop: server.loop)
       relays.append(relay)
-      connection.upgrade(toWebSocket: relay, orRefuse: "the desk is a web socket, for the dashboard's terminals")
+      connection.upgrade(
+        toWebSocket: relay, orRefuse: "this path takes only WebSocket connections, for the dashboard's terminals")
     case ("GET", "/next"):
       connection.answer(json: ["events": .int(Int64(server.world.eventsUntilTimelineChange ?? 0))])
     case ("GET", "/unmodelled"), ("GET", "/links"): server.handleControlRequest(EngineRequest("GET", path), connection)

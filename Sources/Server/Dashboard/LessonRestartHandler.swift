@@ -26,7 +26,7 @@ final class LessonRestartHandler {
       return connection.sendErrorAndClose(
         400, "send {} to restart the lesson, or the `id` of one that `GET about` lists")
     }
-    if asker != nil { return connection.sendErrorAndClose(409, "the lab is being made anew already") }
+    if asker != nil { return connection.sendErrorAndClose(409, "the lab is already being recreated") }
     asker = connection
     let words = ["swarmlab", "renew"] + [body["id"].string].compactMap { $0 }
     loop.offload { try Self.runAndCaptureStderr(of: words) }.assumeIsolated().whenComplete { [self] result in

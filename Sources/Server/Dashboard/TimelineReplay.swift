@@ -33,7 +33,7 @@ public struct TimelineReplay {
       (film.hasLostBeginning, "The history is too long to keep whole, so its beginning is left out."),
       (past.journal.isDamaged, "The journal is damaged, and the history ends there."),
       (past.journal.isFull, RecordedHistory.journalFullNotice),
-      (outcome.divergedAt != nil, "The journal does not replay to the byte, so details may have been otherwise."),
+      (outcome.divergedAt != nil, "The journal does not replay exactly, so details may differ from what happened."),
     ]
     let remarks = shortfalls.filter(\.holds).map(\.words)
     var writer = JSONWriter(escapingHTML: true)

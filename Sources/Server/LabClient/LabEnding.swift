@@ -30,7 +30,7 @@ extension LabFolder {
       if !exists { return [] }  // Another `down` was quicker.
       if holder == nil { return try remove(under: lock) }
     }
-    throw .refused("lab \(name) is started again and again by somebody else.")
+    throw .refused("lab \(name) keeps being restarted by another process.")
   }
 
   /// Waits up to 30 s for a stopping lab to exit.

@@ -482,7 +482,7 @@ extension LabServer {
   private func logStoreError(_ failure: LabError) {
     if failure == storeError { return }
     storeError = failure
-    log("the lab cannot be written down: \(failure) Changes are refused until it can.")
+    log("the lab cannot be stored: \(failure) Changes are refused until it can.")
   }
 }
 

@@ -163,7 +163,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
       updateSlowReaderCount(isBehind: output.isBehind)
       updateAutoRead()
     } catch {
-      lab.log("a client of port \(port?.number ?? 0) was hung up on: \(error)")
+      lab.log("a client of port \(port?.number ?? 0) was disconnected: \(error)")
       channel.close(promise: nil)
     }
   }

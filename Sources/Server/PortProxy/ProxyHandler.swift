@@ -39,7 +39,7 @@ final class ProxyHandler: ChannelInboundHandler {
     gate.bypass = { _ in }
     let (status, words) =
       error == .headerOverflow
-      ? (431, "the request's head is too long") : (400, "this is the lab's proxy, and that was no request of HTTP/1")
+      ? (431, "the request's head is too long") : (400, "this is the lab's proxy, and it accepts only HTTP/1 requests")
     connection.respondAndClose(ProxyHandler.errorResponse(ProxyRequest.RefusalError(status: status, words: words)))
   }
 
@@ -50,8 +50,8 @@ final class ProxyHandler: ChannelInboundHandler {
       throw ProxyRequest.RefusalError(
         status: 403,
         words:
-          "\(request.host) is none of the lab's nodes, and this proxy leads to them alone. `swarmlab ports` lists them; "
-          + "programs that are to reach others must not use it (no_proxy)")
+          "\(request.host) is not a node of the lab, and this proxy reaches only those. `swarmlab ports` lists them; "
+          + "add other hosts to no_proxy")
     }
     let port = LabPort(node: node, number: request.port)
     let refusal = ProxyRequest.RefusalError(

@@ -260,7 +260,7 @@ package final class PublishedPorts {
         .withBoundSocket(socket.file)
       return
     }
-    lab.value.log("the lab has no proxy: no port of its loopback addresses could be had")
+    lab.value.log("the lab has no proxy: no port is free on its loopback addresses")
   }
 
   /// Opens the proxy on a unix socket.

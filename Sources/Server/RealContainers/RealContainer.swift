@@ -124,7 +124,7 @@ import SimBase
     }
     guard let network = runtime.containers[plan.namespace]?.plugID else {
       throw RealEngineError(
-        "a real container can share the network of a real one only: put both on one network instead")
+        "a real container can share only another real container's network: put both on one network instead")
     }
     let made = try await findOrCreateContainer(name) {
       if plan.image.hasPrefix("sha256:") {

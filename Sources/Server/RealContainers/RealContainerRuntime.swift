@@ -163,7 +163,7 @@ public struct RealNodeSnapshot: Sendable {
       do {
         if needsSweep { try await cleanUpStrayResources() }
       } catch {
-        if lastFailure != "\(error)" { log("real containers cannot be cleared away yet: \(error)") }
+        if lastFailure != "\(error)" { log("real containers cannot be removed yet: \(error)") }
         lastFailure = "\(error)"
         needsSweep = true
       }

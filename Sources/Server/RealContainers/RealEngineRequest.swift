@@ -91,7 +91,7 @@ public struct RealEngineRequest: Sendable {
       return forwardToRealEngine(.exec(exec.id), verb)
     case ("POST", "commit", _) where realContainerID(query["container"]) != nil:
       return .refuse(
-        "a lab makes no image of a real container: use `docker build`, or `docker export` and `docker import`")
+        "a lab cannot commit a real container: use `docker build`, or `docker export` and `docker import`")
     case ("GET", "images", "history"):
       return realImageID(key).map { forwardToRealEngine(.engine, "images/\($0)/history") } ?? .simulate
     case ("GET", "images", "get"):

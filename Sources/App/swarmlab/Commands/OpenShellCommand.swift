@@ -58,7 +58,7 @@ private struct ShellEnvironment {
     for name in ShellLaunchSettings.conflictingVariables + ["SWARMLAB_CALLED_AS", ShellEnvCommand.savedVariable] {
       unsetenv(name)
     }
-    Terminal.writeError("docker is that of \(node) in lab \(lab) now; `exit` leads back.")
+    Terminal.writeError("docker is that of \(node) in lab \(lab) now; `exit` returns to your own shell.")
     var words: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
     words.append(nil)
     execvp(shell, words)

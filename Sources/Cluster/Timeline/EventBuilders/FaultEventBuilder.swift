@@ -34,7 +34,7 @@ struct FaultEventBuilder {
     case .blockOneWay(let a, let b): "\(world.name(of: a)) can no longer connect to \(world.name(of: b))."
     case .rejectPort(_, let port, let transport):
       "The firewall of \(nodes) rejects port \(port)\(transport.map { "/" + $0.name } ?? "")."
-    case .narrowMTU(_, let size): "The cable of \(nodes) begins to drop packets of more than \(size) bytes."
+    case .narrowMTU(_, let size): "The network link of \(nodes) begins to drop packets of more than \(size) bytes."
     case .firewall(_, let tool): "The firewall of \(nodes), \(tool.rawValue), is switched on."
     case .fullDisk: "The disk of \(nodes) is full."
     case .skew(_, let duration):
@@ -45,14 +45,14 @@ struct FaultEventBuilder {
       "\(name == "all" ? "Every registry" : "The registry \(name)") \(failure == .down ? "is down" : "refuses pulls as too many")."
     case .wipe: "\(nodes) dies and loses its disk."
     case .freeze: "\(nodes) freezes: its connections stay, but it answers nothing."
-    case .cut: "The cable of \(nodes) is pulled. Its containers go on running."
+    case .cut: "\(nodes) is disconnected from the network. Its containers keep running."
     case .block: "Nothing passes between \(nodes) any more."
     case .partition(let some, let others):
       "The network splits: \(hostnames(some).englishList) on one side, \(hostnames(others).englishList) on the other."
     case .blockPort(_, let port, let transport):
       "Port \(port)\(transport.map { "/" + $0.name } ?? "") of \(nodes) is blocked."
-    case .slow(_, let delay): "The cable of \(nodes) becomes slow: \(delay) more each way."
-    case .lossy(_, let percent): "The cable of \(nodes) begins to lose \(percent)% of its packets."
+    case .slow(_, let delay): "The network link of \(nodes) gains \(delay) of latency in each direction."
+    case .lossy(_, let percent): "The network link of \(nodes) begins to lose \(percent)% of its packets."
     case .restart, .thaw, .heal, .unblock, .unblockPort, .healFault: preconditionFailure("\(fault) does not last")
     }
   }
@@ -63,7 +63,7 @@ struct FaultEventBuilder {
     case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host):
       world.isPresent(host) ? "\(nodes) starts again." : "\(nodes) is taken out of the lab."
     case .freeze: "\(nodes) is frozen no longer."
-    case .cut: "The cable of \(nodes) is plugged in again."
+    case .cut: "\(nodes) is reconnected to the network."
     case .partition: "The partition is healed."
     case .firewall: "The firewall of \(nodes) is switched off."
     case .task(_, let host, let container, let name) where !world[host].engine.isAlive(container):

@@ -199,7 +199,7 @@ public enum FaultParser {
 
   /// Returns the error for invalid arguments, with the verb's usage and an example.
   private static func usageError(_ verb: FaultVerb) -> ParseError {
-    let hint = verb.example.contains("|") ? " (quote it: a shell takes | for its own)" : ""
+    let hint = verb.example.contains("|") ? " (quote it: a shell reads | as a pipe)" : ""
     return ParseError(
       reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(verb.example)`\(hint)", isUsage: true)
   }

@@ -22,7 +22,7 @@ public struct LabPresenter {
     "Any key types, Tab types the rest, Enter runs; → does the next of these.",
     "← a step back    ! a command of your own    ^N notes    ^D quit",
   ]
-  private static let wayBack = "`swarmlab lab goto --fresh STEP` makes the lab anew."
+  private static let wayBack = "`swarmlab lab goto --fresh STEP` recreates the lab."
   private static let lettersPerKey = 3
 
   private let performance: LabPlayback
@@ -80,7 +80,7 @@ public struct LabPresenter {
     }
     show(output: outcome.lines)
     if performance.isLive, outcome.difference != nil {
-      stage.printLines(["Not as the file has it. \(Self.wayBack)"], .remark)
+      stage.printLines(["The output differs from the file. \(Self.wayBack)"], .remark)
     }
   }
 
@@ -123,7 +123,7 @@ public struct LabPresenter {
     let start = performance.position
     try playStepAndShowOutput()
     place = check.goals[0].command.place
-    stage.printLines(["Your turn: keys are your own now. Enter checks, Tab shows the way."], .remark)
+    stage.printLines(["Your turn: type your own commands. Enter checks, Tab shows the solution."], .remark)
     while ending == nil {
       switch readLine() {
       case ("solve", _), (_, .tab), (_, .forward): return

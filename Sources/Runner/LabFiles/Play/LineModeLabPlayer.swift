@@ -47,7 +47,7 @@ public struct LineModeLabPlayer {
 
   private mutating func promptForExercise(_ check: LabCheck) {
     let place = check.goals[0].command.place
-    show("Your turn at \(place.prompt.printable) Enter checks, `solve` shows the way.")
+    show("Your turn at \(place.prompt.printable) Enter checks, `solve` shows the solution.")
     while let line = readInputLine(), line != "solve" {
       guard line.isEmpty else {
         performance.runAdHocCommand(line, at: place).forEach(show)

@@ -115,7 +115,7 @@ extension LiveLabSession {
       let dead = backend.nodes.filter { !$0.isUp }.map(\.name).joined(separator: " ")
       let cure = dead.isEmpty ? "`swarmlab chaos ls` lists the faults" : "`swarmlab chaos restart \(dead)`"
       throw makeErrorWithResetHint(
-        "The command of line \(command.line) cannot be done: \(words)\nMend the lab (\(cure)) and try again.")
+        "The command of line \(command.line) cannot be done: \(words)\nRepair the lab (\(cure)) and try again.")
     }
     return ["  line \(command.line): \(words)"]
   }
@@ -136,7 +136,7 @@ extension LiveLabSession {
     tell(finding.text)
   }
 
-  private static let wayOut = "`swarmlab lab goto --fresh …` makes the lab anew; what was done in it is lost."
+  private static let wayOut = "`swarmlab lab goto --fresh …` recreates the lab, and discards its changes."
 
   private func makeErrorWithResetHint(_ reason: String) -> LabError {
     .refused("\(reason)\n\(LiveLabSession.wayOut)".printable)

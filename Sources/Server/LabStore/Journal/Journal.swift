@@ -329,7 +329,7 @@ extension Journal {
       record.input = .files(node: node, changes)
     default: archive.markBroken()
     }
-    if !archive.isValid { throw .damaged(path, why: "a record is of no known kind") }
+    if !archive.isValid { throw .damaged(path, why: "a record has an unknown type") }
     return record
   }
 

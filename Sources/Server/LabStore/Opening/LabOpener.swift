@@ -150,13 +150,13 @@ package struct LabOpener {
         "\(folder.journalPath) is damaged at byte \(end), after input \(records.count): nothing was changed. Put the file "
           + "back from a copy, if there is one.")
     }
-    if past.journal.repairedCount > 0 { remark("\(folder.journalPath) had a flipped bit, which could be put right.") }
+    if past.journal.repairedCount > 0 { remark("\(folder.journalPath) had a flipped bit, which was corrected.") }
     let outcome = try JournalReplayer(world: past.world, build: past.journal.header.build, report: progress)
       .run(records, to: folder.reachedInFormat1, parting: .accepted)
     if let parted = outcome.divergedAt {
       remark(
         "the lab was made by an older swarmlab (\(past.journal.header.build)); from input \(parted + 1) of \(records.count) on "
-          + "its history could not be repeated to the byte, and what was asked then has been asked again.")
+          + "its history could not be replayed exactly, so the recorded requests were sent again.")
     }
     let journal = try Journal(resuming: folder.journalPath, bodies: bodies, at: end)
     var serverState = ServerState()
@@ -214,7 +214,7 @@ extension StateFile.Content {
   package func decodeWorld(_ plan: LabPlan, _ path: String) throws(LabError) -> PersistedWorld {
     var kept = PersistedWorld(nodes: plan.nodes.count)
     for change in changes where !change.isEmpty && (change.contains([]) || !kept.applyChanges(change)) {
-      throw .damaged(path, why: "a record makes no sense")
+      throw .damaged(path, why: "a record is invalid")
     }
     return kept
   }

@@ -67,7 +67,7 @@ import SimSockets
       }
       // Wait first: if the whole engine has gone, the container's own exit gives the better error.
       await sleepFor(milliseconds: 1_000)
-      if !isClosed { lost("its plug was ended on the real engine, and its network with it") }
+      if !isClosed { lost("its network sidecar was stopped on the real engine, so it has no network") }
     }
     Task {
       while !isClosed {
