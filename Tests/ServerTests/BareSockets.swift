@@ -7,17 +7,17 @@
 #endif
 
 extension ListeningSocket {
-  /// Closes it.
+  /// Closes the socket.
   func end() { close(file) }
 
-  /// Whether somebody has come and waits to be let in.
-  var hasVisitor: Bool {
+  /// Whether a connection is waiting to be accepted.
+  var hasPendingConnection: Bool {
     var wanted = pollfd(fd: file, events: Int16(POLLIN), revents: 0)
     return poll(&wanted, 1, 0) > 0
   }
 }
 
-/// Somebody who sends datagrams to one port.
+/// A UDP client of one port.
 final class DatagramClient {
   private let file: Int32
 

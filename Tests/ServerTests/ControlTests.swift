@@ -9,7 +9,8 @@ import Testing
 @testable import OSSupport
 
 @Suite struct ControlTests {
-  @Test("three days pass in one answer, and what was made before is three days old by the laptop's clock")
+  @Test(
+    "one request advances the clock by three days, and existing objects are then three days old by the host's clock")
   func advance() throws {
     let lab = try TestLab()
     let made = try lab.onLoop { $0.world.now() }
@@ -21,10 +22,10 @@ import Testing
     #expect(try lab.client().send(EngineRequest("GET", "/date")).text == "\(lab.clock.date.unixNanoseconds)")
   }
 
-  @Test("hanging up ends an advance where it has got to; status answers meanwhile")
+  @Test("a disconnect stops an advance where it is, and status responds during the advance")
   func interruptedAdvance() throws {
     let lab = try TestLab()
-    let events = try lab.client().open(EngineRequest("GET", "/events"))  // A tick a second makes the way long.
+    let events = try lab.client().open(EngineRequest("GET", "/events"))  // One event per second slows the advance.
     let request = EngineRequest(
       "POST", "/clock/advance", headers: [HTTPHeader("Host", "swarmlab")], body: Array(#"{"for":"30000d"}"#.utf8))
     let connection = try SocketConnection(to: EngineAddress("unix://" + lab.folder.sockets.control))
@@ -38,7 +39,7 @@ import Testing
     events.close()
   }
 
-  @Test("a paused clock stands, a wait on it is refused, and a step moves it by one event")
+  @Test("a paused clock does not move, a wait on it is rejected, and a step runs one event")
   func pause() throws {
     let lab = try TestLab()
     let events = try lab.client().open(EngineRequest("GET", "/events"))
@@ -55,8 +56,8 @@ import Testing
     events.close()
   }
 
-  @Test("what swarmlab itself does wrong is in the log once, loudly, and in the lab's status from then on")
-  func bugs() throws {
+  @Test("an invariant violation is logged once as a bug, and stays in the lab's status")
+  func invariantViolation() throws {
     let lab = try TestLab()
     #expect(try lab.control("GET", "/status").document["bugs"].array?.isEmpty == true)
     let log = Log()
@@ -73,7 +74,7 @@ import Testing
 
   private final class Log: @unchecked Sendable { var lines: [String] = [] }
 
-  @Test("a wait ends when its virtual time has passed, at ten times the pace of the wall")
+  @Test("at speed 10, a wait ends when its virtual time has passed")
   func wait() throws {
     let lab = try TestLab(speed: 10)
     let connection = try SocketConnection(to: EngineAddress("unix://" + lab.folder.sockets.control))
@@ -87,12 +88,12 @@ import Testing
   }
 
   @Test(
-    "nonsense is refused with a reason, and changes nothing",
+    "an invalid request is rejected with a reason, and changes nothing",
     arguments: [
       ("/clock/speed", #"{"speed":0}"#), ("/clock/speed", "{}"), ("/clock/advance", #"{"for":"soon"}"#),
       ("/clock/advance", #"{"for":"-3s"}"#), ("/clock/step", #"{"events":0}"#), ("/wait", ""), ("/chaos", "{}"),
     ])
-  func nonsense(path: String, body: String) throws {
+  func invalidRequest(path: String, body: String) throws {
     let lab = try TestLab()
     let before = try lab.onLoop { $0.world.traceHash() }
     let request = EngineRequest("POST", path, headers: [HTTPHeader("Host", "swarmlab")], body: Array(body.utf8))
@@ -103,19 +104,19 @@ import Testing
   }
 
   @Test(
-    "a page of another host cannot rule the lab",
+    "a web page from another origin cannot control the lab",
     arguments: [
       [HTTPHeader("Host", "evil.example")],
       [HTTPHeader("Host", "localhost"), HTTPHeader("Origin", "http://evil.example")],
       [HTTPHeader("Host", "localhost.evil.example:80")],
     ])
-  func strangers(headers: [HTTPHeader]) throws {
+  func foreignOrigin(headers: [HTTPHeader]) throws {
     let lab = try TestLab()
     #expect(try lab.control().send(EngineRequest("POST", "/clock/pause", headers: headers)).status == 403)
     #expect(try lab.control("GET", "/clock").document["paused"] == false)
   }
 
-  @Test("a dead node does not listen, as a dead engine would not, and a restarted one does again, on both doors")
+  @Test("a killed node stops listening on its unix socket and TCP port, and listens on both again after a restart")
   func deadNode() throws {
     let lab = try TestLab(nodes: 2)
     let hosts = [lab.folder.sockets.dockerHost("node2"), "tcp://\(lab.plan.loopbackAddress(of: 1)):2375"]
@@ -136,7 +137,7 @@ import Testing
     for host in hosts { #expect(try BlockingClient(host: host).send(EngineRequest("GET", "/_ping")).status == 200) }
   }
 
-  @Test("a swarm is formed before the doors open: a manager, and all nodes Ready")
+  @Test("the swarm has a manager and all nodes are Ready before the endpoints accept requests")
   func formation() throws {
     let lab = try TestLab(nodes: 4, managers: 1)
     let nodes = try JSON.parse(lab.client().send(EngineRequest("GET", "/nodes")).body)

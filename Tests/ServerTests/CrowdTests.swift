@@ -15,21 +15,21 @@ import Testing
 #endif
 
 @Suite struct CrowdTests {
-  /// Whether this system lets a thousand clients stand in line.
-  static let hasLongLines =
+  /// Whether this system allows a listen backlog of a thousand connections.
+  static let hasLargeBacklog =
     (try? Files.read("/proc/sys/net/core/somaxconn")).flatMap { Int(String(decoding: $0, as: UTF8.self).trimmed()) }
     .map { $0 >= 1_024 } ?? false
 
   private static let request = Array("GET /_ping HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n".utf8)
 
   @Test(
-    "a thousand clients who come at once while the lab is busy are all served", .enabled(if: hasLongLines),
+    "a thousand clients that connect at once while the lab is busy are all served", .enabled(if: hasLargeBacklog),
     arguments: ["unix", "tcp"])
   func burst(kind: String) throws {
     CurrentProcess.raiseDescriptorLimit()
     let lab = try TestLab()
     let (socket, address) = (lab.folder.sockets.nodeSocketPath("node1"), lab.plan.loopbackAddress(of: 0))
-    // They come while the loop does nothing else: nobody is let in before the last is there.
+    // The event loop is blocked while they connect, so none is accepted before the last has connected.
     let clients = try lab.onLoop { _ in
       (0..<1_000).map { _ in kind == "unix" ? ImpatientClient(unix: socket) : ImpatientClient(tcp: address, 2_375) }
     }
@@ -39,8 +39,9 @@ import Testing
   }
 
   @Test(
-    "where there is no room for more, clients wait until others leave, the log says why, and the lab can be looked at")
-  func full() throws {
+    "at the connection limit, new clients wait until others close, the log says why, and the lab can still be inspected"
+  )
+  func connectionLimit() throws {
     let lab = try TestLab()
     let log = Log()
     try lab.onLoop {
@@ -48,7 +49,7 @@ import Testing
       $0.limiter.fileLimit = 40
     }
     let clients = try (0..<100).map { _ in try lab.connect() }
-    // A connection is closed when its last owner lets go of it: each makes room for the next.
+    // Releasing a connection closes it, which makes room for the next.
     var served = 0
     for var client in clients.map(Optional.some) {
       try client?.write(CrowdTests.request)
@@ -62,7 +63,7 @@ import Testing
   }
 }
 
-/// A bare connection of somebody who gives up where there is no room in the line, as Go's clients do.
+/// A raw connection that fails when the listen backlog is full, as those of Go's clients do.
 private final class ImpatientClient: Sendable {
   let isConnected: Bool
   private let file: Int32

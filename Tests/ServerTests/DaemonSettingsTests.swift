@@ -12,8 +12,8 @@ import Testing
       .resolvingDefaults(in: "/job", isRoot: false) { ["HOME": "/home/ci", "XDG_RUNTIME_DIR": "/run/ci"][$0] }
   }
 
-  @Test("paths begin at the root, ports stay on the loopback interface, and defaults are rootless Docker's")
-  func places() throws {
+  @Test("paths are made absolute, ports stay on the loopback interface, and the defaults are those of rootless Docker")
+  func pathsAndPorts() throws {
     let given = try settings("-Hunix://a.sock -H=tcp://0.0.0.0 --host 127.0.0.2:9 --data-root=a/ --init=false -D")
     #expect(
       try given.listenAddresses() == [.unix("/job/a.sock"), .tcp("127.0.0.1", port: 2375), .tcp("127.0.0.2", port: 9)])
@@ -23,14 +23,14 @@ import Testing
   }
 
   @Test(
-    "what dockerd would not start with is refused",
+    "arguments that dockerd rejects are rejected",
     arguments: [
       ("--label", "flag needs an argument: --label"), ("--label x", "bad attribute format: x"),
       ("-x", "unknown shorthand flag: 'x' in -x"), ("--init=maybe", "invalid argument \"maybe\" for \"--init\" flag"),
       ("-H fd://", "invalid bind address (fd://)"), ("start", "accepts no argument"),
       ("--config-file none.json", "unable to configure the Docker daemon with file none.json"),
     ])
-  func refusals(line: String, words: String) {
+  func invalidArguments(line: String, words: String) {
     let refusal = #expect(throws: LabError.self) { try settings(line) }
     #expect(refusal?.description.includes(words) == true)
   }

@@ -7,7 +7,7 @@ import World
 
 @testable import LabStore
 
-/// A world of a few lines that answers enough for the door to be tried: it echoes, streams, waits and counts.
+/// A minimal world for testing the server's endpoints: it echoes, streams, waits and counts.
 struct EchoWorld: Sendable {
   private struct Event: Sendable {
     var at: Instant
@@ -19,15 +19,15 @@ struct EchoWorld: Sendable {
   private var outputs: [EngineResponsePart] = []
   private var hasher = TraceHasher()
   private var joined = 0
-  /// What it claims to have done wrong.
+  /// The invariant violations that the world reports.
   private(set) var refusedMoves: [String] = []
   private(set) var dead: Set<Int> = []
-  /// Its ports, which echo; and how often they have changed.
+  /// The published ports, each of which echoes. `mark` counts their changes.
   var published: [LabPort] = [] { didSet { mark += 1 } }
   private(set) var mark: UInt64 = 0
-  /// Whether its cables are cut: nothing that callers say arrives.
+  /// Whether the network is disconnected, so that no data from clients arrives.
   var isCut = false
-  /// What has been added to its state since somebody asked.
+  /// The state changes since they were last collected.
   var news: [[UInt8]] = []
   private var streaming: SortedMap<RequestID, Instant> = [:]
 

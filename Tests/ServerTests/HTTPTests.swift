@@ -25,7 +25,7 @@ import Testing
     }
   }
 
-  @Test("a HEAD has a length and no body, and its connection carries the next request")
+  @Test("a HEAD response has a length and no body, and its connection serves the next request")
   func head() throws {
     let lab = try TestLab()
     let client = try lab.client()
@@ -36,7 +36,7 @@ import Testing
     }
   }
 
-  @Test("requests sent all at once are answered one after another, in order")
+  @Test("pipelined requests are answered in order")
   func pipelining() throws {
     let lab = try TestLab()
     let connection = try lab.connect()
@@ -49,7 +49,7 @@ import Testing
     #expect(lines.last == "last")
   }
 
-  @Test("a body of any size arrives whole, chunked or not, after a 100 Continue if one is asked for")
+  @Test("a body of any size arrives complete, chunked or not, after a 100 Continue if the client expects one")
   func bodies() throws {
     let lab = try TestLab(journaled: false)  // Digests of large bodies are slow in debug.
     let body = (0..<3_000_000).map { UInt8(truncatingIfNeeded: $0 &* 31) }
@@ -64,17 +64,17 @@ import Testing
   }
 
   @Test(
-    "what is not HTTP is refused with a 400 and a closed connection",
+    "a request that is not HTTP gets a 400, and its connection is closed",
     arguments: ["hello\r\n\r\n", "GET / HTTP/1.1\r\n\r\n", "\u{16}\u{3}\u{1}\u{2}\u{0}\r\n\r\n"])
-  func nonsense(text: String) throws {
+  func malformedRequest(text: String) throws {
     let lab = try TestLab()
     let connection = try lab.connect()
     try connection.write(Array(text.utf8))
     #expect(connection.readAllText().hasPrefix("HTTP/1.1 400 "))
   }
 
-  @Test("an HTTP/1.0 client gets its stream unframed, ended by the close")
-  func oldClient() throws {
+  @Test("an HTTP/1.0 client gets a stream without chunking, which ends when the connection closes")
+  func http10Client() throws {
     let lab = try TestLab()
     let connection = try lab.connect()
     try connection.write(Array("GET /flood?2 HTTP/1.0\r\n\r\n".utf8))
@@ -95,8 +95,8 @@ import Testing
     #expect(stream.head.header("Upgrade") == "tcp")
     let sent = (0..<5_000_000).map { UInt8(truncatingIfNeeded: $0 &* 7 &+ $0 >> 11) }
     var received: [UInt8] = []
-    // Piece by piece, and the last half megabyte at once, with the half-close behind it: what is still on its way then
-    // is what a careless close would lose.
+    // Send in chunks, then the last half megabyte at once, followed by the half-close. Closing too early would lose
+    // the data that is still in flight.
     var end = 0
     while end < 4_500_000 {
       end += 50_000
@@ -109,7 +109,7 @@ import Testing
     #expect(received == sent)
   }
 
-  @Test("bytes sent right behind the request, and the half-close behind them, are kept until the pipe is there")
+  @Test("bytes and a half-close that directly follow the request are buffered until the connection is hijacked")
   func earlyBytes() throws {
     let lab = try TestLab(journaled: false)  // Digests of large bodies are slow in debug.
     for size in [5, 300_000] {
@@ -123,7 +123,7 @@ import Testing
     }
   }
 
-  @Test("a client that ends its input when a short exec is over already still gets the output")
+  @Test("a client that closes its input after a short exec has exited still gets the output")
   func lateHalfClose() throws {
     let lab = try TestLab(journaled: false)
     let stream = try lab.client().open(EngineRequest("POST", "/exec/bye/start", headers: HTTPTests.upgrade))
@@ -132,8 +132,8 @@ import Testing
     withExtendedLifetime(lab) {}
   }
 
-  @Test("a client that asks for no upgrade gets a 200 and the same pipe")
-  func oldHijack() throws {
+  @Test("a client that requests no upgrade gets a 200 and the same hijacked stream")
+  func hijackWithoutUpgrade() throws {
     let lab = try TestLab()
     let connection = try lab.connect()
     try connection.write(Array("POST /containers/echo/attach HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n".utf8))
@@ -145,7 +145,7 @@ import Testing
     #expect(connection.readAll().isEmpty)
   }
 
-  @Test("a client that writes on after the end of its hijacked connection harms nobody")
+  @Test("writing to a hijacked connection after it has ended does not affect other clients")
   func lateBytes() throws {
     let lab = try TestLab()
     let connection = try lab.connect()
@@ -156,7 +156,7 @@ import Testing
     #expect(try lab.client().send(EngineRequest("GET", "/_ping")).status == 200)
   }
 
-  @Test("an upgrade that is refused closes the connection, whose decoder has stopped for good")
+  @Test("a rejected upgrade closes the connection, because its HTTP decoder has stopped")
   func refusedUpgrade() throws {
     let lab = try TestLab()
     let connection = try lab.connect()
@@ -169,7 +169,7 @@ import Testing
 
   // MARK: Streams
 
-  @Test("a stream's lines come as time passes, dates in them, and hanging up reaches the world")
+  @Test("a stream delivers timestamped lines as time passes, and the world is told when the client disconnects")
   func stream() throws {
     let lab = try TestLab()
     let stream = try lab.client().open(EngineRequest("GET", "/events"))
@@ -179,7 +179,7 @@ import Testing
     #expect(first == "tick \(lab.clock.date.unixNanoseconds)\n")
     #expect(try lab.onLoop { $0.world.nextEventAt() } != nil)
     stream.close()
-    // The world's next tick is taken out by the hang-up alone: time stands still here.
+    // The clock is stopped, so only the disconnect can cancel the world's next tick.
     try eventually("the tick is gone") { try lab.onLoop { $0.world.nextEventAt() } == nil }
   }
 }

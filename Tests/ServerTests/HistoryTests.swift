@@ -9,7 +9,8 @@ import Testing
 @testable import OSSupport
 
 @Suite struct HistoryTests {
-  @Test("the journal alone brings a new world to the same hash: requests, streams, faults, jumps and hang-ups")
+  @Test(
+    "replaying the journal's requests, streams, faults, clock jumps and disconnects gives a new world the same hash")
   func replay() throws {
     let lab = try TestLab(nodes: 2, speed: 1_000, realClock: true)
     let stream = try lab.client().open(EngineRequest("POST", "/exec/echo/start", headers: HTTPTests.upgrade))
@@ -39,7 +40,7 @@ import Testing
     #expect(requests.count == 1)
   }
 
-  @Test("a replay that takes another way is caught at the first input where it does")
+  @Test("a replay that diverges is detected at the first input that differs")
   func divergence() throws {
     let lab = try TestLab()
     for _ in 0..<3 { _ = try lab.client().send(EngineRequest("POST", "/echo")) }
@@ -53,8 +54,8 @@ import Testing
     #expect(error?.description.includes("another build (older") == true)
   }
 
-  @Test("where another way is accepted, all is asked again, and it is said from where on")
-  func acceptedParting() throws {
+  @Test("a replay that may diverge applies every input, and reports where it diverged")
+  func acceptedDivergence() throws {
     let lab = try TestLab()
     for _ in 0..<3 { _ = try lab.client().send(EngineRequest("POST", "/echo")) }
     var past = try lab.past()
@@ -66,8 +67,8 @@ import Testing
     #expect(try lab.replayedHash() == world.traceHash())
   }
 
-  @Test("a replay tells which requests were left open, for their hang-up, and goes on to the instant noted last")
-  func orphans() throws {
+  @Test("a replay reports the requests that were left open, and runs to the last recorded instant")
+  func openRequests() throws {
     let world = ServedEchoWorld()
     let hash = world.replayHash()
     let record = JournalRecord(

@@ -37,7 +37,7 @@ import Testing
     for record in records { try journal.append(record) }
   }
 
-  @Test("what was written is read back, every kind of input")
+  @Test("every kind of input is read back as it was written")
   func roundTrip() throws {
     try write(records)
     let past = try Journal.read(path, bodies: bodies)
@@ -45,7 +45,7 @@ import Testing
     #expect(past.records == records)
   }
 
-  @Test("a crash in the middle of a record loses that record alone, wherever it strikes")
+  @Test("a crash at any byte of a record loses only that record")
   func tornTail() throws {
     try write(records)
     let whole = try Files.read(path)
@@ -62,7 +62,7 @@ import Testing
     #expect(counts == Set(0..<records.count))
   }
 
-  @Test("a journal that was cut goes on after its last whole record")
+  @Test("a truncated journal continues after its last complete record")
   func resume() throws {
     try write(records)
     let whole = try Files.read(path)
@@ -73,7 +73,7 @@ import Testing
     #expect(try Journal.read(path, bodies: bodies).records == records.dropLast() + [records[3]])
   }
 
-  @Test("a body over 4 KiB lies once beside the journal, however often it comes")
+  @Test("a body over 4 KiB is stored once outside the journal, however often it is sent")
   func largeBodies() throws {
     let body = [UInt8](repeating: 3, count: 100_000)
     let record = JournalRecord(instant: .zero, replayHash: 0, input: .bytes(RequestID(1), body))
@@ -83,7 +83,7 @@ import Testing
     #expect(try Journal.read(path, bodies: bodies).records == Array(repeating: record, count: 20))
   }
 
-  @Test("a single flipped bit anywhere in the records is put right")
+  @Test("a single flipped bit anywhere in the records is corrected")
   func flippedBit() throws {
     try write(records)
     let whole = try Files.read(path)
@@ -97,7 +97,7 @@ import Testing
     }
   }
 
-  @Test("damage in the middle is told from a record that a crash tore, and ends the reading there")
+  @Test("corruption in the middle is distinguished from a torn last record, and reading stops there")
   func damage() throws {
     try write(records)
     var bytes = try Files.read(path)
@@ -109,7 +109,7 @@ import Testing
     #expect(past.records == Array(records.prefix(past.records.count)))
   }
 
-  @Test("a file that is no journal is named as damaged, and a later format by its number")
+  @Test("a file that is not a journal is reported as damaged, and a newer format is reported with its number")
   func noJournal() throws {
     try Files.write(Array("hello".utf8), to: path)
     #expect(throws: LabError.damaged(path, why: "it does not begin as a journal does")) {

@@ -10,18 +10,18 @@ import Testing
   import Glibc
 #endif
 
-@Suite struct LabHoldTests {
+@Suite struct LabLockTests {
   let root = "/tmp/slh\(CurrentProcess.pid)-\(UInt32.random(in: 0 ... .max))"
 
-  /// A lab on disk that nobody serves.
+  /// Creates a lab on disk that has no server.
   func lab(_ name: String = "lab") throws -> LabFolder {
     let folder = LabFolders(state: root + "/s", runtime: root + "/r").lab(name)
     try folder.create(LabPlanTests.plan(1))
     return folder
   }
 
-  @Test("a lab is somebody's exactly as long as the hold on it lasts, and says whose and what it is at")
-  func holding() throws {
+  @Test("a lab is locked exactly as long as the lock is held, and reports the holder and its activity")
+  func lockHolder() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
     #expect(folder.holder == nil && folder.status == .stopped)
@@ -31,13 +31,13 @@ import Testing
     #expect(try folder.acquireLock(under: folder.folders.lock()) == nil)
     hold?.writeStatus(.running)
     #expect(folder.isRunning)
-    // Scripts read the number.
+    // Scripts read the process ID.
     #expect(String(decoding: try Files.read(folder.pidPath), as: UTF8.self) == "\(CurrentProcess.pid)\n")
     hold = nil
     #expect(folder.holder == nil)
   }
 
-  @Test("a number that an older build's server wrote is that of a running lab's process")
+  @Test("a process ID written by an older build's server is read as that of a running lab")
   func olderBuild() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
@@ -48,7 +48,7 @@ import Testing
     withExtendedLifetime(lock) {}
   }
 
-  @Test("the plan has the name of the folder that it is in, whatever the file says")
+  @Test("a plan takes its name from its folder, not from its file")
   func names() throws {
     defer { try? Files.remove(root) }
     #expect(LabPlanTests.plan(1).name == "a")
@@ -74,8 +74,8 @@ import Testing
     return folder
   }
 
-  /// Takes the folder of the lab's sockets and leaves sockets there, as a killed server does.
-  func die(_ folder: LabFolder) throws -> LabSockets {
+  /// Claims the lab's socket folder and leaves stale sockets in it, as a killed server does.
+  func leaveStaleSockets(_ folder: LabFolder) throws -> LabSockets {
     let (sockets, _) = try folder.createSocketFolder(folder.readPlan()) { _ in }
     for path in [sockets.control, sockets.nodeSocketPath("n0"), sockets.nodeSocketPath("n1")] {
       _ = try TestSocket(listeningAt: path)
@@ -83,11 +83,11 @@ import Testing
     return sockets
   }
 
-  @Test("what a killed server left is cleared for its own lab, under a new name too, and for no copy of it")
+  @Test("a killed server's sockets are removed for its own lab, even if renamed, but not for a copy of the lab")
   func killed() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
-    let sockets = try die(folder)
+    let sockets = try leaveStaleSockets(folder)
     let copy = try lab("copy")
     try Files.write(Files.read(folder.socketsPointerPath), to: copy.socketsPointerPath)
     #expect(try copy.sockets.removeStaleSockets(for: copy) == nil)
@@ -98,11 +98,11 @@ import Testing
     #expect(!Files.exists(sockets.folder))
   }
 
-  @Test("a killed server of a build that left no mark is cleared away, too; anything else without a mark is not")
+  @Test("stale sockets of a build that wrote no marker are removed, but other unmarked files are kept")
   func unmarked() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
-    let sockets = try die(folder)
+    let sockets = try leaveStaleSockets(folder)
     try Files.remove(sockets.folder + "/.lab")
     #expect(try folder.sockets.removeStaleSockets(for: folder) == nil)
     #expect(!Files.exists(sockets.folder))
@@ -111,8 +111,8 @@ import Testing
     #expect(Files.exists(sockets.folder))
   }
 
-  @Test("a folder in which another lab's server listens is left to it, and the lab takes the next")
-  func served() throws {
+  @Test("a lab skips a socket folder in which another lab's server listens, and uses the next")
+  func folderInUse() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
     let (first, listener) = try folder.createSocketFolder(folder.readPlan()) { sockets throws(LabError) in
@@ -125,11 +125,11 @@ import Testing
     #expect(Files.exists(first.control))
   }
 
-  @Test("what a killed server left is its lab's for as long as that lab is there, and then the next one's")
+  @Test("a killed server's socket folder is reserved for its lab until that lab is removed")
   func orphaned() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
-    let sockets = try die(folder)
+    let sockets = try leaveStaleSockets(folder)
     let twin = try lab(home: "s2")
     #expect(try twin.createSocketFolder(twin.readPlan()) { _ in }.0.folder == root + "/r/lab-2")
     #expect(Files.exists(sockets.control))
@@ -138,7 +138,7 @@ import Testing
     #expect(!Files.exists(sockets.control) && !Files.exists(root + "/r/lab-2"))
   }
 
-  @Test("a file that has a socket's name is no socket: it stays, and the lab takes another folder")
+  @Test("a regular file with a socket's name is kept, and the lab uses another folder")
   func fileWithName() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
@@ -150,7 +150,7 @@ import Testing
   }
 }
 
-/// A unix socket that somebody listens on as long as this lives; then it lies there dead.
+/// A unix socket that listens while this object lives, and leaves a stale socket file behind.
 private final class TestSocket {
   private let file: Int32
 

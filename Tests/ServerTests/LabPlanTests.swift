@@ -12,20 +12,20 @@ import Testing
       managers: managers, speed: 2.5, block: 101)
   }
 
-  @Test("a plan comes back from its file as it was, the largest seed too")
+  @Test("a plan is read back unchanged, even with the largest seed")
   func roundTrip() {
     let plan = LabPlanTests.plan(3)
     #expect(LabPlan(json: plan.json) == plan)
   }
 
-  @Test("a lab remembers the format that it was made in, also once its file is written anew")
+  @Test("a lab remembers its original format after its file is rewritten")
   func firstFormat() throws {
     let text = #"{"format":3,"name":"a","seed":"1","managers":0,"speed":1,"block":99,"nodes":[]}"#
     let plan = try #require(LabPlan(json: Array(text.utf8)))
     #expect(LabPlan(json: plan.json)?.firstFormat == 3)
   }
 
-  @Test("a file that lacks a field is no plan")
+  @Test("a plan file with a missing field is rejected")
   func damaged() {
     let text = String(decoding: LabPlanTests.plan(3).json, as: UTF8.self)
     #expect(LabPlan(json: Array(text.replacing("\"seed\"", with: "\"sed\"").utf8)) == nil)
@@ -47,29 +47,30 @@ import Testing
   }
 
   @Test(
-    "a malformed subnet is a fault of the command line", arguments: ["", "10.0.0.0", "10.0.0/24", "1.2.3.4/99", "a/8"])
+    "a malformed subnet is a usage error", arguments: ["", "10.0.0.0", "10.0.0/24", "1.2.3.4/99", "a/8"])
   func badSubnet(text: String) {
     let error = #expect(throws: LabError.self) { try NodeAddressAllocator(subnet: text) }
     #expect(error?.exitCode == 64)
   }
 
   @Test(
-    "names that could leave their folder, or hide in it, are refused", arguments: ["", "..", "a/b", ".x", "-n", "ä"])
+    "names that would escape their folder or be hidden in it are rejected",
+    arguments: ["", "..", "a/b", ".x", "-n", "ä"])
   func badNames(name: String) { #expect(throws: LabError.self) { try LabName.validate(name, "lab") } }
 
-  @Test("a node that is not there is named together with those that are")
+  @Test("the error for an unknown node lists the nodes that exist")
   func unknownNode() {
     let error = #expect(throws: LabError.self) { try LabPlanTests.plan(2).index(of: "web") }
     #expect(error?.description == "lab a has no node web. It has n0, n1.")
   }
 
   @Test(
-    "spans of virtual time are Go's, and days",
+    "durations use Go's syntax, extended with days",
     arguments: [("500ms", 500), ("5", 5_000), ("1d12h", 129_600_000), ("3d", 259_200_000), ("2m1s", 121_000)])
   func durations(text: String, milliseconds: Int64) { #expect(Duration(parsing: text) == .milliseconds(milliseconds)) }
 
-  @Test("what is no span is none", arguments: ["", "d", "x", "5 s", "-1d", "1d2", "soon"])
-  func noDurations(text: String) { #expect(Duration(parsing: text) == nil) }
+  @Test("an invalid duration is rejected", arguments: ["", "d", "x", "5 s", "-1d", "1d2", "soon"])
+  func invalidDurations(text: String) { #expect(Duration(parsing: text) == nil) }
 }
 
 @Suite struct LabFoldersTests {
@@ -83,14 +84,14 @@ import Testing
     #expect(throws: LabError.self) { try folders([:]) }
   }
 
-  @Test("a runtime folder that does not exist is passed over for the temporary one")
+  @Test("the temporary folder is used if the runtime folder does not exist")
   func runtime() throws {
     #expect(try folders(["HOME": "/c", "XDG_RUNTIME_DIR": "/tmp"]).runtime == "/tmp/swarmlab")
     #expect(
       try folders(["HOME": "/c", "XDG_RUNTIME_DIR": "/nowhere", "TMPDIR": "/t"]).runtime.hasPrefix("/t/swarmlab-"))
   }
 
-  @Test("a socket path over 100 bytes is refused before anything is made, with the remedy")
+  @Test("a socket path over 100 bytes is rejected with a remedy before anything is created")
   func longPath() throws {
     let root = "/tmp/" + String(repeating: "x", count: 90)
     let folder = LabFolders(state: root, runtime: root).lab("lab")

@@ -8,8 +8,8 @@ import Testing
 @testable import LabStore
 @testable import OSSupport
 
-/// What a lab writes down of its state.
-@Suite final class LedgerTests {
+/// Tests how a lab stores its state.
+@Suite final class StoredStateTests {
   let folder = "/tmp/sll\(CurrentProcess.pid)-\(UInt32.random(in: 0 ... .max))"
   var path: String { folder + "/disks" }
   var blobs: BlobStore { BlobStore(folder + "/blobs", comeAgain: true) }
@@ -23,7 +23,7 @@ import Testing
     return serverState
   }
 
-  @Test("a state is its first record and all changes after it, large pieces as well")
+  @Test("the stored state is the first record plus all later changes, including large blobs")
   func roundTrip() throws {
     let large = [UInt8](repeating: 7, count: 9_000)
     let state = StateFile(path, bodies: blobs)
@@ -37,9 +37,9 @@ import Testing
   }
 
   @Test(
-    "a state that is written anew forgets the large pieces that nobody names any more, and keeps those of an epoch's start"
+    "rewriting the state removes unreferenced blobs, and keeps those of an epoch's start"
   )
-  func pieces() throws {
+  func unreferencedBlobs() throws {
     let pieces = (0..<3).map { [UInt8](repeating: $0, count: 5_000) }
     let state = StateFile(path, bodies: blobs)
     try state.writeFullState(serverState, pieces)
@@ -48,7 +48,7 @@ import Testing
     #expect(Set(left.map { String($0.prefix(64)) }) == Set([pieces[0], pieces[2]].map { hexText(SHA256.digest($0)) }))
   }
 
-  @Test("what a crash tore off is as if it had not been written; damage before the end is named with its place")
+  @Test("a torn last record is ignored, and earlier corruption is reported with its offset")
   func damage() throws {
     let state = StateFile(path, bodies: blobs)
     try state.writeFullState(serverState, [[UInt8](repeating: 1, count: 600)])
@@ -64,7 +64,8 @@ import Testing
   }
 
   @Test(
-    "a change that cannot be written is refused with its reason, reads go on, and changes too when there is room again")
+    "a change that cannot be stored is rejected with the reason, reads still work, and changes resume once there is space"
+  )
   func fullDisk() throws {
     let lab = try TestLab()
     try lab.onLoop { $0.log = { _ in } }

@@ -15,7 +15,7 @@ import Testing
       "POST", "/v1.51/containers/create?name=x", body: Array("{\"HostConfig\":{\"Binds\":[\(binds)]}}".utf8))
   }
 
-  @Test("a folder is shown when a container names it, and again only when something in it has changed")
+  @Test("a folder is uploaded when a container mounts it, and again only after its content has changed")
   func changes() throws {
     defer { try? Files.remove(folder) }
     try Files.makeFolder(folder + "/stack")
@@ -31,8 +31,8 @@ import Testing
     #expect(files.uploadRequests(before: start, binds: { [folder + "/stack"] }).count == 1)
   }
 
-  @Test("the system's own paths stay the simulated machine's, and nothing is read for who only looks at lists")
-  func untouched() {
+  @Test("system paths stay those of the simulated machine, and list requests read no files")
+  func systemPaths() {
     let files = BindMountUploader { Issue.record("said \($0)") }
     #expect(
       files.uploadRequests(before: creation("/:/host", "/etc:/e", "/var/run/docker.sock:/s"), binds: { ["/proc"] })
@@ -40,8 +40,8 @@ import Testing
     #expect(files.uploadRequests(before: EngineRequest("GET", "/v1.51/containers/json"), binds: { ["/tmp"] }) == [])
   }
 
-  @Test("a folder with more than a lab can take is left out, and the log says so once")
-  func tooMuch() throws {
+  @Test("a folder over the lab's limit is skipped, and the log says so once")
+  func oversizedFolder() throws {
     defer { try? Files.remove(folder) }
     try Files.makeFolder(folder)
     try Files.write([UInt8](repeating: 1, count: 33 << 20), to: folder + "/large", synced: false)

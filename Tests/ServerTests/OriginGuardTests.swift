@@ -8,11 +8,11 @@ import Testing
 @testable import LabServer
 @testable import LabStore
 
-@Suite struct PageGuardTests {
+@Suite struct OriginGuardTests {
   private let pages = OriginGuard(nodes: ["manager1", "worker1"])
 
   @Test(
-    "programs, and pages of this machine, are let in",
+    "requests from programs and from this machine's web pages are allowed",
     arguments: [
       [:], ["Host": ""], ["Host": "127.99.0.1:2375"], ["Host": "127.0.0.1"], ["Host": "localhost:2375"],
       ["Host": "[::1]:80"],
@@ -25,12 +25,12 @@ import Testing
       ["Host": "127.99.0.1:2375", "Sec-Fetch-Site": "same-origin"],
       ["Host": "127.99.0.1:2375", "Origin": "http://localhost:3000", "Sec-Fetch-Site": "cross-site"],
     ])
-  func guests(headers: [String: String]) {
+  func allowedOrigins(headers: [String: String]) {
     #expect(pages.rejectionReason(of: HTTPHeaders(headers.map { ($0.key, $0.value) })) == nil)
   }
 
   @Test(
-    "pages of other sites are not, by whatever name they come",
+    "requests from other sites' pages are rejected, whatever host name they use",
     arguments: [
       ["Host": "evil.example"], ["Host": "evil.example:2375"], ["Host": "localhost.evil.example:2375"],
       ["Host": "127.0.0.1.evil.example"], ["Host": "evil"],
@@ -40,13 +40,13 @@ import Testing
       ["Host": "127.99.0.1:2375", "Origin": "http://localhost.evil.example"],
       ["Host": "127.99.0.1:2375", "Sec-Fetch-Site": "cross-site"],
     ])
-  func strangers(headers: [String: String]) throws {
+  func foreignOrigins(headers: [String: String]) throws {
     let reason = try #require(pages.rejectionReason(of: HTTPHeaders(headers.map { ($0.key, $0.value) })))
     #expect(reason.includes("this lab"))
   }
 
   @Test(
-    "a page of another site reaches no node's port, whatever it asks for, and its body is not waited for",
+    "any request from another site's page to a node's port is rejected without waiting for its body",
     arguments: [
       "GET /_ping HTTP/1.1\r\nHost: evil.example:2375\r\n\r\n",
       "GET /_ping HTTP/1.0\r\nHost: evil.example:2375\r\n\r\n",
@@ -66,14 +66,14 @@ import Testing
     #expect(try lab.onLoop { $0.world.traceHash() } == before)
   }
 
-  @Test("a node's unix socket takes any host: Docker's clients make one up there")
+  @Test("a node's unix socket accepts any Host header, because Docker's clients send a placeholder")
   func socket() throws {
     let lab = try TestLab()
     let request = EngineRequest("GET", "/_ping", headers: [HTTPHeader("Host", "anything.example")])
     #expect(try lab.client().send(request).status == 200)
   }
 
-  @Test("a node that has been restarted guards its port as before")
+  @Test("a restarted node still checks the origin of requests to its port")
   func restarted() throws {
     let lab = try TestLab()
     for word in ["kill", "restart"] {

@@ -26,8 +26,8 @@ import Testing
     #expect(pace.dueInstant(clock.wall) >= instant)
   }
 
-  @Test("a world that lags a little may catch up; one that lags much slips and owes nothing")
-  func slip() {
+  @Test("a world that lags a little catches up, and one that lags far behind drops the backlog")
+  func lag() {
     var pace = ClockPacer(speed: 1, at: .zero, clock.wall)
     clock.pass(.milliseconds(200))
     pace.recordProgress(.zero, clock.wall)
@@ -39,7 +39,7 @@ import Testing
     #expect(pace.dueInstant(clock.wall) == .zero)
   }
 
-  @Test("nothing is due while paused, and what passed meanwhile is not made up for")
+  @Test("nothing is due while the clock is paused, and the paused time is not caught up afterwards")
   func pause() {
     var pace = ClockPacer(speed: 1, at: .zero, clock.wall)
     clock.pass(.seconds(2))
@@ -52,7 +52,7 @@ import Testing
     #expect(pace.dueInstant(clock.wall) == .zero + .seconds(3))
   }
 
-  @Test("at speed 1 a thing's date never changes, so two inspects agree")
+  @Test("at speed 1 an object's timestamp never changes, so two inspects agree")
   func steadyEpoch() {
     var pace = ClockPacer(speed: 1, at: .zero, clock.wall)
     let first = pace.currentEpoch(at: .zero, clock.wall)
@@ -60,7 +60,7 @@ import Testing
     #expect(pace.currentEpoch(at: .zero + .seconds(3_599), clock.wall) == first)
   }
 
-  @Test("after a jump of three days, what was made before it is three days old by the laptop's clock")
+  @Test("after a jump of three days, existing objects are three days old by the host's clock")
   func ages() {
     var pace = ClockPacer(speed: 1, at: .zero, clock.wall)
     let jumped = Instant.zero + .hours(72)
@@ -69,7 +69,7 @@ import Testing
     #expect(clock.date - made == .hours(72))
   }
 
-  @Test("a laptop that slept finds its lab as old as it was")
+  @Test("a lab does not age while the host sleeps")
   func laptopSleep() {
     var pace = ClockPacer(speed: 1, at: .zero, clock.wall)
     clock.pass(.seconds(10))
@@ -79,7 +79,7 @@ import Testing
     #expect(clock.date - pace.currentEpoch(at: ten, clock.wall).date(.zero) == .seconds(10))
   }
 
-  @Test("at another speed ages are virtual at every moment")
+  @Test("at speeds other than 1, ages always follow virtual time")
   func agesAtSpeed() {
     var pace = ClockPacer(speed: 60, at: .zero, clock.wall)
     for minute in 1...3 {

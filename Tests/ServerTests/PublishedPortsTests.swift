@@ -10,10 +10,10 @@ import Testing
 @testable import LabStore
 
 @Suite struct PublishedPortsTests {
-  /// A number that nobody is likely to have on this machine, another one for each call.
+  /// Returns a port that is probably free on this machine, a different one on each call.
   static func number() -> UInt16 { UInt16.random(in: 10_000..<30_000) }
 
-  @Test("a port answers on its node's address and on 127.0.0.1 from when it opens until it closes; connections go on")
+  @Test("a port listens on its node's address and on 127.0.0.1 while it is published, and open connections outlast it")
   func openAndClose() throws {
     let lab = try TestLab(nodes: 3)
     let number = PublishedPortsTests.number()
@@ -32,8 +32,8 @@ import Testing
     for client in clients { #expect(try client.echoed("still there") == "still there") }
   }
 
-  @Test("where a number is taken on this machine, another one answers, and the log names both once")
-  func takenNumber() throws {
+  @Test("if a port is in use on the host, the lab listens on another, and logs both once")
+  func portInUse() throws {
     let lab = try TestLab(nodes: 2)
     let log = Log()
     try lab.onLoop { $0.log = { log.lines.append($0) } }
@@ -47,7 +47,7 @@ import Testing
     #expect(lines.count == 1 && lines[0].includes("\(program.number)") && lines[0].includes(places[1]))
   }
 
-  @Test("a dead node's ports are closed, and 127.0.0.1 leads to the next that has them")
+  @Test("a killed node's ports are closed, and 127.0.0.1 forwards to the next node that publishes them")
   func deadNode() throws {
     let lab = try TestLab(nodes: 2)
     let number = PublishedPortsTests.number()
@@ -59,7 +59,7 @@ import Testing
     #expect(try lab.call(places[1]).echoed("x") == "x")
   }
 
-  @Test("what passes is whole and in order both ways, and its client's end is the lab's")
+  @Test("data arrives complete and in order in both directions, and the client's close reaches the lab")
   func largeBody() throws {
     let lab = try TestLab(journaled: false)
     let client = try lab.published()
@@ -75,13 +75,13 @@ import Testing
     #expect(try lab.onLoop { $0.limiter.count } <= 1)
   }
 
-  @Test("who says more than the lab can hear is not listened to until it has, and holds up nobody")
-  func heldUp() throws {
+  @Test("a client that sends faster than the lab receives is paused, and does not block other clients")
+  func backpressure() throws {
     let lab = try TestLab()
     let client = try lab.published()
     try lab.ask("/cut?1")
     try client.write([UInt8](repeating: 7, count: 300_000))
-    try eventually("the client is held up") { try lab.onLoop { !$0.pausedClients.isEmpty } }
+    try eventually("the client is paused") { try lab.onLoop { !$0.pausedClients.isEmpty } }
     #expect(try lab.client().send(EngineRequest("GET", "/_ping")).status == 200)
     try client.write([UInt8](repeating: 7, count: 10_000))
     try lab.ask("/cut?0")
@@ -90,8 +90,8 @@ import Testing
     #expect(try lab.onLoop { $0.pausedClients.count } == 0)
   }
 
-  @Test("clients who come and go as they like leave nothing behind, and others are served")
-  func comingAndGoing() throws {
+  @Test("clients that connect and disconnect abruptly leak nothing, and others are still served")
+  func abruptDisconnects() throws {
     let lab = try TestLab()
     let number = PublishedPortsTests.number()
     try lab.ask("/publish?port=\(number)")
@@ -104,7 +104,7 @@ import Testing
     #expect(try lab.call(place).echoed("x") == "x")
   }
 
-  @Test("a datagram port has a flow for each client")
+  @Test("a UDP port has one flow for each client")
   func datagrams() throws {
     let lab = try TestLab()
     try lab.ask("/publish-udp?port=\(PublishedPortsTests.number())")
@@ -116,7 +116,7 @@ import Testing
     for (index, client) in clients.enumerated() { #expect(client.receive() == "client \(index)") }
   }
 
-  @Test("what passed on ports is in the journal, and a replay comes to the same hash")
+  @Test("traffic on published ports is journaled, and a replay gives the same hash")
   func replay() throws {
     let lab = try TestLab(nodes: 2)
     let client = try lab.published()
@@ -131,23 +131,23 @@ import Testing
 }
 
 extension TestLab {
-  /// Asks a node for something, and waits until it is done.
+  /// Sends a request to a node, and waits for the response.
   func ask(_ target: String, of node: String = "node1") throws {
     #expect(try client(node).send(EngineRequest("POST", target)).status == 200)
   }
 
-  /// Where each of a node's published ports answers.
+  /// Returns the host addresses of each of a node's published ports.
   func answers(of node: Int) throws -> [[String]] {
     let ports = try control("GET", "/ports").document["nodes"].array?[node]["ports"].array ?? []
     return ports.map { $0["answersOn"].array?.compactMap(\.string) ?? [] }
   }
 
-  /// A connection to a place on this machine.
+  /// Connects to an address on this machine.
   func call(_ place: String) throws -> SocketConnection {
     try SocketConnection(to: EngineAddress("tcp://" + place))
   }
 
-  /// A connection to a port that is published for it.
+  /// Publishes a new port, and connects to it.
   func published() throws -> SocketConnection {
     try ask("/publish?port=\(PublishedPortsTests.number())")
     return try call(try answers(of: 0)[0][0])
@@ -155,7 +155,7 @@ extension TestLab {
 }
 
 extension SocketConnection {
-  /// Says something to somebody who echoes, and gives what comes back.
+  /// Sends text to an echo server, and returns the reply.
   func echoed(_ text: String) throws -> String {
     try write(Array(text.utf8))
     var all: [UInt8] = []

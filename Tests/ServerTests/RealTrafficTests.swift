@@ -7,7 +7,7 @@ import Testing
 @testable import LabServer
 @testable import PortProxy
 
-/// Published ports of a whole swarm, where the others have a world that echoes.
+/// Tests published ports against a simulated swarm, whereas the other suites use `EchoWorld`.
 @Suite struct RealTrafficTests {
   private static let get = Array("GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".utf8)
 
@@ -19,7 +19,7 @@ import Testing
     return (try? JSON.parse(answer.body)) ?? .null
   }
 
-  @Test("a service's port answers on every node's address, whoever runs its tasks, until the service is gone")
+  @Test("a service's port answers on every node's address, wherever its tasks run, until the service is removed")
   func service() throws {
     let lab = try TestLab(nodes: 3, managers: 1, realClock: true, isReal: true)
     let number = PublishedPortsTests.number()
@@ -50,7 +50,7 @@ import Testing
     for place in places { #expect(throws: IOError.self) { try lab.call(place) } }
   }
 
-  @Test("a container's port is open as soon as its start is answered, and for the laptop alone if it was asked so")
+  @Test("a container's port is open as soon as its start returns, and only to the laptop if it was published that way")
   func container() throws {
     let lab = try TestLab(realClock: true, isReal: true)
     let (number, own) = (PublishedPortsTests.number(), PublishedPortsTests.number())

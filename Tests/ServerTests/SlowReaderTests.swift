@@ -10,13 +10,13 @@ import Testing
 @testable import LabStore
 
 @Suite struct SlowReaderTests {
-  @Test("a client that stops reading holds up nobody, and misses nothing when it goes on")
+  @Test("a client that stops reading blocks no other client, and misses nothing when it resumes")
   func pausedReader() throws {
     let lab = try TestLab()
     let stream = try lab.client().open(EngineRequest("GET", "/flood?200"))
     #expect(stream.head.status == 200)
     let before = try lab.onLoop { $0.world.now() }
-    try lab.live(.seconds(1))
+    try lab.advanceGradually(.seconds(1))
     #expect(try lab.onLoop { $0.world.now() } == before + .seconds(1))
     #expect(try lab.control("GET", "/status").document["heldUp"] == true)
     #expect(try lab.client().send(EngineRequest("GET", "/_ping")).status == 200)
@@ -26,12 +26,12 @@ import Testing
     #expect(try lab.control("GET", "/status").document["heldUp"] == false)
   }
 
-  @Test("what a client has yet to read of a hijacked connection comes in order, to the last byte before the end")
+  @Test("unread output of a hijacked connection arrives complete and in order before the close")
   func pausedPipe() throws {
     let lab = try TestLab(journaled: false)  // Digests of large bodies are slow in debug.
     let stream = try lab.client().open(EngineRequest("POST", "/exec/echo/start", headers: HTTPTests.upgrade))
     let sent = (0..<6_000_000).map { UInt8(truncatingIfNeeded: $0 &* 7 &+ $0 >> 11) }
-    // All of it before a byte is read: the echo waits for its reader.
+    // Write everything before reading, so that the echoed data is buffered.
     stream.write(sent)
     stream.closeWriting()
     try eventually("the world has nothing left to do") {
@@ -43,19 +43,19 @@ import Testing
     #expect(received == sent)
   }
 
-  @Test("a client that says it will ask no more still gets all that it was answered")
+  @Test("a client that half-closes its connection still gets every response")
   func halfClose() throws {
     let lab = try TestLab()
     let connection = try lab.connect()
     try connection.write(Array("GET /big?9000000 HTTP/1.1\r\nHost: x\r\n\r\n".utf8))
     var count = connection.read().count
     connection.closeWriting()
-    for _ in 0..<20 { try lab.onLoop { _ in } }  // Each lets the loop hear of it.
+    for _ in 0..<20 { try lab.onLoop { _ in } }  // Give the event loop time to notice.
     while case let more = connection.read().count, more > 0 { count += more }
     #expect(count > 9_000_000)
   }
 
-  @Test("a client that leaves more unread than is kept for one is hung up on, alone, and the log says why")
+  @Test("only the client whose unread output exceeds the limit is disconnected, and the log says why")
   func limit() throws {
     let lab = try TestLab()
     let log = Log()
@@ -65,7 +65,7 @@ import Testing
     }
     let stream = try lab.client().open(EngineRequest("GET", "/flood?200"))
     let other = try lab.client().open(EngineRequest("GET", "/events"))
-    try lab.live(.seconds(1))
+    try lab.advanceGradually(.seconds(1))
     let lines = try lab.onLoop { _ in log.lines }
     #expect(lines.count == 1 && lines[0].includes("GET /flood?200") && lines[0].includes("4 MiB unread"))
     var count = 0
@@ -76,7 +76,7 @@ import Testing
     other.close()
   }
 
-  @Test("bytes wait in a ring as in a list, and never more than may", arguments: Array(UInt64(1)...20))
+  @Test("the ring buffer behaves like an array, and never exceeds its capacity", arguments: Array(UInt64(1)...20))
   func ring(seed: UInt64) throws {
     var rng = SeededRNG(seed: seed, label: "ring")
     let waiting = try SpillFile(in: "/tmp", limit: 100)
@@ -94,8 +94,8 @@ import Testing
 }
 
 extension TestLab {
-  /// Lets so much time pass, and waits until the world has come along: it would slip behind a clock that jumps.
-  fileprivate func live(_ duration: Duration) throws {
+  /// Advances wall time in small steps and waits for the world after each, because a jump would make it fall behind.
+  fileprivate func advanceGradually(_ duration: Duration) throws {
     let end = try onLoop { $0.world.now() } + duration
     while case let now = try onLoop({ $0.world.now() }), now < end {
       try pass(min(.milliseconds(50), end - now))
@@ -104,5 +104,5 @@ extension TestLab {
   }
 }
 
-/// Lines that a server has written into its log.
+/// The lines that a server has logged.
 final class Log: @unchecked Sendable { var lines: [String] = [] }

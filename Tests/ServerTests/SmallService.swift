@@ -7,12 +7,12 @@ import SimBase
 @testable import EngineTransport
 @testable import HTTP
 
-/// A service of a few paths behind a door of its own: it answers, echoes over a hijacked connection, and floods.
+/// A small HTTP service for tests: it responds, echoes over a hijacked connection, and floods its client.
 final class SmallService: HTTPService {
   let unreadLimit = 64 << 20
   let log: (String) -> Void
   let date = Timestamp(year: 2026, month: 1, day: 1)
-  /// How many clients have left more unread than a connection holds.
+  /// The number of clients whose unread output exceeded the connection's limit.
   private(set) var behindCount = 0
 
   init(log: @escaping (String) -> Void) { self.log = log }
@@ -39,7 +39,7 @@ final class SmallService: HTTPService {
     }
   }
 
-  /// Each piece comes back as a frame of the standard output, as an engine sends it.
+  /// Echoes each chunk as a stdout frame, as an engine sends it.
   func received(_ bytes: [UInt8], from connection: HTTPConnection) {
     let length = (0..<4).map { UInt8(truncatingIfNeeded: bytes.count >> (24 - 8 * $0)) }
     connection.send([1, 0, 0, 0] + length + bytes)
@@ -54,14 +54,14 @@ final class SmallService: HTTPService {
   func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) { behindCount += isBehind ? 1 : 0 }
 }
 
-/// A TLS door on the loopback interface with a `SmallService` behind it.
+/// A TLS endpoint on the loopback interface that serves a `SmallService`.
 final class SmallEndpoint {
   static let authority = DockerCertificateAuthority(.seed(7))
   let port: Int
   private let watchdog: Watchdog
   private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 
-  /// Opens it; port 0 draws one.
+  /// Starts listening. Port 0 picks a free port.
   init(
     port: Int = 0, folder: String = "/tmp", credentials: DockerCredentials? = nil,
     log: @escaping @Sendable (String) -> Void = { _ in }, file: StaticString = #fileID, line: UInt = #line
@@ -84,7 +84,7 @@ final class SmallEndpoint {
 
   deinit { group.shutdownGracefully { _ in } }
 
-  /// A client of it, the authority's own unless told otherwise.
+  /// Returns a client of the endpoint, by default with credentials from the same CA.
   func client(_ credentials: DockerCredentials? = authority.client, host: String = "127.0.0.1") throws -> BlockingClient
   {
     try BlockingClient(host: "tcp://\(host):\(port)", credentials: credentials)

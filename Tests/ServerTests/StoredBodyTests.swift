@@ -18,8 +18,8 @@ import Testing
     Array("POST /echo HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: \(body.count)\r\n\r\n".utf8) + body
   }
 
-  /// Does something while no thread is free to store bodies.
-  private func whileNoneIsStored(_ action: () throws -> Void) rethrows {
+  /// Runs an action while no thread is free to store bodies.
+  private func whileStorageIsBlocked(_ action: () throws -> Void) rethrows {
     let gate = DispatchSemaphore(value: 0)
     let count = NIOSingletons.blockingPoolThreadCountSuggestion
     for _ in 0..<count { NIOThreadPool.singleton.submit { _ in gate.wait() } }
@@ -27,13 +27,13 @@ import Testing
     try action()
   }
 
-  @Test("others are served while somebody's large body is stored, and the history can be repeated")
-  func others() throws {
+  @Test("other clients are served while a large body is stored, and the history can be replayed")
+  func largeBody() throws {
     let lab = try TestLab()
     let upload = try lab.connect()
-    try whileNoneIsStored {
+    try whileStorageIsBlocked {
       try upload.write(request)
-      for _ in 0..<20 { try lab.onLoop { _ in } }  // Each lets the loop read on.
+      for _ in 0..<20 { try lab.onLoop { _ in } }  // Give the event loop time to read.
       let before = try lab.onLoop { $0.world.traceHash() }
       #expect(try lab.client().send(EngineRequest("POST", "/echo", body: [1, 2, 3])).body == [1, 2, 3])
       #expect(try lab.onLoop { $0.world.traceHash() } != before)
@@ -42,12 +42,13 @@ import Testing
     #expect(try lab.replayedHash() == lab.onLoop { $0.world.traceHash() })
   }
 
-  @Test("others are served while a large change is written down, and changes are answered in order once they are there")
+  @Test(
+    "other clients are served while a large change is stored, and changes are answered in order once they are on disk")
   func changes() throws {
     let lab = try TestLab()
     let connections = try (0..<2).map { _ in try lab.connect() }
     let size = 2 * StoredBody.minimumSize
-    try whileNoneIsStored {
+    try whileStorageIsBlocked {
       for connection in connections {
         try connection.write(Array("POST /keep?\(size) HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".utf8))
         for _ in 0..<20 { try lab.onLoop { _ in } }
@@ -61,25 +62,25 @@ import Testing
     #expect(state.damage == nil && state.changes.joined().contains { $0.count >= size })
   }
 
-  @Test("a client that hangs up while its body is stored has asked for nothing")
-  func gone() throws {
+  @Test("a request is dropped if its client disconnects while the body is stored")
+  func disconnectWhileStoring() throws {
     let lab = try TestLab()
     let before = try lab.onLoop { $0.world.traceHash() }
-    try whileNoneIsStored {
+    try whileStorageIsBlocked {
       let upload = try lab.connect()
       try upload.write(request)
       for _ in 0..<20 { try lab.onLoop { _ in } }
       upload.hangUp()
       try eventually("the hang-up arrives") { try lab.onLoop { $0.limiter.count } == 0 }
     }
-    // The next body is stored behind that one.
+    // The next body is queued behind that one.
     #expect(try lab.client().send(EngineRequest("GET", "/_ping", body: body)).status == 200)
     let ping = try lab.onLoop { $0.world.traceHash() }
     #expect(ping != before)
     #expect(try lab.replayedHash() == ping)
   }
 
-  @Test("a body that cannot be stored is refused, and the lab goes on")
+  @Test("a body that cannot be stored is rejected, and the lab keeps running")
   func fullDisk() throws {
     let lab = try TestLab()
     try Files.remove(lab.folder.bodiesPath)

@@ -6,7 +6,7 @@ import Testing
 @testable import EngineTransport
 @testable import TLS
 
-/// Both sides of a connection in one place: what one sends the other gets.
+/// A TLS client and server that are connected in memory.
 private struct Pair {
   let server: TLSSession
   let client: TLSSession
@@ -19,13 +19,13 @@ private struct Pair {
     client = try TLSSession(TLSContext(.client(verifies: verifying), clientCredentials), peer: peer)
   }
 
-  /// Carries bytes both ways until there are none.
-  func carry() {
+  /// Transfers bytes in both directions until none are pending.
+  func transfer() {
     while server.outgoingCount + client.outgoingCount > 0 {
       client.takeOutgoing().withUnsafeBytes { server.receive($0) }
-      _ = TLSTests.heard(by: server)
+      _ = TLSTests.readText(from: server)
       server.takeOutgoing().withUnsafeBytes { client.receive($0) }
-      _ = TLSTests.heard(by: client)
+      _ = TLSTests.readText(from: client)
     }
   }
 }
@@ -34,7 +34,7 @@ private struct Pair {
   static let authority = DockerCertificateAuthority(.seed(3))
   static let server = authority.serverCredentials(names: ["node1"], addresses: [IPv4Address(192, 168, 99, 100)])
 
-  static func heard(by session: TLSSession) -> String {
+  static func readText(from session: TLSSession) -> String {
     var text = ""
     while true {
       let piece = [UInt8](unsafeUninitializedCapacity: 100) { room, count in
@@ -45,7 +45,7 @@ private struct Pair {
     }
   }
 
-  private static func say(_ text: String, _ session: TLSSession) {
+  private static func write(_ text: String, _ session: TLSSession) {
     Array(text.utf8).withUnsafeBytes { session.write($0) }
   }
 
@@ -53,26 +53,26 @@ private struct Pair {
     from.takeOutgoing().withUnsafeBytes { to.receive($0) }
   }
 
-  @Test("two sides of one authority open a connection, and one that has finished still hears the other") func halves()
+  @Test("peers with the same CA complete a handshake, and one that has closed its side still receives") func halfClose()
     throws
   {
     let pair = try Pair(server: TLSTests.server, client: TLSTests.authority.client, peer: "192.168.99.100")
-    pair.carry()
+    pair.transfer()
     #expect(pair.client.isOpen && pair.server.isOpen && pair.client.failure == nil && pair.server.failure == nil)
-    TLSTests.say("hello", pair.client)
+    TLSTests.write("hello", pair.client)
     pair.client.finish()
     TLSTests.pass(pair.client, pair.server)
-    #expect(TLSTests.heard(by: pair.server) == "hello" && pair.server.peerHasFinished)
-    TLSTests.say("still here", pair.server)
+    #expect(TLSTests.readText(from: pair.server) == "hello" && pair.server.peerHasFinished)
+    TLSTests.write("still here", pair.server)
     TLSTests.pass(pair.server, pair.client)
-    #expect(TLSTests.heard(by: pair.client) == "still here" && !pair.client.peerHasFinished)
+    #expect(TLSTests.readText(from: pair.client) == "still here" && !pair.client.peerHasFinished)
   }
 
-  @Test("a client is told in Go's words what is wrong with a server, or with itself") func refusals() throws {
+  @Test("a client reports a bad server or client certificate in Go's wording") func certificateErrors() throws {
     let verification = "tls: failed to verify certificate: x509: "
     func failure(_ client: DockerCredentials, _ peer: String) throws -> String? {
       let pair = try Pair(server: TLSTests.server, client: client, peer: peer)
-      pair.carry()
+      pair.transfer()
       return pair.client.failure?.reason
     }
     let own = TLSTests.authority.client
@@ -91,7 +91,7 @@ private struct Pair {
   }
 
   @Test(
-    "a server that speaks no TLS is known by its first words",
+    "a server without TLS is recognized by its first bytes",
     arguments: ["HTTP/1.1 400 Bad Request\r\n", "220 mail\r\n"])
   func plainServer(words: String) throws {
     let client = try TLSSession(TLSContext(.client(verifies: true), TLSTests.authority.client), peer: "node1")
@@ -102,7 +102,7 @@ private struct Pair {
           ? "http: server gave HTTP response to HTTPS client" : "tls: first record does not look like a TLS handshake"))
   }
 
-  @Test("credentials that do not fit each other are refused before anything is sent") func credentials() {
+  @Test("mismatched credentials are rejected before anything is sent") func credentials() {
     func reason(_ change: (inout DockerCredentials) -> Void) -> String? {
       var credentials = TLSTests.authority.client
       change(&credentials)
@@ -124,7 +124,7 @@ private struct Pair {
     #expect(throws: TLSError.noLibrary) { try OpenSSL(anyOf: ["libssl.so.none"]) }
   }
 
-  @Test("requests, large answers and hijacked connections go through the door as they do without TLS") func endpoint()
+  @Test("requests, large responses and hijacked connections work over TLS as they do without it") func endpoint()
     throws
   {
     let endpoint = try SmallEndpoint()
@@ -142,7 +142,8 @@ private struct Pair {
     #expect(heard == [1, 0, 0, 0, 0, 0, 0, 3] + Array("one".utf8) + [1, 0, 0, 0, 0, 0, 0, 4] + Array("bye\n".utf8))
   }
 
-  @Test("whoever has no certificate, or speaks plain HTTP, is told so") func strangers() throws {
+  @Test("a client without a certificate, or one that sends plain HTTP, gets an error that says so")
+  func unauthenticatedClients() throws {
     let endpoint = try SmallEndpoint()
     var nobody = SmallEndpoint.authority.client
     (nobody.certificate, nobody.privateKey) = ("", "")
@@ -154,7 +155,7 @@ private struct Pair {
     #expect(answer.status == 400 && answer.text == "Client sent an HTTP request to an HTTPS server.\n")
   }
 
-  @Test("a door that cannot speak TLS tells the log once, and everybody who comes") func silentEndpoint() throws {
+  @Test("an endpoint that cannot set up TLS logs it once, and tells every client") func failedSetup() throws {
     let log = Notes()
     let broken = DockerCredentials(authority: "junk", certificate: "", privateKey: "")
     let endpoint = try SmallEndpoint(credentials: broken) { log.add($0) }
@@ -169,7 +170,7 @@ private struct Pair {
   }
 }
 
-/// Lines that the door's thread writes and the test's reads.
+/// Log lines that the endpoint's thread writes and the test's thread reads.
 private final class Notes: Sendable {
   private let kept = Mutex<[String]>([])
   var lines: [String] { kept.withLock { $0 } }

@@ -12,7 +12,7 @@ import Testing
 @testable import OSSupport
 @testable import PortProxy
 
-/// A lab over real sockets in a folder of its own, with a world that echoes; gone when it goes out of scope.
+/// A lab with real sockets, a temporary folder and an `EchoWorld`. It is removed when it goes out of scope.
 final class TestLab {
   let folder: LabFolder
   private(set) var plan: LabPlan
@@ -24,8 +24,8 @@ final class TestLab {
 
   private static let counter = Mutex(0)
 
-  /// A served lab. With a stopped clock, virtual time passes only by `clock.pass` and by jumps.
-  /// `isReal` makes a whole swarm of it, instead of a world that echoes.
+  /// Starts a lab's server. With a stopped clock, virtual time passes only by `clock.pass` and by jumps.
+  /// `isReal` serves a simulated swarm instead of an `EchoWorld`.
   init(
     nodes: Int = 1, managers: Int = 0, speed: Double = 1, realClock: Bool = false, journaled: Bool = true,
     isReal: Bool = false, file: StaticString = #fileID, line: UInt = #line
@@ -72,7 +72,7 @@ final class TestLab {
     }
   }
 
-  /// Binds the lab's sockets. Other tests, and other people's, take addresses too: then it takes others.
+  /// Binds the lab's sockets, and retries with other addresses if another test or process has taken them.
   private func bind(_ listeners: ListenerFactory) throws -> ListenerFactory.BoundSockets {
     for _ in 0..<50 {
       do {
@@ -89,14 +89,14 @@ final class TestLab {
     try? Files.remove(String(folder.folders.state.dropLast(2)))
   }
 
-  /// Does something with the server, on its own thread.
+  /// Runs a closure on the server's event loop.
   @discardableResult
   func onLoop<T: Sendable>(_ body: @Sendable @escaping (LabServer) throws -> T) throws -> T {
     let server = server
     return try loop.submit { try body(server.value) }.wait()
   }
 
-  /// Lets so much wall time pass, between two turns: within one it would count as a stall, and the pace would slip.
+  /// Advances wall time between two turns of the event loop. Within a turn, it would count as a stall.
   func pass(_ duration: Duration) throws {
     let clock = clock
     try onLoop {
@@ -113,7 +113,7 @@ final class TestLab {
   /// A client of the control socket.
   func control() throws -> BlockingClient { try BlockingClient(host: "unix://" + folder.sockets.control) }
 
-  /// Asks the control socket, and gives the status and the document.
+  /// Sends a request to the control socket, and returns the status and the JSON body.
   func control(_ method: String, _ path: String, _ body: JSON = .null) throws -> (status: Int, document: JSON) {
     var request = EngineRequest(method, path, headers: [HTTPHeader("Host", "swarmlab")])
     if !body.isNull { request.body = Array(body.text.utf8) }
@@ -121,15 +121,15 @@ final class TestLab {
     return (answer.status, try JSON.parse(answer.body))
   }
 
-  /// A bare connection to a node.
+  /// Opens a raw connection to a node.
   func connect(_ node: String = "node1") throws -> SocketConnection {
     try SocketConnection(to: EngineAddress("unix://" + folder.sockets.nodeSocketPath(node)))
   }
 
-  /// What the journal holds.
+  /// Reads the journal.
   func past() throws -> Journal.Contents { try Journal.read(folder.journalPath, bodies: BlobStore(folder.bodiesPath)) }
 
-  /// Runs the journal again in a new world, and gives its hash.
+  /// Replays the journal in a new world, and returns that world's hash.
   func replayedHash() throws -> UInt64 {
     let past = try past()
     let world = ServedEchoWorld()
@@ -148,7 +148,7 @@ final class HandClock: Sendable {
       date: { Timestamp(unixNanoseconds: self.state.withLock { $0.date }) })
   }
 
-  /// Wall time passes.
+  /// Advances wall time.
   func pass(_ duration: Duration) {
     state.withLock {
       $0.monotonic += duration.nanoseconds
@@ -156,7 +156,7 @@ final class HandClock: Sendable {
     }
   }
 
-  /// The laptop sleeps: its date moves on, and nothing else.
+  /// Simulates the host sleeping: only the date advances.
   func sleep(_ duration: Duration) { state.withLock { $0.date += duration.nanoseconds } }
 
   var date: Timestamp { wall.date() }
@@ -167,7 +167,7 @@ extension EngineResponse {
 }
 
 extension SocketConnection {
-  /// All that comes until the other side closes.
+  /// Reads until the peer closes the connection.
   func readAll() -> [UInt8] {
     var all: [UInt8] = []
     while case let more = read(), !more.isEmpty { all += more }
