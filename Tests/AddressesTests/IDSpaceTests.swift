@@ -76,7 +76,7 @@ import Testing
       let number = lower + UInt32(rng.nextBelow(210))
       switch rng.nextBelow(8) {
       case 0, 1, 2:
-        let isSerial = rng.chance(3, in: 4)
+        let isSerial = rng.isTrue(withOdds: 3, in: 4)
         #expect((try? space.allocate(isSerial: isSerial)) == twin.takeAny(in: range, isSerial: isSerial))
       case 3:
         let part = range.clamped(to: number...number + 20)
@@ -136,13 +136,13 @@ private struct NaiveIDSpace {
 
   @Test("VXLAN IDs count up from 4096, and IDs that the user lists are used first") func vxlan() throws {
     var ids = VXLANIDAllocator()
-    #expect(try ids.allocate(1, preferring: nil) == [4096])
-    #expect(try ids.allocate(2, preferring: nil) == [4097, 4098])
+    #expect(try ids.allocate(count: 1, preferring: nil) == [4096])
+    #expect(try ids.allocate(count: 2, preferring: nil) == [4097, 4098])
     ids.release([4096])
-    #expect(try ids.allocate(1, preferring: nil) == [4099])
-    #expect(try ids.allocate(2, preferring: "100") == [100, 4100])
-    #expect(throws: VXLANError.invalid("x")) { try ids.allocate(1, preferring: "x") }
-    #expect(throws: VXLANError.refused(.taken(100), subnet: 1)) { try ids.allocate(2, preferring: "101,100") }
-    #expect(try ids.allocate(1, preferring: "101") == [101])
+    #expect(try ids.allocate(count: 1, preferring: nil) == [4099])
+    #expect(try ids.allocate(count: 2, preferring: "100") == [100, 4100])
+    #expect(throws: VXLANError.invalid("x")) { try ids.allocate(count: 1, preferring: "x") }
+    #expect(throws: VXLANError.refused(.taken(100), subnet: 1)) { try ids.allocate(count: 2, preferring: "101,100") }
+    #expect(try ids.allocate(count: 1, preferring: "101") == [101])
   }
 }

@@ -132,7 +132,7 @@ extension Rig<Allocator> {
 
   /// A service's ports as `published:target`.
   func ports(_ n: Int) -> [String] {
-    service(n)?.endpoint?.ports.map { "\($0.publishedPort):\($0.targetPort)/\($0.protocol.word)" } ?? []
+    service(n)?.endpoint?.ports.map { "\($0.publishedPort):\($0.targetPort)/\($0.protocol.apiName)" } ?? []
   }
 
   /// A task's addresses as `network:address`.

@@ -40,7 +40,7 @@ import Testing
         network(1, subnet: "10.50.0.0/24") {
           $0.spec.ipam?.configs[0].range = "10.50.0.128/28"
           $0.spec.ipam?.configs[0].gateway = "10.50.0.254"
-          $0.spec.driver = Driver(
+          $0.spec.driver = DriverSpec(
             name: "overlay", options: ["com.docker.network.driver.overlay.vxlanid_list": "77", "x": "y"])
         })
     ])
@@ -70,8 +70,8 @@ import Testing
     var rig = Rig.fresh()
     let option = "com.docker.network.driver.overlay.vxlanid_list"
     rig.also([
-      .put(network(1) { $0.spec.driver = Driver(name: "overlay", options: [option: "4096"]) }),
-      .put(network(2) { $0.spec.driver = Driver(name: "weave") }),
+      .put(network(1) { $0.spec.driver = DriverSpec(name: "overlay", options: [option: "4096"]) }),
+      .put(network(2) { $0.spec.driver = DriverSpec(name: "weave") }),
       .put(
         network(3) {
           $0.spec.ipam = IPAMOptions()
@@ -91,7 +91,7 @@ import Testing
     "node-local networks are allocated only a driver", arguments: ["bridge", "host", "macvlan", "ipvlan"])
   func nodeLocal(driver: String) {
     var rig = Rig.fresh()
-    rig.also([.put(network(1) { $0.spec.driver = Driver(name: driver) })])
+    rig.also([.put(network(1) { $0.spec.driver = DriverSpec(name: driver) })])
     #expect(rig.network(1)?.driverState?.name == driver)
     #expect(rig.network(1)?.ipam?.configs.isEmpty == true)
     let web = service(1, on: [1])

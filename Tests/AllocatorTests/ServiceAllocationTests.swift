@@ -258,14 +258,14 @@ extension Rig<Allocator> {
       let n = 1 + rng.int(in: 0..<6)
       switch rng.nextBelow(9) {
       case 0 where rig.service(n) == nil:
-        rig.also([.put(service(n, on: [n % 3 + 1], ports: rng.chance(1, in: 2) ? [port(80)] : []))])
+        rig.also([.put(service(n, on: [n % 3 + 1], ports: rng.isTrue(withOdds: 1, in: 2) ? [port(80)] : []))])
       case 1:
         // A new leader does not restore tasks whose service is gone, neither here nor in the original.
         let tasks = rig.store.tasks(of: serviceID(n)).map(\.value.id)
         rig.also([.removeService(serviceID(n))] + tasks.map { .removeTask($0) })
       case 2 where n % 3 != 0:
-        let ports = rng.chance(1, in: 2) ? [port(81, 8000 + UInt32(n))] : [port(80)]
-        rig.update(n, on: rng.chance(1, in: 2) ? [2, 3] : [2], ports: ports)
+        let ports = rng.isTrue(withOdds: 1, in: 2) ? [port(81, 8000 + UInt32(n))] : [port(80)]
+        rig.update(n, on: rng.isTrue(withOdds: 1, in: 2) ? [2, 3] : [2], ports: ports)
       case 3, 4:
         guard let service = rig.service(n) else { continue }
         rig.also((0..<4).map { .put(task(100 * round + $0, of: service)) })
@@ -273,8 +273,8 @@ extension Rig<Allocator> {
       case 6: if rig.store.nodes.count < 4 { rig.also([.put(node(rig.store.nodes.count + 1))]) }
       case 7: if let id = rng.pick(rig.store.tasks.keys) { rig.also([.removeTask(id)]) }
       default:
-        for (id, box) in rig.store.tasks where rng.chance(1, in: 3) {
-          let ended = rng.chance(1, in: 3)
+        for (id, box) in rig.store.tasks where rng.isTrue(withOdds: 1, in: 3) {
+          let ended = rng.isTrue(withOdds: 1, in: 3)
           if box.value.status.state == .new || box.value.status.state > .running { continue }
           rig.move(Int(id.raw), to: ended ? .failed : .running, node: box.value.nodeID == nil ? 1 + n % 2 : nil)
         }
@@ -305,7 +305,7 @@ private func expectUnique(_ store: Store, sourceLocation: SourceLocation = #_sou
       take("\(address.network.raw):\(address.addr)", by: "service \(id.raw)")
     }
     for port in box.value.endpoint?.ports ?? [] where port.mode == .ingress {
-      take("port \(port.publishedPort)/\(port.protocol.word)", by: "service \(id.raw)")
+      take("port \(port.publishedPort)/\(port.protocol.apiName)", by: "service \(id.raw)")
     }
   }
   for (id, box) in store.tasks where box.value.status.state <= .running {

@@ -43,7 +43,7 @@ final class BuildKitFixture: BuildEngine {
     files["Dockerfile"] = dockerfile
     builds += 1
     let (build, name) = (Build(), "build\(builds)")
-    let status = control.startCall("/moby.buildkit.v1.Control/Status")
+    let status = control.startCall(method: "/moby.buildkit.v1.Control/Status")
     status.onMessage(PBStatusResponse.self) { news in
       let step = news.vertex
       if step.hasCompleted, !step.name.hasPrefix("[internal]") {
@@ -55,15 +55,15 @@ final class BuildKitFixture: BuildEngine {
     status.finish(with: PBStatusRequest.with { $0.ref = name })
 
     let metadata = [HTTPHeader("buildkit-controlapi-buildid", name)]
-    let gateway = control.startCall("/moby.buildkit.v1.frontend.LLBBridge/Solve", metadata)
+    let gateway = control.startCall(method: "/moby.buildkit.v1.frontend.LLBBridge/Solve", metadata: metadata)
     gateway.onMessage(PBGatewayResponse.self) { build.image = $0.result.metadata["containerimage.config"] }
     gateway.ended = { [self] fault in
-      control.startCall("/moby.buildkit.v1.frontend.LLBBridge/Return", metadata)
+      control.startCall(method: "/moby.buildkit.v1.frontend.LLBBridge/Return", metadata: metadata)
         .finish(with: PBReturnRequest.with { if let fault { $0.error = fault.status } })
     }
     gateway.finish(with: PBGatewayRequest.with { ($0.frontend, $0.options) = ("dockerfile.v0", options) })
 
-    let solve = control.startCall("/moby.buildkit.v1.Control/Solve")
+    let solve = control.startCall(method: "/moby.buildkit.v1.Control/Solve")
     solve.ended = { build.fault = $0 }
     var request = PBSolveRequest.with { ($0.ref, $0.session) = (name, session) }
     if let exporter { request.exporters = [.with { ($0.type, $0.options) = (exporter, ["name": "made"]) }] }
@@ -116,9 +116,9 @@ final class BuildKitFixture: BuildEngine {
 
   var date: Timestamp { Epoch.fixed.date(lab.now) }
 
-  func schedule(_ duration: Duration, _ body: @escaping () -> Void) { timers.append(body) }
+  func schedule(after duration: Duration, _ body: @escaping () -> Void) { timers.append(body) }
 
-  func sendRequest(_ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (String?) -> Void) -> ()
+  func sendRequest(_ request: EngineRequest, onChunk hear: @escaping ([UInt8]) -> Void, onEnd end: @escaping (String?) -> Void) -> ()
     -> Void
   {
     requests.append(request)

@@ -52,7 +52,7 @@ import Testing
       #expect(build.fault?.message.includes(words) == true, "\(words)")
     }
     func verdict(_ target: String) -> BuildKitServer.RequestRouting? {
-      BuildKitServer.decideRouting(on: EngineRequest("POST", target))
+      BuildKitServer.decideRouting(for: EngineRequest("POST", target))
     }
     #expect("\(verdict("/v1.51/containers/create?name=buildx_buildkit_b0") as Any)".includes("buildx use default"))
     #expect(verdict("/v1.51/containers/create?name=web") == nil)

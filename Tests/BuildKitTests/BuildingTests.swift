@@ -29,7 +29,7 @@ import Testing
     shop.files["a"] = "two\n"
     #expect(cached(shop.build(file)) == 1)
     #expect(cached(shop.build(file, ["no-cache": ""])) == 0)
-    shop.control.startCall("/moby.buildkit.v1.Control/Prune").finish(with: PBChunk())
+    shop.control.startCall(method: "/moby.buildkit.v1.Control/Prune").finish(with: PBChunk())
     shop.settle()
     #expect(cached(shop.build(file)) == 0)
   }

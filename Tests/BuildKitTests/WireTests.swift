@@ -12,11 +12,11 @@ import Testing
     let filter = BuildKitCallFilter()
     var verdicts: [BuildKitCallFilter.FilterDecision] = []
     let client = GRPCConnection(write: { verdicts.append(filter.filter($0)) }, hangUp: {})
-    client.startCall("/moby.buildkit.v1.Control/Solve").send(
+    client.startCall(method: "/moby.buildkit.v1.Control/Solve").send(
       PBSolveRequest.with { ($0.exporter, $0.exporterOptions) = ("moby", ["name": "app"]) })
     #expect(verdicts.last == .pass(building: ["app"]))
     var fault: GRPCError?
-    client.startCall("/moby.buildkit.v1.Control/Prune").ended = { fault = $0 }
+    client.startCall(method: "/moby.buildkit.v1.Control/Prune").ended = { fault = $0 }
     let emptySettings: [UInt8] = [0, 0, 0, 4, 0, 0, 0, 0, 0]
     if case .refuse(let answer)? = verdicts.last { client.receive(emptySettings + answer) }
     #expect(fault?.message.includes("does not prune") == true)
@@ -32,7 +32,7 @@ import Testing
       }
     }
     let client = GRPCConnection(write: { there += $0 }, hangUp: {})
-    let call = client.startCall("/echo")
+    let call = client.startCall(method: "/echo")
     var heard = (count: 0, fault: "")
     call.onMessage(PBChunk.self) { heard.count = $0.data.count }
     call.ended = { heard.fault = $0?.message ?? "" }

@@ -138,7 +138,7 @@ import Testing
     ])
   func expansion(_ word: String, _ meaning: String) throws {
     let variables: SortedMap = ["a": "1", "empty": "", "tag": "v1.20.3-rc.1", "path": "/a/b"]
-    #expect(try DockerfileWordExpander.expandToString(word, variables, escape: "\\") == meaning)
+    #expect(try DockerfileWordExpander.expandToString(word, variables: variables, escape: "\\") == meaning)
   }
 
   @Test(
@@ -153,7 +153,7 @@ import Testing
     ])
   func meaningless(_ word: String, _ reason: String) {
     let fault = #expect(throws: DockerfileWordExpander.ExpansionError.self) {
-      try DockerfileWordExpander.expandToString(word, ["a": "1", "empty": ""], escape: "\\")
+      try DockerfileWordExpander.expandToString(word, variables: ["a": "1", "empty": ""], escape: "\\")
     }
     #expect(fault?.message == "failed to process \(word.goQuoted): \(reason)")
   }
@@ -161,6 +161,6 @@ import Testing
   @Test("a glob pattern with many wildcards is matched quickly") func stars() throws {
     let value = String(repeating: "a", count: 1_000)
     let word = "${a//" + String(repeating: "*a", count: 50) + "*b/}"
-    #expect(try DockerfileWordExpander.expandToString(word, ["a": value], escape: "\\") == value)
+    #expect(try DockerfileWordExpander.expandToString(word, variables: ["a": value], escape: "\\") == value)
   }
 }

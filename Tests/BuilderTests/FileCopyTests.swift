@@ -9,7 +9,7 @@ import Testing
     var tree = FileTree()
     try tree.makeDirectory("/sub/deep", parents: true, at: .zero)
     for path in ["/a.txt", "/b.txt", "/sub/c", "/sub/deep/d"] {
-      try tree.write(path, Array(path.utf8), mode: 0o640, at: .zero)
+      try tree.write(path, contents: Array(path.utf8), mode: 0o640, at: .zero)
     }
     return tree
   }
@@ -18,7 +18,7 @@ import Testing
     var tree = FileTree()
     try tree.makeDirectory("/there", at: .zero)
     let copy = BuildFileCopier(from: try context(), isFromContext: true, isAddition: false, owner: nil)
-    _ = try copy.copyMatchingFiles(patterns, to: target, in: "/w", into: &tree, at: .zero)
+    _ = try copy.copyMatchingFiles(patterns, to: target, workingDirectory: "/w", into: &tree, at: .zero)
     return try ["/", "/w", "/there", "/new"].flatMap { folder in
       try tree.isDirectory(folder) ? tree.listDirectory(folder).map { FileTree.normalizedPath(folder + "/" + $0) } : []
     }
@@ -57,10 +57,10 @@ import Testing
     func digest(_ tree: FileTree) throws -> String {
       var target = FileTree()
       let copy = BuildFileCopier(from: tree, isFromContext: true, isAddition: false, owner: nil)
-      return try copy.copyMatchingFiles(["a.txt"], to: "/x", in: "/", into: &target, at: .zero)
+      return try copy.copyMatchingFiles(["a.txt"], to: "/x", workingDirectory: "/", into: &target, at: .zero)
     }
     #expect(try digest(one) == digest(two))
-    try one.write("/a.txt", [1], at: .zero)
+    try one.write("/a.txt", contents: [1], at: .zero)
     #expect(try digest(one) != digest(two))
   }
 }

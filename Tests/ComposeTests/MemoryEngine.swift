@@ -316,7 +316,7 @@ final class MemoryStream: EngineStream {
     return bytes.isEmpty ? nil : bytes
   }
 
-  func readNow() -> [UInt8]? {
+  func readWithoutBlocking() -> [UInt8]? {
     defer { bytes = [] }
     return bytes.isEmpty && !isOpen ? nil : bytes
   }

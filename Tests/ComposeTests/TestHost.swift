@@ -36,13 +36,13 @@ final class TestHost: CLIHost {
     return Array(text.utf8)
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
+  func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
     files[path] = String(decoding: bytes, as: UTF8.self)
   }
 
   func makeFolder(_ path: String) throws(HostFileError) {}
   func fileMode(_ path: String) -> UInt16? { fileExists(path) ? 0o644 : nil }
-  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) {}
+  func setMode(of path: String, to mode: UInt16) throws(HostFileError) {}
   func isFolder(_ path: String) -> Bool { files.keys.contains { $0.hasPrefix(path + "/") } }
   func fileExists(_ path: String) -> Bool { files[path] != nil || isFolder(path) }
 

@@ -42,9 +42,9 @@ final class Leader {
   func ask(_ request: ControlRequest) -> Result<ControlReply, APIError> {
     calls += 1
     let id = ControlCallID(calls)
-    api.submit(id, request, raft: raft, in: store, rng: &rng)
+    api.submitRequest(callID: id, request: request, raft: raft, in: store, rng: &rng)
     settle()
-    let answers = api.takeAnswers()
+    let answers = api.takeResponses()
     precondition(answers.count == 1 && answers[0].id == id, "one call, one answer")
     return answers[0].result
   }

@@ -10,7 +10,7 @@ import Testing
   private func network(_ name: String, _ change: (inout NetworkSpec) -> Void = { _ in }) -> ControlRequest {
     var spec = NetworkSpec()
     spec.annotations.name = name
-    spec.driver = Driver(name: "overlay")
+    spec.driver = DriverSpec(name: "overlay")
     change(&spec)
     return .createNetwork(spec)
   }
@@ -47,15 +47,15 @@ import Testing
             + "and cannot be applied by users"))
     let ingressBridge: (inout NetworkSpec) -> Void = { spec in
       spec.isIngress = true
-      spec.driver = Driver(name: "bridge")
+      spec.driver = DriverSpec(name: "bridge")
     }
     #expect(
       text(ingressBridge)
         == rpc("Unimplemented", "only overlay driver is currently supported for ingress network"))
     #expect(
-      text { $0.driver = Driver(name: "") }
+      text { $0.driver = DriverSpec(name: "") }
         == rpc("InvalidArgument", "driver name: if driver is specified name is required"))
-    #expect(text { $0.driver = Driver(name: "weave") } == rpc("InvalidArgument", "error during lookup of plugin weave"))
+    #expect(text { $0.driver = DriverSpec(name: "weave") } == rpc("InvalidArgument", "error during lookup of plugin weave"))
   }
 
   @Test(
@@ -171,10 +171,10 @@ import Testing
   @Test("a secret with a driver needs no data, but needs a plugin of that name") func driver() {
     let leader = Leader()
     var external = draft("vault", nil)
-    external.driver = Driver(name: "")
+    external.driver = DriverSpec(name: "")
     #expect(
       leader.refusal(.createSecret(external))?.message == rpc("InvalidArgument", "secret driver must have a name"))
-    external.driver = Driver(name: "vault")
+    external.driver = DriverSpec(name: "vault")
     #expect(
       leader.refusal(.createSecret(external))?.message == rpc("Unknown", "plugin \"vault\" not found"))
   }
@@ -361,7 +361,7 @@ import Testing
     let node = leader.addNode("n1").id
     var spec = NetworkSpec()
     spec.annotations.name = "net"
-    spec.driver = Driver(name: "overlay")
+    spec.driver = DriverSpec(name: "overlay")
     #expect(leader.make(.createNetwork(spec)) != nil)
     let request = AttachmentRequest(container: "abc", network: "net", addresses: ["10.0.1.9"], node: node)
     let refusal = leader.refusal(.attachNetwork(request))
@@ -404,33 +404,33 @@ import Testing
   func order() {
     let leader = Leader()
     let store = leader.store
-    leader.api.submit(ControlCallID(1), creation("a"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
-    leader.api.submit(ControlCallID(2), creation("b"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
-    leader.api.submit(
-      ControlCallID(3), .getService("a", insertDefaults: false), raft: RaftMembershipView(), in: store, rng: &leader.rng
+    leader.api.submitRequest(callID: ControlCallID(1), request: creation("a"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
+    leader.api.submitRequest(callID: ControlCallID(2), request: creation("b"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
+    leader.api.submitRequest(
+      callID: ControlCallID(3), request: .getService("a", insertDefaults: false), raft: RaftMembershipView(), in: store, rng: &leader.rng
     )
-    #expect(leader.api.takeAnswers().map(\.id) == [ControlCallID(3)])
+    #expect(leader.api.takeResponses().map(\.id) == [ControlCallID(3)])
     var tx = Transaction(store, version: 1, at: .zero)
     leader.api.writeChanges(&tx, rng: &leader.rng)
     #expect(tx.changes.count == 1)
     #expect(!leader.api.wantsToWrite, "one proposal is under way")
-    #expect(leader.api.takeAnswers().isEmpty)
+    #expect(leader.api.takeResponses().isEmpty)
     for change in tx.changes { _ = leader.store.apply(change) }
     leader.api.didCommitWrite(in: leader.store, at: .zero)
-    #expect(leader.api.takeAnswers().map(\.id) == [ControlCallID(1)])
+    #expect(leader.api.takeResponses().map(\.id) == [ControlCallID(1)])
     leader.settle()
-    #expect(leader.api.takeAnswers().map(\.id) == [ControlCallID(2)])
+    #expect(leader.api.takeResponses().map(\.id) == [ControlCallID(2)])
     #expect(leader.service("a").meta.version != leader.service("b").meta.version)
   }
 
   @Test("the second of two concurrent requests for the same name is rejected") func race() {
     let leader = Leader()
     for id in 1...2 {
-      leader.api.submit(
-        ControlCallID(UInt64(id)), creation("web"), raft: RaftMembershipView(), in: leader.store, rng: &leader.rng)
+      leader.api.submitRequest(
+        callID: ControlCallID(UInt64(id)), request: creation("web"), raft: RaftMembershipView(), in: leader.store, rng: &leader.rng)
     }
     leader.settle()
-    let answers = leader.api.takeAnswers()
+    let answers = leader.api.takeResponses()
     #expect(answers.map(\.id.raw) == [1, 2])
     guard case .success = answers[0].result, case .failure(let error) = answers[1].result else {
       Issue.record("the second should have lost")

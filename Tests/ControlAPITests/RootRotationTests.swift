@@ -32,7 +32,7 @@ import Testing
     let key = P256.PrivateKey(rng: &rng)
     let der = DER.sequence(DER.integer([1]), DER.octetString(key.bytes))
     return (
-      AuthorityCertificate.makeRootPEM(key: key, serial: [7], at: .zero), PEM.encode("EC PRIVATE KEY", der)
+      AuthorityCertificate.makeRootPEM(key: key, serial: [7], at: .zero), PEM.encode(label: "EC PRIVATE KEY", bytes: der)
     )
   }
 
@@ -90,7 +90,7 @@ import Testing
     let leader = RootRotationTests.leader()
     let root = try #require(leader.store.cluster?.value.rootCA)
     #expect(RootRotationTests.update(leader) { $0.forceRotate = 1 } == nil)
-    let key = PEM.encode("EC PRIVATE KEY", DER.sequence(DER.integer([1]), DER.octetString(root.key)))
+    let key = PEM.encode(label: "EC PRIVATE KEY", bytes: DER.sequence(DER.integer([1]), DER.octetString(root.key)))
     let answer = RootRotationTests.update(leader) {
       ($0.signingCACert, $0.signingCAKey, $0.forceRotate) = (root.certificate, key, 1)
     }

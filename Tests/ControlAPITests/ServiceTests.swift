@@ -61,7 +61,7 @@ import Testing
     let leader = Leader()
     #expect(leader.make(creation("pub")) != nil)
     var service = leader.service("pub")
-    service.endpoint = Endpoint()
+    service.endpoint = ServiceEndpoint()
     service.endpoint?.ports = [port(30_000)]
     leader.write { $0.put(service) }
     let clash = creation("web") { spec in
@@ -87,7 +87,7 @@ import Testing
     let leader = Leader()
     var network = NetworkSpec()
     network.annotations.name = "front"
-    network.driver = Driver(name: "overlay")
+    network.driver = DriverSpec(name: "overlay")
     let id = try #require(leader.make(.createNetwork(network)))
     for (name, target) in [("a", "front"), ("b", id), ("c", String(id.prefix(10)))] {
       #expect(leader.make(creation(name) { $0.task.networks = [attachment(target)] }) != nil)
@@ -175,7 +175,7 @@ import Testing
     for name in ["front", "back"] {
       var network = NetworkSpec()
       network.annotations.name = name
-      network.driver = Driver(name: "overlay")
+      network.driver = DriverSpec(name: "overlay")
       #expect(leader.make(.createNetwork(network)) != nil)
     }
     let old = spec("web") { $0.networks = [attachment("front")] }

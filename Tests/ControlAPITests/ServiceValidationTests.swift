@@ -145,9 +145,9 @@ private func update(_ change: (inout UpdateConfig) -> Void) -> UpdateConfig {
   change(&config)
   return config
 }
-private func target(_ name: String?) -> FileTarget? {
+private func target(_ name: String?) -> SecretOrConfigFileTarget? {
   guard let name else { return nil }
-  var file = FileTarget()
+  var file = SecretOrConfigFileTarget()
   file.name = name
   return file
 }

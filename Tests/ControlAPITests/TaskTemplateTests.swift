@@ -51,7 +51,7 @@ import Testing
     payload.secrets = [("pw", Array("hush".utf8))]
     payload.configs = [("/etc/site", Array("listen".utf8))]
     func expanded(_ text: String) throws -> String {
-      let bytes = try TaskTemplateContext(task(), on: nil).expand(Array(text.utf8), payload: payload)
+      let bytes = try TaskTemplateContext(task(), on: nil).expand(Array(text.utf8), functions: payload)
       return String(decoding: bytes, as: UTF8.self)
     }
     #expect(

@@ -33,7 +33,7 @@ struct VolumeTests {
     let leader = Leader()
     let request = spec("v") { spec in
       for key in ["a", "b"] {
-        var credential = ClusterVolumeSpec.Credential()
+        var credential = ClusterVolumeSpec.CSISecret()
         (credential.key, credential.secret) = (key, "secret-\(key)")
         spec.secrets.append(credential)
       }
@@ -73,7 +73,7 @@ struct VolumeTests {
     let leader = Leader()
     let request = spec("v") { spec in
       spec.group = "g"
-      spec.topology = ClusterVolumeSpec.Topology()
+      spec.topology = ClusterVolumeSpec.TopologyRequirements()
       var place = ClusterVolumeSpec.TopologySegments()
       place.segments["zone"] = "a"
       spec.topology?.requisite = [place]

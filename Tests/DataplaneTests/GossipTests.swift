@@ -16,14 +16,14 @@ struct GossipTests {
     var gossip = GossipModel(rng: SeededRNG(seed: seed, label: "gossip"))
     gossip.updateConnectivity(hosts, at: .zero, reach: reach)
     return (0..<600).map { Int64($0) * 100 }.first { time in
-      !gossip.considersAlive(HostID(observer), HostID(owner), at: .zero + .milliseconds(time))
+      !gossip.considersAlive(observer: HostID(observer), owner: HostID(owner), at: .zero + .milliseconds(time))
     }
   }
 
   @Test("the other nodes all drop an unresponsive node at once, after five to eight seconds", arguments: UInt64(1)...20)
   func silentNode(seed: UInt64) throws {
     func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability {
-      a == HostID(3) || b == HostID(3) ? .none : .whole
+      a == HostID(3) || b == HostID(3) ? .none : .udpAndTCP
     }
     let times = try (0..<3).map { try #require(forgets($0, 3, seed: seed, reach)) }
     #expect((5_000...7_600).contains(times[0]) && Set(times).count == 1)
@@ -32,7 +32,7 @@ struct GossipTests {
 
   @Test("an isolated node keeps resolving the other nodes' tasks for half a minute") func isolated() throws {
     func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability {
-      a == HostID(3) || b == HostID(3) ? .none : .whole
+      a == HostID(3) || b == HostID(3) ? .none : .udpAndTCP
     }
     let times = try (0..<3).map { try #require(forgets(3, $0, seed: 1, reach)) }
     #expect((25_500...26_500).contains(times[0]) && (28_400...29_400).contains(times[1]))
@@ -41,7 +41,7 @@ struct GossipTests {
 
   @Test("two nodes that fail together stay suspect for longer, because only one peer can confirm it") func two() throws
   {
-    func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability { max(a, b) > HostID(1) ? .none : .whole }
+    func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability { max(a, b) > HostID(1) ? .none : .udpAndTCP }
     let time = try #require(forgets(0, 2, seed: 1, reach))
     #expect((12_300...14_000).contains(time))
   }
@@ -49,21 +49,21 @@ struct GossipTests {
   @Test("the suspicion timeout grows with the logarithm of the cluster size") func suspicion() {
     #expect(GossipModel.thousandthsOfLog10(1) == 0 && GossipModel.thousandthsOfLog10(10) == 1_000)
     #expect(GossipModel.thousandthsOfLog10(2) == 301 && GossipModel.thousandthsOfLog10(500) == 2_699)
-    #expect(GossipModel.suspicionTimeout(known: 100, confirmations: 90) == .seconds(8))
-    #expect(GossipModel.suspicionTimeout(known: 4, confirmations: 0) == .seconds(24))
-    #expect(GossipModel.suspicionTimeout(known: 3, confirmations: 0) == .seconds(4))
+    #expect(GossipModel.suspicionTimeout(memberCount: 100, confirmations: 90) == .seconds(8))
+    #expect(GossipModel.suspicionTimeout(memberCount: 4, confirmations: 0) == .seconds(24))
+    #expect(GossipModel.suspicionTimeout(memberCount: 3, confirmations: 0) == .seconds(4))
   }
 
   @Test("after a partition heals, a dropped node is known again within a second, and any other immediately")
   func repair() {
     var gossip = GossipModel(rng: SeededRNG(seed: 1, label: "gossip"))
     func cut(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability {
-      a == HostID(3) || b == HostID(3) ? .none : .whole
+      a == HostID(3) || b == HostID(3) ? .none : .udpAndTCP
     }
     gossip.updateConnectivity(hosts, at: .zero, reach: cut)
-    gossip.updateConnectivity(hosts, at: .zero + .seconds(20)) { _, _ in .whole }
-    #expect(!gossip.considersAlive(HostID(0), HostID(3), at: .zero + .seconds(20)))
-    #expect(gossip.considersAlive(HostID(0), HostID(3), at: .zero + .seconds(21)))
-    #expect(gossip.considersAlive(HostID(3), HostID(0), at: .zero + .seconds(20)))
+    gossip.updateConnectivity(hosts, at: .zero + .seconds(20)) { _, _ in .udpAndTCP }
+    #expect(!gossip.considersAlive(observer: HostID(0), owner: HostID(3), at: .zero + .seconds(20)))
+    #expect(gossip.considersAlive(observer: HostID(0), owner: HostID(3), at: .zero + .seconds(21)))
+    #expect(gossip.considersAlive(observer: HostID(3), owner: HostID(0), at: .zero + .seconds(20)))
   }
 }

@@ -28,7 +28,7 @@ struct NetworkViewTests {
   }
 
   private func view(_ table: EndpointTable, from node: Int = 0, at seconds: Int64 = 60) -> NetworkView {
-    NetworkView(of: network, from: HostID(node), table, gossip, at: .zero + .seconds(seconds))
+    NetworkView(of: network, from: HostID(node), table: table, gossip: gossip, at: .zero + .seconds(seconds))
   }
 
   @Test("a service name resolves to its virtual IP and tasks.NAME to its tasks, case-insensitively") func names() {

@@ -35,8 +35,8 @@ struct AgentRig {
   mutating func call(_ call: DispatcherCall, from node: Int) -> ManagerCallID {
     lastCall += 1
     let ref = ManagerCallID(lastCall)
-    rig.component.handleCall(
-      call, from: nodeID(node), addr: "10.0.0.\(node)", ref: ref, in: rig.store, at: rig.now, rng: &rig.rng)
+    rig.component.handleAgentCall(
+      call, from: nodeID(node), address: "10.0.0.\(node)", callID: ref, in: rig.store, at: rig.now, rng: &rig.rng)
     return ref
   }
 
@@ -71,7 +71,7 @@ struct AgentRig {
     replies(to: ref).compactMap { if case .session(let message) = $0 { message } else { nil } }.last
   }
 
-  mutating func assignments(of ref: ManagerCallID) -> [Assignments] {
+  mutating func assignments(of ref: ManagerCallID) -> [AssignmentsMessage] {
     replies(to: ref).compactMap { if case .assignments(let message) = $0 { message } else { nil } }
   }
 
@@ -107,7 +107,7 @@ struct AgentRig {
   }
 }
 
-extension Assignments {
+extension AssignmentsMessage {
   /// The assignment changes as text, with IDs shown as numbers.
   var lines: [String] {
     changes.map { change in

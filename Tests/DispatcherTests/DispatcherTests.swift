@@ -63,7 +63,7 @@ import Testing
   @Test("a session can be resumed on another stream, and keeps its ID") func resumption() throws {
     var swarm = AgentRig(nodes: [.unknown])
     let (session, stream) = try swarm.join(1)
-    swarm.rig.component.handleDisconnect(stream)
+    swarm.rig.component.handleDisconnect(of: stream)
     let again = swarm.call(.session(swarm.description(""), resuming: session), from: 1)
     #expect(swarm.session(of: again)?.session == session)
   }

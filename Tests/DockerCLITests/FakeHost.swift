@@ -42,10 +42,10 @@ final class FakeHost: CLIHost {
     return bytes
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) { files[path] = bytes }
+  func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) { files[path] = bytes }
   func makeFolder(_ path: String) throws(HostFileError) {}
   func fileMode(_ path: String) -> UInt16? { fileExists(path) ? modes[path] ?? (isFolder(path) ? 0o755 : 0o644) : nil }
-  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) { modes[path] = mode }
+  func setMode(of path: String, to mode: UInt16) throws(HostFileError) { modes[path] = mode }
   func isFolder(_ path: String) -> Bool { files.keys.contains { $0.hasPrefix(path + "/") } }
   func fileExists(_ path: String) -> Bool { files[path] != nil || files.keys.contains { $0.hasPrefix(path + "/") } }
   func listDirectory(_ folder: String) -> [String] {
@@ -66,7 +66,7 @@ final class FakeHost: CLIHost {
   }
 
   func makeEngineClient(
-    for host: String?, _ credentials: DockerCredentials, verifying: Bool
+    for host: String?, credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient {
     (shown, shownTo) = (credentials, host)
     return try makeEngineClient(for: host)

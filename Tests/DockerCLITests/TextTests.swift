@@ -76,8 +76,8 @@ struct TextTests {
   @Test("wide characters take two columns, in tables and in truncated text")
   func wideCharacters() {
     #expect(TabWriter().alignColumns("日本語日本語\tx\n") == "日本語日本語   x\n")
-    #expect(truncateWithEllipsis("日本語", 5) == "日本…")
-    #expect(truncateWithEllipsis("sh -c 'echo out; echo err'", 20) == "sh -c 'echo out; ec…")
+    #expect(truncateWithEllipsis("日本語", toColumns: 5) == "日本…")
+    #expect(truncateWithEllipsis("sh -c 'echo out; echo err'", toColumns: 20) == "sh -c 'echo out; ec…")
   }
 
   @Test("a command string is split into arguments as a shell would split it")
@@ -100,7 +100,7 @@ struct TextTests {
 struct TemplateTests {
   private func run(_ text: String, _ json: JSON = [:]) -> String {
     do throws(TemplateError) {
-      return try Template(text).run(on: GoValue(untyped: json))
+      return try Template(text).execute(on: GoValue(untyped: json))
     } catch {
       return error.message
     }

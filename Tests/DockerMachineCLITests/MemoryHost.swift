@@ -35,7 +35,7 @@ final class MemoryHost: CLIHost {
     return bytes
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
+  func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
     if let slash = path.lastIndex(of: "/") { try makeFolder(String(path[..<slash])) }
     files[path] = bytes
   }
@@ -49,7 +49,7 @@ final class MemoryHost: CLIHost {
   }
 
   func fileMode(_ path: String) -> UInt16? { fileExists(path) ? modes[path] ?? (isFolder(path) ? 0o755 : 0o644) : nil }
-  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) { modes[path] = mode }
+  func setMode(of path: String, to mode: UInt16) throws(HostFileError) { modes[path] = mode }
   func isFolder(_ path: String) -> Bool { folders.contains(path) }
   func fileExists(_ path: String) -> Bool { files[path] != nil || isFolder(path) }
 

@@ -71,7 +71,7 @@ import Testing
   @Test("scp copies directories only with the recursive flag, under the same name or a new one")
   func folders() throws {
     let laptop = Laptop.with("a")
-    try laptop.host.writeFile("/home/me/site/css/a.css", [1])
+    try laptop.host.writeFile("/home/me/site/css/a.css", contents: [1])
     #expect(laptop.run("scp site a:") == .init(errors: "scp: site: not a regular file\nexit status 1\n", status: 1))
     #expect(laptop.run("scp -r site a:") == .init())
     #expect(laptop.run("scp -r a:site a:/tmp/new") == .init())

@@ -38,14 +38,14 @@ import Testing
     #expect(try JSON.parse(bytes).text == row.answer.text)
   }
 
-  private func answer(to row: RecordedSwarm.Row) -> EngineAnswer {
+  private func answer(to row: RecordedSwarm.Row) -> SimulatedAPIResponse {
     let standing: NodeSwarmStatus = row.node == 2 ? .worker : .manager
     switch EngineRouter.route(row.request).call {
     case .answered(let answer): return answer
-    case .ping: return .pingResponse(swarm: "active/manager", isHead: false)
+    case .ping: return .pingResponse(swarmHeaderValue: "active/manager", isHead: false)
     case .control(let request, let shape):
       if let refusal = standing.notManagerError { return .errorResponse(refusal) }
-      return EngineAnswer(ask(request), as: shape)
+      return SimulatedAPIResponse(ask(request), as: shape)
     case .managerRefusal(let error): return .errorResponse(standing.notManagerError ?? error)
     case .swarm(.unlock): return .errorResponse(standing.unlockError ?? .malformedUnlockKey)
     case .swarm: return .errorResponse(.alreadyInSwarm)
@@ -59,14 +59,14 @@ import Testing
     api.showsDefaultPool = false
     var rng = SeededRNG(seed: 1, label: "conformance")
     let swarm = RecordedSwarm.whole
-    api.submit(ControlCallID(1), request, raft: swarm.raft, in: swarm.store, rng: &rng)
+    api.submitRequest(callID: ControlCallID(1), request: request, raft: swarm.raft, in: swarm.store, rng: &rng)
     var tx = Transaction(swarm.store, version: 200, at: .zero)
     if api.wantsToWrite { api.writeChanges(&tx, rng: &rng) }
-    guard let answer = api.takeAnswers().first else { preconditionFailure("\(request) would have changed the swarm") }
+    guard let answer = api.takeResponses().first else { preconditionFailure("\(request) would have changed the swarm") }
     return answer.result
   }
 
-  private func answer(to call: NetworkCall) -> EngineAnswer {
+  private func answer(to call: NetworkCall) -> SimulatedAPIResponse {
     let swarm = RecordedSwarm.whole
     let resolution = NetworkLookup(local: swarm.local, swarm: swarm.store.networks.values)
     do throws(APIError) {
@@ -79,12 +79,12 @@ import Testing
           return listed
         }
         return .networkListResponse(
-          (networks.map { NetworkView($0.value) } + mine).filter { filter.matches($0) })
-      case .inspect(let term, let scope, _): return .networkResponse(try resolution.findForInspect(term, scope: scope))
+          (networks.map { NetworkResponseModel($0.value) } + mine).filter { filter.matches($0) })
+      case .inspect(let term, let scope, _): return .networkResponse(try resolution.findNetworkToInspect(term, scope: scope))
       case .remove(let term):
         let network = try resolution.findUniqueNetwork(term)
-        return EngineAnswer(ask(.removeNetwork(network.id)), as: .noContent)
-      case .create(let creation): return EngineAnswer(ask(creation.control), as: .networkCreated)
+        return SimulatedAPIResponse(ask(.removeNetwork(network.id)), as: .noContent)
+      case .create(let creation): return SimulatedAPIResponse(ask(creation.control), as: .networkCreated)
       case .connect, .disconnect, .prune: preconditionFailure("not recorded")
       }
     } catch {
@@ -93,7 +93,7 @@ import Testing
   }
 
   @Test("version and info have the recorded fields in the recorded order") func systemFields() throws {
-    let version = try JSON.parse(EngineAnswer.versionResponse().rendered(with: .fixed).body)
+    let version = try JSON.parse(SimulatedAPIResponse.versionResponse().rendered(with: .fixed).body)
     #expect(keys(version) == keys(RecordedSwarm.answer("/version")))
     #expect(version["Components"].array?.map(keys) == RecordedSwarm.answer("/version")["Components"].array?.map(keys))
     #expect(
@@ -106,11 +106,11 @@ import Testing
     info.swarm.remoteManagers = swarm.raft.members.map { .init(node: $0.node, address: $0.address) }
     info.swarm.summary = SwarmSummary(
       cluster: try #require(swarm.store.cluster), nodes: 3, managers: swarm.raft.members.count)
-    let ours = try JSON.parse(EngineAnswer.infoResponse(info).rendered(with: .fixed).body)
+    let ours = try JSON.parse(SimulatedAPIResponse.infoResponse(info).rendered(with: .fixed).body)
     let theirs = RecordedSwarm.answer("/info")
     #expect(keys(ours) == keys(theirs))
     // Versions before 1.50 get more, and all of it by name.
-    let older = try JSON.parse(EngineAnswer.infoResponse(info, for: APIVersion("1.44")).rendered(with: .fixed).body)
+    let older = try JSON.parse(SimulatedAPIResponse.infoResponse(info, for: APIVersion("1.44")).rendered(with: .fixed).body)
     #expect(keys(older) == keys(older).sorted() && keys(older).contains("BridgeNfIptables"))
     #expect(older["FirewallBackend"].isNull && older["Containerd"].isNull)
     #expect(keys(older["RegistryConfig"]).contains("AllowNondistributableArtifactsCIDRs"))
@@ -130,7 +130,7 @@ import Testing
     for recorded in RecordedSwarm.answer("/services").array ?? [] {
       var service = Service()
       service.spec = Shared(decodedSpec(recorded["Spec"]))
-      let answer = EngineAnswer(.success(.service(Shared(service))), as: .object)
+      let answer = SimulatedAPIResponse(.success(.service(Shared(service))), as: .object)
       #expect(try JSON.parse(answer.rendered(with: .fixed).body)["Spec"].text == recorded["Spec"].text)
     }
   }

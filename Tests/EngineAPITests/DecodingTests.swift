@@ -168,7 +168,7 @@ import Testing
     ].joined()
     var service = Service()
     service.spec = Shared(spec(text))
-    let answer = EngineAnswer(.success(.service(Shared(service))), as: .object)
+    let answer = SimulatedAPIResponse(.success(.service(Shared(service))), as: .object)
     #expect(try JSON.parse(answer.rendered(with: .fixed).body)["Spec"].text == text)
   }
 }
@@ -298,8 +298,8 @@ import Testing
       return
     }
     #expect(spec.annotations == Annotations(name: "ov2", labels: ["x": "y"]) && spec.isInternal && spec.isAttachable)
-    #expect(spec.driver == Driver(name: "overlay", options: ["encrypted": ""]))
-    #expect(spec.ipam?.driver == Driver(name: "default") && spec.ipam?.configs.map(\.subnet) == ["10.5.0.0/16"])
+    #expect(spec.driver == DriverSpec(name: "overlay", options: ["encrypted": ""]))
+    #expect(spec.ipam?.driver == DriverSpec(name: "default") && spec.ipam?.configs.map(\.subnet) == ["10.5.0.0/16"])
     #expect(try creation(#"{"Name":"n"}"#).isSwarmScoped == false)
     #expect(try creation(#"{"Name":"n","Scope":"swarm","Driver":"macvlan"}"#).isSwarmScoped)
   }
@@ -309,6 +309,6 @@ import Testing
       Issue.record("not a creation")
       return
     }
-    #expect(spec.ipam == nil && spec.driver == Driver(name: "overlay"))
+    #expect(spec.ipam == nil && spec.driver == DriverSpec(name: "overlay"))
   }
 }

@@ -55,7 +55,7 @@ import Testing
 
 @Suite struct ReplyTests {
   private func body(_ reply: ControlReply, _ shape: ReplyEncoding) -> String {
-    String(decoding: EngineAnswer(.success(reply), as: shape).rendered(with: .fixed).body, as: UTF8.self)
+    String(decoding: SimulatedAPIResponse(.success(reply), as: shape).rendered(with: .fixed).body, as: UTF8.self)
   }
 
   @Test("a create response identifies the new object in the format of its type") func created() {
@@ -63,10 +63,10 @@ import Testing
     #expect(body(reply, .created) == "{\"ID\":\"abc\"}\n")
     #expect(body(reply, .serviceCreated) == "{\"ID\":\"abc\",\"Warnings\":null}\n")
     #expect(body(reply, .networkCreated) == "{\"Id\":\"abc\",\"Warning\":\"\"}\n")
-    #expect(EngineAnswer(.success(reply), as: .created).status == 201)
+    #expect(SimulatedAPIResponse(.success(reply), as: .created).status == 201)
     #expect(body(.serviceUpdated(warnings: ["w"]), .serviceUpdated) == "{\"Warnings\":[\"w\"]}\n")
-    #expect(EngineAnswer(.success(.done), as: .empty) == .emptyResponse())
-    #expect(EngineAnswer(.success(.done), as: .noContent).status == 204)
+    #expect(SimulatedAPIResponse(.success(.done), as: .empty) == .emptyResponse())
+    #expect(SimulatedAPIResponse(.success(.done), as: .noContent).status == 204)
     #expect(body(.services([]), .object) == "[]\n")
     #expect(body(.unlockKey("k"), .object) == "{\"UnlockKey\":\"k\"}\n")
   }
@@ -104,8 +104,8 @@ import Testing
 }
 
 @Suite struct NetworkResolutionTests {
-  private func local(_ name: String, _ id: String, scope: String = "local") -> NetworkView {
-    var view = NetworkView()
+  private func local(_ name: String, _ id: String, scope: String = "local") -> NetworkResponseModel {
+    var view = NetworkResponseModel()
     view.name = name
     view.id = id
     view.scope = scope
@@ -125,9 +125,9 @@ import Testing
     let there = swarm("net", 5)
     let here = local("net", there.value.id.description, scope: "swarm")
     let both = NetworkLookup(local: [here], swarm: [there])
-    #expect(try both.findForInspect("net", scope: "").containers == [])
-    #expect(try both.findForInspect("net", scope: "swarm").containers == [])
-    #expect(try NetworkLookup(local: [], swarm: [there]).findForInspect("net", scope: "").containers == nil)
+    #expect(try both.findNetworkToInspect("net", scope: "").containers == [])
+    #expect(try both.findNetworkToInspect("net", scope: "swarm").containers == [])
+    #expect(try NetworkLookup(local: [], swarm: [there]).findNetworkToInspect("net", scope: "").containers == nil)
   }
 
   @Test("a network name in both the local and swarm scopes is ambiguous unless a scope is given") func ambiguous()
@@ -135,40 +135,40 @@ import Testing
   {
     let both = NetworkLookup(local: [local("net", "abc")], swarm: [swarm("net", 5)])
     #expect(throws: APIError(.invalidParameter, "2 matches found based on name: network net is ambiguous")) {
-      try both.findForInspect("net", scope: "")
+      try both.findNetworkToInspect("net", scope: "")
     }
-    #expect(try both.findForInspect("net", scope: "swarm").scope == "swarm")
-    #expect(try both.findForInspect("net", scope: "local").id == "abc")
+    #expect(try both.findNetworkToInspect("net", scope: "swarm").scope == "swarm")
+    #expect(try both.findNetworkToInspect("net", scope: "local").id == "abc")
     #expect(throws: APIError.self) { try both.findUniqueNetwork("net") }
     #expect(try both.findUniqueNetwork("ab").id == "abc")
-    #expect(throws: APIError(.notFound, "network nope not found")) { try both.findForInspect("nope", scope: "") }
+    #expect(throws: APIError(.notFound, "network nope not found")) { try both.findNetworkToInspect("nope", scope: "") }
   }
 
   @Test("the swarm's copy of a predefined network is shown only in the swarm scope") func predefined() throws {
     let networks = NetworkLookup(
       local: [local("bridge", "abc")], swarm: [swarm("bridge", 5, isPredefined: true)])
-    #expect(try networks.findForInspect("bridge", scope: "").id == "abc")
+    #expect(try networks.findNetworkToInspect("bridge", scope: "").id == "abc")
     #expect(try networks.findUniqueNetwork("bridge").id == "abc")
-    #expect(try networks.findForInspect("bridge", scope: "swarm").scope == "swarm")
+    #expect(try networks.findNetworkToInspect("bridge", scope: "swarm").scope == "swarm")
   }
 }
 
 /// Source: moby/moby `daemon/events.go`, `daemon/events/filter.go`.
 @Suite struct EventTests {
-  private func line(_ event: EventView) -> String {
+  private func line(_ event: EventMessage) -> String {
     String(decoding: event.line.rendered(with: Epoch(zero: Timestamp(unixNanoseconds: 0))), as: UTF8.self)
   }
 
   @Test("a container event begins with a status field, and a swarm event does not") func lines() {
     let at = Instant(nanoseconds: 1_795_231_401_140_778_736)
-    let container = EventView(
+    let container = EventMessage(
       type: "container", action: "start", id: "e5", attributes: ["image": "busybox", "name": "c1"], at: at)
     #expect(
       line(container)
         == #"{"status":"start","id":"e5","from":"busybox","Type":"container","Action":"start","Actor":{"ID":"e5","#
         + #""Attributes":{"image":"busybox","name":"c1"}},"scope":"local","time":1795231401,"#
         + #""timeNano":1795231401140778736}"# + "\n")
-    let secret = EventView(
+    let secret = EventMessage(
       type: "secret", action: "create", id: "kk", attributes: ["name": "pw"], scope: "swarm", at: at)
     #expect(
       line(secret).hasPrefix(#"{"Type":"secret","Action":"create","Actor":{"ID":"kk","Attributes":{"name":"pw"}}"#))
@@ -185,12 +185,12 @@ import Testing
     new.meta.updatedAt = .zero + .seconds(4)
     new.updateStatus = UpdateStatus()
     new.updateStatus?.state = .updating
-    let event = try #require(EventView(.service(old: Shared(old), new: Shared(new)), at: .zero))
+    let event = try #require(EventMessage(.service(old: Shared(old), new: Shared(new)), at: .zero))
     #expect(event.action == "update" && event.instant == new.meta.updatedAt && event.scope == "swarm")
     #expect(
       event.attributes
         == ["name": "web", "replicas.new": "3", "replicas.old": "1", "updatestate.new": "updating"])
-    let removal = try #require(EventView(.service(old: Shared(old), new: nil), at: .zero + .seconds(9)))
+    let removal = try #require(EventMessage(.service(old: Shared(old), new: nil), at: .zero + .seconds(9)))
     #expect(removal.action == "remove" && removal.instant == .zero + .seconds(9))
   }
 
@@ -201,14 +201,14 @@ import Testing
     var new = old
     new.spec.availability = .drain
     new.status.state = .down
-    let event = try #require(EventView(.node(old: Shared(old), new: Shared(new)), at: .zero))
+    let event = try #require(EventMessage(.node(old: Shared(old), new: Shared(new)), at: .zero))
     #expect(
       event.attributes == [
         "name": "n1", "availability.old": "active", "availability.new": "drain", "state.old": "unknown",
         "state.new": "down",
       ])
-    #expect(EventView(.node(old: nil, new: Shared(Node())), at: .zero)?.attributes == ["name": ""])
-    #expect(EventView(.task(old: nil, new: Shared(SwarmTask())), at: .zero) == nil)
+    #expect(EventMessage(.node(old: nil, new: Shared(Node())), at: .zero)?.attributes == ["name": ""])
+    #expect(EventMessage(.task(old: nil, new: Shared(SwarmTask())), at: .zero) == nil)
   }
 
   @Test(
@@ -231,7 +231,7 @@ import Testing
       Issue.record("no events")
       return
     }
-    let event = EventView(
+    let event = EventMessage(
       type: "container", action: "exec_start: sh", id: "e5",
       attributes: ["image": "busybox:1", "name": "c1", "a": "b"], at: .zero)
     #expect(query.matches(event) == isAdmitted)

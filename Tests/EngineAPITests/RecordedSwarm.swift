@@ -37,7 +37,7 @@ struct RecordedSwarm {
   let store: Store
   let raft: RaftMembershipView
   /// The networks of the first engine, as inspecting shows them.
-  let local: [NetworkView]
+  let local: [NetworkResponseModel]
 
   /// The swarm at the time of the recording.
   static let whole = RecordedSwarm()
@@ -117,8 +117,8 @@ private func meta(_ json: JSON) -> ObjectMeta {
   return meta
 }
 private func bytes(_ json: JSON) -> [UInt8] { Base64.decode(text(json)) ?? [] }
-private func driver(_ json: JSON) -> Driver? {
-  json.isNull ? nil : Driver(name: text(json["Name"]), options: json["Options"].isNull ? nil : labels(json["Options"]))
+private func driver(_ json: JSON) -> DriverSpec? {
+  json.isNull ? nil : DriverSpec(name: text(json["Name"]), options: json["Options"].isNull ? nil : labels(json["Options"]))
 }
 
 private func node(_ json: JSON) -> Node {
@@ -170,7 +170,7 @@ private func service(_ json: JSON) -> Service {
   service.spec = Shared(decodedSpec(json["Spec"]))
   if !json["PreviousSpec"].isNull { service.previousSpec = Shared(decodedSpec(json["PreviousSpec"])) }
   if !json["Endpoint"]["Spec"]["Mode"].isNull {
-    var endpoint = Endpoint()
+    var endpoint = ServiceEndpoint()
     endpoint.spec = service.spec.value.endpoint
     endpoint.ports = ports(json["Endpoint"]["Ports"])
     endpoint.virtualIPs = (json["Endpoint"]["VirtualIPs"].array ?? []).map {
@@ -229,7 +229,7 @@ private func task(_ json: JSON, in store: Store) -> SwarmTask {
 }
 
 private func state(_ json: JSON) -> TaskState {
-  guard let state = TaskState.allCases.first(where: { $0.word == json.string }) else {
+  guard let state = TaskState.allCases.first(where: { $0.apiName == json.string }) else {
     preconditionFailure("\(json) is no state")
   }
   return state
@@ -238,7 +238,7 @@ private func state(_ json: JSON) -> TaskState {
 private func ipam(_ json: JSON) -> IPAMOptions? {
   if json.isNull { return nil }
   var options = IPAMOptions()
-  options.driver = driver(json["Driver"]) ?? Driver()
+  options.driver = driver(json["Driver"]) ?? DriverSpec()
   options.configs = (json["Configs"].array ?? []).map { subnet in
     var config = IPAMConfig()
     config.subnet = text(subnet["Subnet"])
@@ -270,13 +270,13 @@ private func swarmNetwork(_ json: JSON) -> Network {
   network.spec.annotations = Annotations(name: text(json["Name"]), labels: labels(json["Labels"]))
   network.spec.isAttachable = json["Attachable"].bool ?? false
   network.spec.isIngress = json["Ingress"].bool ?? false
-  network.driverState = Driver(name: text(json["Driver"]), options: labels(json["Options"]))
+  network.driverState = DriverSpec(name: text(json["Driver"]), options: labels(json["Options"]))
   network.ipam = ipam(["Driver": ["Name": json["IPAM"]["Driver"]], "Configs": json["IPAM"]["Config"]])
   return network
 }
 
-private func view(_ json: JSON) -> NetworkView {
-  var view = NetworkView()
+private func view(_ json: JSON) -> NetworkResponseModel {
+  var view = NetworkResponseModel()
   view.name = text(json["Name"])
   view.id = text(json["Id"])
   view.created = instant(json["Created"])
@@ -285,13 +285,13 @@ private func view(_ json: JSON) -> NetworkView {
   view.isIngress = json["Ingress"].bool ?? false
   view.ipamOptions = json["IPAM"]["Options"].isNull ? nil : labels(json["IPAM"]["Options"])
   view.subnets = json["IPAM"]["Config"].array?.map { json in
-    var subnet = NetworkView.Subnet()
+    var subnet = NetworkResponseModel.Subnet()
     subnet.subnet = text(json["Subnet"])
     subnet.gateway = text(json["Gateway"])
     return subnet
   }
   view.containers = json["Containers"].fields?.map { field in
-    NetworkView.Endpoint(
+    NetworkResponseModel.Endpoint(
       key: field.key, name: text(field.value["Name"]), id: text(field.value["EndpointID"]),
       macAddress: text(field.value["MacAddress"]), ipv4: text(field.value["IPv4Address"]))
   }

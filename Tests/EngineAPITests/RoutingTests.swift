@@ -123,7 +123,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
   }
 
   @Test("every response has a real engine's headers in order, and a ping has extra ones") func headers() {
-    let plain = EngineAnswer.errorResponse(.notInSwarm)
+    let plain = SimulatedAPIResponse.errorResponse(.notInSwarm)
     #expect(
       plain.headers == [
         HTTPHeader("Api-Version", "1.51"), HTTPHeader("Content-Type", "application/json"),
@@ -135,12 +135,12 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     info.state = .active
     #expect(info.pingHeaderValue == "active/worker")
     info.isManager = true
-    let ping = EngineAnswer.pingResponse(swarm: info.pingHeaderValue, isHead: true)
+    let ping = SimulatedAPIResponse.pingResponse(swarmHeaderValue: info.pingHeaderValue, isHead: true)
     #expect(ping.headerValue("Swarm") == "active/manager" && ping.body.isEmpty)
     #expect(ping.headerValue("Cache-Control") == "no-cache, no-store, must-revalidate")
     #expect(ping.headers.map(\.name) == ping.headers.map(\.name).sorted())
-    #expect(EngineAnswer.emptyResponse(204).headerValue("Content-Type") == nil)
-    #expect(EngineAnswer.errorResponse(APIError(.notModified, "")).body.isEmpty)
+    #expect(SimulatedAPIResponse.emptyResponse(204).headerValue("Content-Type") == nil)
+    #expect(SimulatedAPIResponse.errorResponse(APIError(.notModified, "")).body.isEmpty)
   }
 
   @Test(
@@ -283,7 +283,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     ])
   func encodings(text: String) throws {
     let arguments = try FilterArguments(text)
-    #expect(arguments.parseLabels("label") == ["a": "b", "c": ""])
+    #expect(arguments.parseLabels(ofFilter: "label") == ["a": "b", "c": ""])
     #expect(arguments["name"] == ["x"] && arguments.names == ["label", "name"])
   }
 
@@ -346,11 +346,11 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
   }
 
   @Test("networks are filtered by parts of names, by type, scope, label and use") func networks() throws {
-    func admits(_ filters: String, _ change: (inout NetworkView) -> Void = { _ in }) -> Bool {
+    func admits(_ filters: String, _ change: (inout NetworkResponseModel) -> Void = { _ in }) -> Bool {
       guard case .network(.list(let filter)) = EngineRouter.route(listed("/networks", filters)).call else {
         return false
       }
-      var view = NetworkView()
+      var view = NetworkResponseModel()
       view.name = "frontend"
       view.driver = "overlay"
       view.scope = "swarm"

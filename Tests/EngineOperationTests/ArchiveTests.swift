@@ -13,10 +13,10 @@ import Testing
   @Test("a tar archive round-trips, including long names and links") func roundTrip() throws {
     var archive = TarArchive()
     let long = "/" + String(repeating: "d/", count: 70) + "f"
-    archive.add("/dir", FileEntry(.directory, mode: 0o755, modified: .zero))
-    archive.add("/dir/a", FileEntry(.file(Array("hello".utf8)), mode: 0o640, modified: .zero + .seconds(7)))
-    archive.add("/dir/l", FileEntry(.link("a"), mode: 0o777, modified: .zero))
-    archive.add(long, FileEntry(.file([]), mode: 0o644, modified: .zero))
+    archive.addEntry(at: "/dir", entry: FileEntry(.directory, mode: 0o755, modified: .zero))
+    archive.addEntry(at: "/dir/a", entry: FileEntry(.file(Array("hello".utf8)), mode: 0o640, modified: .zero + .seconds(7)))
+    archive.addEntry(at: "/dir/l", entry: FileEntry(.link("a"), mode: 0o777, modified: .zero))
+    archive.addEntry(at: long, entry: FileEntry(.file([]), mode: 0o644, modified: .zero))
     let bytes = archive.bytes
     #expect(bytes.count % 512 == 0)
     #expect(try #require(TarArchive(bytes)).items == archive.items)
@@ -30,7 +30,7 @@ import Testing
     try bench.pull("busybox")
     try bench.run("c1", ["Image": "busybox", "Cmd": ["sleep", "99"]])
     var archive = TarArchive()
-    archive.add("/note", FileEntry(.file(Array("hi\n".utf8)), mode: 0o600, modified: .zero))
+    archive.addEntry(at: "/note", entry: FileEntry(.file(Array("hi\n".utf8)), mode: 0o600, modified: .zero))
     var put = EngineRequest(
       "PUT", "/containers/c1/archive?path=/tmp", headers: [HTTPHeader("Content-Type", "text/plain")])
     put.body = archive.bytes

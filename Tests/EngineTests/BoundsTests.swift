@@ -34,7 +34,7 @@ import Workloads
   @Test("a command that fills its container's memory is killed, and the container lives on") func exec() throws {
     var rig = Rig()
     let id = try start(&rig, ["sleep", "100"], name: "box")
-    let exec = try rig.engine.createExec(in: "box", ExecSpec(["tail", "/dev/zero"]), at: rig.now, into: &rig.out)
+    let exec = try rig.engine.createExec(in: "box", spec: ExecSpec(["tail", "/dev/zero"]), at: rig.now, into: &rig.out)
     try rig.engine.startExec(exec.description, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(try rig.engine.findExec(exec.description).exitCode == 137)
@@ -50,7 +50,7 @@ import Workloads
     var execs: [ExecID] = []
     for size in [2_500_000, 2_600_000] {
       let script = "x=$(head -c \(size) /dev/zero | tr '\\0' a); sleep 100"
-      execs.append(try rig.engine.createExec(in: "box", ExecSpec(["sh", "-c", script]), at: rig.now, into: &rig.out))
+      execs.append(try rig.engine.createExec(in: "box", spec: ExecSpec(["sh", "-c", script]), at: rig.now, into: &rig.out))
     }
     for exec in execs { try rig.engine.startExec(exec.description, at: rig.now, into: &rig.out) }
     rig.run(for: .seconds(2))

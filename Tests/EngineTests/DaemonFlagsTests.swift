@@ -7,14 +7,14 @@ struct DaemonFlagsTests {
   @Test("label and resource flags are parsed in both forms, and other flags are ignored")
   func forms() throws {
     let line = "dockerd --label disk=ssd --mtu 1400 --label=zone=a --node-generic-resource gpu=2"
-    let flags = try DaemonFlags(DaemonFlags.splitArguments(line))
+    let flags = try DaemonFlags(arguments: DaemonFlags.splitArguments(line))
     #expect(flags.labels == ["disk=ssd", "zone=a"])
     #expect(flags.resources == [.discrete(kind: "gpu", count: 2)])
   }
 
   @Test("several values of one generic resource kind become named resources, and kinds are ordered")
   func names() throws {
-    let flags = try DaemonFlags([
+    let flags = try DaemonFlags(arguments: [
       "--node-generic-resource", "gpu=UUID2", "--node-generic-resource=gpu=UUID1", "--node-generic-resource", "asic=3",
     ])
     #expect(flags.resources == [.discrete(kind: "asic", count: 3), .named(kind: "gpu", ["UUID2", "UUID1"])])
@@ -40,6 +40,6 @@ struct DaemonFlagsTests {
       ),
     ])
   func refusals(words: [String], text: String) {
-    #expect(throws: DaemonFlags.ConfigurationError(text: text)) { try DaemonFlags(words) }
+    #expect(throws: DaemonFlags.ConfigurationError(text: text)) { try DaemonFlags(arguments: words) }
   }
 }

@@ -55,7 +55,7 @@ import Workloads
     #expect(rig.engine.eventEnd == 400)
     #expect(rig.engine.events(from: 0).count >= 256)
     let last = try #require(rig.engine.events(from: 399).first)
-    rig.engine.followEvents()
+    rig.engine.addEventSubscriber()
     rig.run(for: .seconds(7))
     try rig.engine.removeVolume(last.actor, at: rig.now, into: &rig.out)
     rig.collect()

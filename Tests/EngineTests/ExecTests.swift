@@ -13,7 +13,7 @@ import Workloads
     var rig = Rig(costs: EngineLatencies())
     try rig.start("nginx:alpine", name: "web")
     rig.run(for: .seconds(1))
-    let id = try rig.engine.createExec(in: "web", ExecSpec(["sleep", "2"]), at: rig.now, into: &rig.out)
+    let id = try rig.engine.createExec(in: "web", spec: ExecSpec(["sleep", "2"]), at: rig.now, into: &rig.out)
     try rig.engine.startExec(id.description, at: rig.now, into: &rig.out)
     let asked = rig.now
     #expect(try rig.engine.findExec(id.description).isRunning)
@@ -33,7 +33,7 @@ import Workloads
   @Test("an unknown exec command exits with 127 and prints the error on standard output") func unknown() throws {
     var rig = Rig()
     try rig.start("nginx", name: "web")
-    let id = try rig.engine.createExec(in: "web", ExecSpec(["nosuch"]), at: rig.now, into: &rig.out)
+    let id = try rig.engine.createExec(in: "web", spec: ExecSpec(["nosuch"]), at: rig.now, into: &rig.out)
     try rig.engine.startExec(id.description, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     let text =
@@ -46,7 +46,7 @@ import Workloads
   @Test("a container's exit ends its exec processes") func diesWithContainer() throws {
     var rig = Rig()
     let web = try rig.start("nginx", name: "web")
-    let id = try rig.engine.createExec(in: "web", ExecSpec(["sleep", "100"]), at: rig.now, into: &rig.out)
+    let id = try rig.engine.createExec(in: "web", spec: ExecSpec(["sleep", "100"]), at: rig.now, into: &rig.out)
     try rig.engine.startExec(id.description, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.engine.runningExecIDs(in: web) == [id])
@@ -59,7 +59,7 @@ import Workloads
     var rig = Rig()
     let id = try rig.create("nginx", name: "web")
     func tries(_ rig: inout Rig) -> EngineError? {
-      refusal { _ = try rig.engine.createExec(in: "web", ExecSpec(["true"]), at: rig.now, into: &rig.out) }
+      refusal { _ = try rig.engine.createExec(in: "web", spec: ExecSpec(["true"]), at: rig.now, into: &rig.out) }
     }
     #expect(tries(&rig)?.message == "container \(id) is not running")
     try rig.start(id)
@@ -67,7 +67,7 @@ import Workloads
     try rig.engine.pauseContainer("web", at: rig.now, into: &rig.out)
     #expect(tries(&rig)?.message == "Container web is paused, unpause the container before exec")
     #expect(
-      refusal { _ = try rig.engine.createExec(in: "web", ExecSpec([]), at: rig.now, into: &rig.out) }?.message
+      refusal { _ = try rig.engine.createExec(in: "web", spec: ExecSpec([]), at: rig.now, into: &rig.out) }?.message
         == "No exec command specified")
   }
 }

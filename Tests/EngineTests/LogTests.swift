@@ -16,7 +16,7 @@ import Workloads
     func texts(_ change: (inout LogSelection) -> Void) throws -> [String] {
       var selection = LogSelection()
       change(&selection)
-      return try rig.engine.readLog(of: "chatty", selection).lines.map(\.text)
+      return try rig.engine.readLog(of: "chatty", selection: selection).lines.map(\.text)
     }
     #expect(try texts { _ in }.count == 10)
     #expect(try texts { $0.tail = 2 } == ["line 9", "line 10"])
@@ -36,22 +36,22 @@ import Workloads
     var (rig, id) = try chatty(seconds: 2)
     let (lines, next) = try rig.engine.readLog(of: "chatty")
     #expect(lines.count == 3 && next == 3)
-    rig.engine.followLog(of: id)
+    rig.engine.addLogFollower(of: id)
     let before = rig.notices.count { $0.1 == .logged(id) }
     rig.run(for: .seconds(3))
     #expect(rig.notices.count { $0.1 == .logged(id) } == before + 3)
     #expect(rig.engine.logLines(of: id, from: next).map(\.text) == ["line 4", "line 5", "line 6"])
-    rig.engine.unfollowLog(of: id)
+    rig.engine.removeLogFollower(of: id)
     rig.run(for: .seconds(3))
     #expect(rig.notices.count { $0.1 == .logged(id) } == before + 3)
   }
 
   @Test("an attached client receives output as it is written") func attach() throws {
     var (rig, id) = try chatty(seconds: 1)
-    #expect(try rig.engine.attachClient("chatty", at: rig.now, into: &rig.out) == id)
+    #expect(try rig.engine.attachClient(to: "chatty", at: rig.now, into: &rig.out) == id)
     rig.run(for: .seconds(1))
     #expect(rig.notices.last?.1 == .output(id, .output, Array("line 3\n".utf8)))
-    rig.engine.detachClient(id, at: rig.now, into: &rig.out)
+    rig.engine.detachClient(from: id, at: rig.now, into: &rig.out)
     let count = rig.notices.count
     rig.run(for: .seconds(3))
     #expect(rig.notices.count == count)
@@ -69,7 +69,7 @@ import Workloads
     #expect(lines.filter { !$0.isWhole }.map(\.text) == ["end"])
     var selection = LogSelection()
     selection.tail = 2
-    #expect(try rig.engine.readLog(of: .id(id), selection).lines.map(\.text) == ["5000", "end"])
+    #expect(try rig.engine.readLog(of: .id(id), selection: selection).lines.map(\.text) == ["5000", "end"])
   }
 
   @Test("a line longer than Docker's buffer is split into chunks on character boundaries") func pieces()

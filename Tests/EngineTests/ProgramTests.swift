@@ -94,7 +94,7 @@ import Workloads
     try rig.start(id)
     #expect(rig.state(id)?.exitCode == 2)
     try rig.engine.changeFiles(of: .id(id), at: rig.now) { files throws(FileError) in
-      try files.write("/app.py", [10], at: .zero)
+      try files.write("/app.py", contents: [10], at: .zero)
     }
     try rig.start(id)
     rig.run(for: .seconds(1))
@@ -214,10 +214,10 @@ import Workloads
     let name = try ImageReference("app:1")
     let base = try rig.engine.findImage("busybox")
     let layer = try rig.engine.makeLayer(of: .id(id), at: rig.now)
-    var image = base.makeChildImage(layer, config: base.config, step: [], author: "", by: "", at: rig.now)
+    var image = base.makeChildImage(layer: layer, config: base.config, step: [], author: "", dockerVersion: "", at: rig.now)
     image.setConfigDocument(with: [1])
     rig.engine.storeImage(image)
-    rig.engine.assignTag(image.id, name, at: rig.now)
+    rig.engine.assignTag(to: image.id, reference: name, at: rig.now)
     #expect(throws: EngineError.self) { try rig.pull("app:1") }
     #expect(try rig.engine.findImage("app:1").id == image.id)
   }
@@ -228,7 +228,7 @@ import Workloads
     try rig.engine.changeFiles(of: .id(id), at: rig.now) { files throws(FileError) in
       try files.makeDirectory("/app", at: .zero)
       for path in ["/bin/sh", "/app/tool"] {
-        try files.write(path, [0x7F, 0x45, 0x4C, 0x46, 2, 0, 40], mode: 0o755, at: .zero)
+        try files.write(path, contents: [0x7F, 0x45, 0x4C, 0x46, 2, 0, 40], mode: 0o755, at: .zero)
       }
     }
     try rig.start(id)

@@ -11,7 +11,7 @@ import Workloads
   }
 
   private func exec(_ rig: inout Rig, in name: String, _ words: [String]) throws -> (output: String, code: Int32) {
-    let id = try rig.engine.createExec(in: .typed(name), ExecSpec(words), at: rig.now, into: &rig.out)
+    let id = try rig.engine.createExec(in: .typed(name), spec: ExecSpec(words), at: rig.now, into: &rig.out)
     try rig.engine.startExec(id.description, at: rig.now, into: &rig.out)
     let before = rig.notices.count
     rig.run(for: .seconds(1))
@@ -143,15 +143,15 @@ import Workloads
   @Test("a bind mount shares the host's files in both directions") func binds() throws {
     var rig = Rig()
     try rig.engine.machineFiles.makeDirectory("/srv/www", at: rig.now)
-    try rig.engine.machineFiles.write("/srv/www/index.html", Array("hello".utf8), at: rig.now)
-    try rig.engine.machineFiles.write("/srv/app.conf", Array("x=1".utf8), at: rig.now)
+    try rig.engine.machineFiles.write("/srv/www/index.html", contents: Array("hello".utf8), at: rig.now)
+    try rig.engine.machineFiles.write("/srv/app.conf", contents: Array("x=1".utf8), at: rig.now)
     try rig.start(
       try container(&rig, "nginx:alpine", name: "web") { _, host in
         host.binds = ["/srv/www:/www", "/srv/app.conf:/etc/app.conf"]
       })
     #expect(try exec(&rig, in: "web", "cat /www/index.html /etc/app.conf; echo new > /www/n").output == "hellox=1")
     #expect(rig.engine.machineFiles.readText("/srv/www/n") == "new\n")
-    try rig.engine.machineFiles.write("/srv/app.conf", Array("x=2".utf8), at: rig.now)
+    try rig.engine.machineFiles.write("/srv/app.conf", contents: Array("x=2".utf8), at: rig.now)
     #expect(try exec(&rig, in: "web", "cat /etc/app.conf").output == "x=2")
     #expect(throws: EngineError.invalidConfig(.missingBindSource("/nope"))) {
       try container(&rig, "nginx:alpine", name: "bad") { _, host in
@@ -166,14 +166,14 @@ import Workloads
       config.tty = true
       config.openStdin = true
     }
-    _ = try rig.engine.attachClient("sh", at: rig.now, into: &rig.out)
+    _ = try rig.engine.attachClient(to: "sh", at: rig.now, into: &rig.out)
     try rig.start(id)
-    try rig.engine.sendInput(to: "sh", Array("echo a$((1+1))\r".utf8), at: rig.now, into: &rig.out)
+    try rig.engine.sendInput(to: "sh", bytes: Array("echo a$((1+1))\r".utf8), at: rig.now, into: &rig.out)
     rig.run(for: .milliseconds(10))
     var shown: [UInt8] = []
     for case (_, .output(id, _, let bytes)) in rig.notices { shown += bytes }
     #expect(String(decoding: shown, as: UTF8.self) == "/ # echo a$((1+1))\r\na2\r\n/ # ")
-    try rig.engine.sendInput(to: "sh", [4], at: rig.now, into: &rig.out)
+    try rig.engine.sendInput(to: "sh", bytes: [4], at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.state(id)?.status == .exited)
     #expect(rig.state(id)?.exitCode == 0)
@@ -186,11 +186,11 @@ import Workloads
       config.command = ["wc", "-c"]
       (config.openStdin, config.stdinOnce) = (true, true)
     }
-    _ = try rig.engine.attachClient("counter", at: rig.now, into: &rig.out)
-    for _ in 0..<3 { try rig.engine.sendInput(to: "counter", Array("12345".utf8), at: rig.now, into: &rig.out) }
+    _ = try rig.engine.attachClient(to: "counter", at: rig.now, into: &rig.out)
+    for _ in 0..<3 { try rig.engine.sendInput(to: "counter", bytes: Array("12345".utf8), at: rig.now, into: &rig.out) }
     try rig.engine.closeInput(of: "counter", at: rig.now, into: &rig.out)
-    _ = try rig.engine.attachClient("counter", at: rig.now, into: &rig.out)
-    rig.engine.detachClient(id, at: rig.now, into: &rig.out)
+    _ = try rig.engine.attachClient(to: "counter", at: rig.now, into: &rig.out)
+    rig.engine.detachClient(from: id, at: rig.now, into: &rig.out)
     try rig.start(id)
     rig.run(for: .seconds(1))
     var shown: [UInt8] = []
@@ -204,10 +204,10 @@ import Workloads
     try rig.start("nginx:alpine", name: "web")
     var spec = ExecSpec(["wc", "-c"])
     spec.attachStdin = true
-    let id = try rig.engine.createExec(in: "web", spec, at: rig.now, into: &rig.out)
+    let id = try rig.engine.createExec(in: "web", spec: spec, at: rig.now, into: &rig.out)
     try rig.engine.startExec(id.description, at: rig.now, into: &rig.out)
     rig.run(for: .zero)
-    try rig.engine.sendInput(toExec: id.description, Array("12345".utf8), at: rig.now, into: &rig.out)
+    try rig.engine.sendInput(toExec: id.description, bytes: Array("12345".utf8), at: rig.now, into: &rig.out)
     try rig.engine.closeInput(ofExec: id.description, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.notices.contains { $0.1 == .execOutput(id, .output, Array("5\n".utf8)) })

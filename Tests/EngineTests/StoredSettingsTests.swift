@@ -12,7 +12,7 @@ import Testing
     (mount.hasDriverConfig, mount.details.subpath) = (truth, "part")
     var host = HostConfig()
     (host.isReadOnly, host.mounts) = (truth, [mount])
-    (host.notes.annotations, host.notes.maskedPaths) = (["a": "b"], [])
+    (host.displayOnly.annotations, host.displayOnly.maskedPaths) = (["a": "b"], [])
     #expect(HostConfig(archived: host.archived()) == host)
   }
 }

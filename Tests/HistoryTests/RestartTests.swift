@@ -16,13 +16,13 @@ import World
   func storms() throws {
     for seed in Self.seeds {
       var storm = try Storm(StormPlan(seed: seed))
-      var kept = PersistedWorld(nodes: storm.lab.world.hosts.count)
+      var kept = PersistedWorld(nodeCount: storm.lab.world.hosts.count)
       var rng = SeededRNG(seed: seed, label: "restarts")
       var restarts = 0
       let report = storm.run { storm in
-        if restarts > 6 || !rng.chance(1, in: 4) { return }
+        if restarts > 6 || !rng.isTrue(withOdds: 1, in: 4) { return }
         restarts += 1
-        storm.lab.restart(from: &kept, inGoodOrder: rng.chance(1, in: 2))
+        storm.lab.restart(from: &kept, gracefully: rng.isTrue(withOdds: 1, in: 2))
       }
       #expect(report.isClean, "\(report)\n\(Seeds.replay(seed, "RestartTests"))")
       #expect(restarts > 0)
@@ -31,7 +31,7 @@ import World
 
   @Test("persisting a change writes only the change, not the whole state") func changesAreSmall() throws {
     var lab = try Simulation.idle(managers: 1, workers: 3, seed: 5)
-    var kept = PersistedWorld(nodes: 4)
+    var kept = PersistedWorld(nodeCount: 4)
     let whole = lab.encodeDiskChanges(since: &kept).reduce(0) { $0 + $1.count }
     _ = try lab.sendJSONRequest("POST", "/configs/create", ["Name": "c", "Data": "eA=="], at: HostID(0))
     let change = lab.encodeDiskChanges(since: &kept).reduce(0) { $0 + $1.count }

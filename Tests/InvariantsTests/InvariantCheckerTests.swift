@@ -60,9 +60,9 @@ import World
     let id = try #require(ServiceID(Self.create("web", replicas: 1, in: &lab).json["ID"].string ?? ""))
     let cluster = try #require(lab.world[HostID(0)].clusterID)
     var checker = try #require(lab.checker)
-    checker.checkAcknowledgedWrite(.made(.service(id)), in: cluster, at: lab.now)
+    checker.checkAcknowledgedWrite(.created(.service(id)), in: cluster, at: lab.now)
     #expect(checker.violations.isEmpty)
-    checker.checkAcknowledgedWrite(.made(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
+    checker.checkAcknowledgedWrite(.created(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
     #expect(checker.violations.map(\.invariant) == [.acknowledged])
     // What is there as it was before cannot have been changed or removed.
     let version = try #require(checker.committedStore(of: cluster)?.services[id]?.value.meta.version)
@@ -100,7 +100,7 @@ import World
     lab.advance(by: .seconds(60))
     other.advance(by: .seconds(60))
     var checker = try #require(lab.checker)
-    checker.checkAllNodes(other.world)
+    checker.checkAllNodes(in: other.world)
     let invariants = Set(checker.violations.map(\.invariant))
     #expect(!invariants.isDisjoint(with: [.oneLeaderPerTerm, .committedForGood, .leaderCompleteness]))
   }

@@ -162,21 +162,21 @@ import Testing
     var task = Self.placed(Self.task(1, of: user), on: here, .running)
     _ = rig.commit([.putTask(Shared(task))])
     let node = here.id
-    #expect(!rig.record.hasEverNeededSecret(there.id, secret) && rig.record.needsSecret(node, secret))
-    #expect(rig.record.overdueSecrets(of: node, holding: [secret], isLed: true, at: .zero) == [])
+    #expect(!rig.record.hasEverNeededSecret(node: there.id, secret: secret) && rig.record.needsSecret(node: node, secret: secret))
+    #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero) == [])
     task.status.state = .failed
     _ = rig.commit([.putTask(Shared(task))])
-    #expect(rig.record.hasEverNeededSecret(node, secret) && !rig.record.needsSecret(node, secret))
-    #expect(rig.record.overdueSecrets(of: node, holding: [secret], isLed: true, at: .zero + .seconds(10)) == [])
-    #expect(rig.record.overdueSecrets(of: node, holding: [secret], isLed: true, at: .zero + .seconds(60)) == [])
-    #expect(rig.record.overdueSecrets(of: node, holding: [secret], isLed: true, at: .zero + .seconds(71)) == [secret])
+    #expect(rig.record.hasEverNeededSecret(node: node, secret: secret) && !rig.record.needsSecret(node: node, secret: secret))
+    #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(10)) == [])
+    #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(60)) == [])
+    #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(71)) == [secret])
     // Given up in between, it is counted afresh.
-    #expect(rig.record.overdueSecrets(of: node, holding: [], isLed: true, at: .zero + .seconds(72)) == [])
-    #expect(rig.record.overdueSecrets(of: node, holding: [secret], isLed: true, at: .zero + .seconds(80)) == [])
+    #expect(rig.record.overdueSecrets(of: node, holding: [], hasLeader: true, at: .zero + .seconds(72)) == [])
+    #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(80)) == [])
     // While nobody leads the minute does not run.
     for second in [100, 200] {
       let now = Instant.zero + .seconds(Int64(second))
-      #expect(rig.record.overdueSecrets(of: node, holding: [secret], isLed: second == 200, at: now) == [])
+      #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: second == 200, at: now) == [])
     }
   }
 
@@ -213,7 +213,7 @@ import Testing
     var second = Self.service(2)
     let net = NetworkID(raw: 9)
     for (at, address) in [("first", "10.0.0.2/24"), ("second", "10.0.0.2")] {
-      var endpoint = Endpoint()
+      var endpoint = ServiceEndpoint()
       endpoint.virtualIPs = [VirtualIP(network: net, addr: address)]
       var port = PortConfig()
       port.publishedPort = 80
@@ -230,7 +230,7 @@ import Testing
     (open.publishedPort, open.mode) = (8080, .host)
     func user(_ n: Int, _ state: TaskState) -> StoreChange {
       var task = Self.placed(Self.task(n, of: web, slot: UInt64(n)), on: here, state)
-      task.endpoint = Endpoint()
+      task.endpoint = ServiceEndpoint()
       task.endpoint?.ports = [open]
       return .putTask(Shared(task))
     }

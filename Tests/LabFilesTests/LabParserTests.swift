@@ -15,7 +15,7 @@ import Testing
     #expect(lab.seed == nil)
     let command = try #require(lab.commands.first)
     #expect(command.line == 6)
-    #expect(command.place == .node("node1"))
+    #expect(command.machine == .node("node1"))
     #expect(command.script == "docker node ls")
     #expect(command.expected == ["ID", "[exit 1]"])
     #expect(command.expectedLines == 7..<9)
@@ -43,7 +43,7 @@ import Testing
     #expect(lab.title == "Three: a story")
     #expect(lab.nodes == .bare([LabNode(name: "manager"), LabNode(name: "worker01", address: "192.168.99.101")]))
     #expect(lab.seed == 42)
-    #expect(lab.commands.map(\.place) == [.laptop, .node("worker01")])
+    #expect(lab.commands.map(\.machine) == [.laptop, .node("worker01")])
     #expect(lab.commands.map(\.script) == ["docker ps", "docker info"])
   }
 
@@ -62,7 +62,7 @@ import Testing
   @Test(
     "a command's prompt determines where it runs",
     arguments: [
-      ("[root@manager1 ~]# docker node ls", LabLocation.node("manager1"), "docker node ls"),
+      ("[root@manager1 ~]# docker node ls", CommandMachine.node("manager1"), "docker node ls"),
       ("[sangmin@was ~]$ docker ps", .node("was"), "docker ps"),
       ("[root@manager2 ~]#     docker swarm join", .node("manager2"), "docker swarm join"),
       ("docker@swarm-manager-1:~$ docker pull x", .node("swarm-manager-1"), "docker pull x"),
@@ -74,7 +74,7 @@ import Testing
       ("$ docker ps", .laptop, "docker ps"), ("$docker ps", .laptop, "docker ps"),
       ("> docker swarm init", .laptop, "docker swarm init"),
     ])
-  func prompts(line: String, place: LabLocation, script: String) throws {
+  func prompts(line: String, place: CommandMachine, script: String) throws {
     let prompt = try #require(PromptLine(line))
     #expect(prompt.place == place)
     #expect(prompt.command == script)
@@ -140,8 +140,8 @@ import Testing
         + "```solution up\n$ a\n```\n"
         + "```wrong up\n$ b\n```\n```yaml\n$ no\n```\n````console\n$ cat f\n```\n````\n")
     #expect(lab.items.count == 6)
-    #expect(lab.items[0] == .file(LabFileBlock(line: 1, place: .laptop, path: "a/b.yml", text: "x: 1\n")))
-    #expect(lab.items[1] == .file(LabFileBlock(line: 4, place: .node("node1"), path: "/etc/c", text: "")))
+    #expect(lab.items[0] == .file(LabFileBlock(line: 1, machine: .laptop, path: "a/b.yml", text: "x: 1\n")))
+    #expect(lab.items[1] == .file(LabFileBlock(line: 4, machine: .node("node1"), path: "/etc/c", text: "")))
     let check = try #require(lab.checks.first)
     #expect(check.line == 6)
     #expect(check.goals.map(\.message) == ["Get up."])

@@ -53,7 +53,7 @@ import Testing
     }
     var (show, input, isOver) = (Show(), Array(keys.utf8)[...], false)
     performance.showNotes = { show.notes += $0 }
-    if let step { performance.skip(to: try document.findSection(step)) }
+    if let step { performance.skip(to: try document.findSection(matching: step)) }
     func read(waits: Bool) -> UInt8? {
       isOver = waits && input.isEmpty
       return input.popFirst()

@@ -8,7 +8,7 @@ import SimBase
 /// A backend on which `docker` and `curl` return scripted output.
 final class ScriptedBackend: ClusterBackend {
   struct Call {
-    let place: LabLocation
+    let place: CommandMachine
     let words: [String]
     let program: any CLIHost & BlockingWaiter
   }
@@ -30,10 +30,10 @@ final class ScriptedBackend: ClusterBackend {
   var date: Timestamp { Timestamp(unixNanoseconds: 1_767_225_600_000_000_000 + now.nanoseconds) }
   var nodes: [ClusterNode] { firstNodeNames.map { ClusterNode(name: $0, address: "") } }
 
-  func idle(until alarm: Instant?, or timeout: Instant?) { now = [alarm, timeout].compactMap { $0 }.min() ?? now }
-  func runsInCluster(_ words: [String]) -> Bool { ["docker", "curl"].contains(words[0]) }
+  func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?) { now = [alarm, timeout].compactMap { $0 }.min() ?? now }
+  func isInClusterCommand(_ arguments: [String]) -> Bool { ["docker", "curl"].contains(arguments[0]) }
 
-  func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineHTTPExchange {
+  func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError) -> any EngineHTTPExchange {
     throw EngineUnreachableError(reason: "no engine")
   }
 

@@ -11,12 +11,12 @@ import Testing
   /// Returns a lab's commands and expected output, without its prose.
   private func substance(of name: String) throws -> [String] {
     let lab = try LabDocument(String(contentsOfFile: Self.folder + name, encoding: .utf8))
-    func text(_ command: LabCommand) -> String { "\(command.place) \(command.script) \(command.expected)" }
+    func text(_ command: LabCommand) -> String { "\(command.machine) \(command.script) \(command.expected)" }
     return ["\(lab.nodes) \(lab.seed ?? 0) \(lab.daemons) \(lab.hasStrictImages)"]
       + lab.items.flatMap { item in
         switch item {
         case .command(let command): [text(command)]
-        case .file(let file): ["\(file.place) \(file.path) \(file.text)"]
+        case .file(let file): ["\(file.machine) \(file.path) \(file.text)"]
         case .check(let check): [check.name] + check.goals.map { text($0.command) }
         case .solution(let script), .wrong(let script): [script.name] + script.commands.map(text)
         }

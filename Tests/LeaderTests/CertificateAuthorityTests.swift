@@ -32,18 +32,18 @@ import Testing
     return rig
   }
 
-  private static func node(_ n: Int, _ state: IssuanceState, from issuer: RootCA = present) -> Node {
+  private static func node(_ n: Int, _ state: CertificateIssuanceState, from issuer: RootCA = present) -> Node {
     var node = Node()
     node.id = nodeID(n)
     node.spec.membership = .accepted
     node.certificate.state = state
     var description = NodeDescription()
-    description.trust = TrustInfo(root: present.certificate, issuer: issuer)
+    description.trust = NodeTLSInfo(root: present.certificate, issuer: issuer)
     node.description = description
     return node
   }
 
-  private static func states(_ rig: Rig<CAServer>) -> [IssuanceState] {
+  private static func states(_ rig: Rig<CAServer>) -> [CertificateIssuanceState] {
     rig.store.nodes.values.map(\.value.certificate.state)
   }
 
@@ -51,13 +51,13 @@ import Testing
   func newNodes() throws {
     for (token, role) in [("worker-token", NodeRole.worker), ("manager-token", .manager)] {
       var rig = Self.leader()
-      rig.component.handleCall(
-        .issue(csr: [1], token: token, availability: .drain, renewing: nil), ref: ManagerCallID(1), in: rig.store)
+      rig.component.handleRequest(
+        .issue(csr: [1], token: token, availability: .drain, renewing: nil), callID: ManagerCallID(1), in: rig.store)
       rig.run(for: .zero)
       let node = try #require(rig.store.nodes.values.first).value
       #expect(node.role == role && node.spec.desiredRole == role && node.spec.availability == .drain)
       #expect(node.spec.membership == .accepted && node.certificate.state == .pending)
-      rig.component.handleCall(.status(node.id), ref: ManagerCallID(2), in: rig.store)
+      rig.component.handleRequest(.status(node.id), callID: ManagerCallID(2), in: rig.store)
       #expect(rig.component.drainReplies().map(\.ref) == [ManagerCallID(1)])
       rig.run(for: .seconds(1))
       guard case .status(let certificate, _)? = rig.component.drainReplies().first?.reply else {
@@ -71,8 +71,8 @@ import Testing
 
   @Test("no certificate is signed without a valid token, for a removed node, or before the cluster exists")
   func refusals() {
-    func refusal(_ rig: inout Rig<CAServer>, _ call: CACall) -> String {
-      rig.component.handleCall(call, ref: ManagerCallID(1), in: rig.store)
+    func refusal(_ rig: inout Rig<CAServer>, _ call: CARequest) -> String {
+      rig.component.handleRequest(call, callID: ManagerCallID(1), in: rig.store)
       rig.run(for: .seconds(1))
       if case .refused(let error)? = rig.component.drainReplies().first?.reply { return error.text }
       return "none"
@@ -99,8 +99,8 @@ import Testing
     var promoted = Self.node(1, .issued)
     promoted.role = .manager
     rig.commit([.put(promoted)])
-    rig.component.handleCall(
-      .issue(csr: [5], token: "", availability: .active, renewing: nodeID(1)), ref: ManagerCallID(1), in: rig.store)
+    rig.component.handleRequest(
+      .issue(csr: [5], token: "", availability: .active, renewing: nodeID(1)), callID: ManagerCallID(1), in: rig.store)
     rig.run(for: .zero)
     #expect(Self.states(rig) == [.renew])
     rig.run(for: .seconds(1))
@@ -137,7 +137,7 @@ import Testing
 
   @Test("a root rotation asks thirty nodes to renew every three seconds, skipping those already asked or renewing")
   func batches() {
-    let busy: [IssuanceState] = [.renew, .pending, .rotate]
+    let busy: [CertificateIssuanceState] = [.renew, .pending, .rotate]
     var nodes = (1...40).map { Self.node($0, .issued) }
     // Of nodes that are being signed nothing would be left to see, so these are not accepted.
     for (place, state) in busy.enumerated() where state != .renew { nodes[place].certificate.state = state }
@@ -179,7 +179,7 @@ import Testing
   }
 
   @Test("overlay encryption keys are created once, and rotated every twelve hours under the same leader") func keys() {
-    var rig = Rig(KeyManager())
+    var rig = Rig(NetworkKeyManager())
     rig.commit([.putCluster(Shared(Self.cluster()))])
     func clock() -> UInt64 { rig.store.cluster?.value.encryptionKeyClock ?? 0 }
     rig.start()
@@ -187,7 +187,7 @@ import Testing
     let first = clock()
     #expect(first > 6)
     rig.run(for: .hours(11))
-    rig.component = KeyManager()
+    rig.component = NetworkKeyManager()
     rig.start()
     rig.run(for: .hours(11))
     #expect(clock() == first, "another leader begins its own twelve hours")

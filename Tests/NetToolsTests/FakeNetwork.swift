@@ -146,8 +146,8 @@ struct FakeNetwork {
   private func answer(_ question: DNSLookup) -> DNSLookupResult {
     switch question.kind {
     case .aaaa:
-      names["\(question.name) AAAA"] ?? names[question.name].map { $0.isAddresses ? .nothing : $0 } ?? .unknown
-    case .other(let type): names["\(question.name) \(type)"] ?? .nothing
+      names["\(question.name) AAAA"] ?? names[question.name].map { $0.isAddresses ? .noRecords : $0 } ?? .unknown
+    case .other(let type): names["\(question.name) \(type)"] ?? .noRecords
     case .host, .a, .pointer: names[question.name] ?? .unknown
     }
   }

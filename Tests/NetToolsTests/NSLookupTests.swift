@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct NSLookupTests {
   let network = FakeNetwork(names: [
-    "tasks.who": .hosts("10.0.1.5", "10.0.1.4"), "lost": .failure, "quiet": .silence,
+    "tasks.who": .hosts("10.0.1.5", "10.0.1.4"), "lost": .failure, "quiet": .timedOut,
     "10.0.1.2": .names(["who.1.abc.app"]),
   ])
 

@@ -6,7 +6,7 @@ import Testing
 @Suite struct NameToolTests {
   let network = FakeNetwork(
     names: [
-      "who": .hosts("10.0.1.2"), "tasks.who": .hosts("10.0.1.5", "10.0.1.4"), "lost": .failure, "quiet": .silence,
+      "who": .hosts("10.0.1.2"), "tasks.who": .hosts("10.0.1.5", "10.0.1.4"), "lost": .failure, "quiet": .timedOut,
       "10.0.1.2": .names(["who.1.abc.app"]),
     ],
     files: [

@@ -26,19 +26,19 @@ struct DelayedStartsTests {
   @Test("a start with no delay and no old task to wait for is due immediately")
   func atOnce() {
     var starts = DelayedStartQueue()
-    starts.add(new, of: nil, after: .zero, waitingFor: nil, at: start)
+    starts.addDelayedStart(new, of: nil, after: .zero, waitingFor: nil, at: start)
     #expect(starts.nextDeadline == nil)
     #expect(starts.contains(new))
     #expect(drain(&starts) == [new])
     #expect(!starts.contains(new))
-    starts.add(new, of: nil, after: .zero, waitingFor: old(.failed), at: start)
+    starts.addDelayedStart(new, of: nil, after: .zero, waitingFor: old(.failed), at: start)
     #expect(drain(&starts) == [new])
   }
 
   @Test("a delayed start notices the old task's exit even if it happens during the delay")
   func endDuringDelay() {
     var starts = DelayedStartQueue()
-    starts.add(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
+    starts.addDelayedStart(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
     starts.handleTaskChanged(old(.shutdown))
     #expect(!starts.hasDue)
     starts.handleDeadline(at: start + .seconds(5))
@@ -48,12 +48,12 @@ struct DelayedStartsTests {
   @Test("the wait for the old task times out after a minute, but a longer restart delay still applies")
   func timeout() {
     var starts = DelayedStartQueue()
-    starts.add(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
+    starts.addDelayedStart(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
     starts.handleDeadline(at: start + .seconds(5))
     #expect(starts.nextDeadline == start + .seconds(60))
     starts.handleDeadline(at: start + .seconds(60))
     #expect(drain(&starts) == [new])
-    starts.add(new, of: nil, after: .seconds(90), waitingFor: old(), at: start)
+    starts.addDelayedStart(new, of: nil, after: .seconds(90), waitingFor: old(), at: start)
     #expect(starts.nextDeadline == start + .seconds(90))
     starts.handleDeadline(at: start + .seconds(90))
     #expect(drain(&starts) == [new])
@@ -62,7 +62,7 @@ struct DelayedStartsTests {
   @Test("losing a node releases only the delayed starts that wait for its tasks")
   func lostNode() {
     var starts = DelayedStartQueue()
-    starts.add(new, of: nil, after: .zero, waitingFor: old(on: 7), at: start)
+    starts.addDelayedStart(new, of: nil, after: .zero, waitingFor: old(on: 7), at: start)
     starts.handleNodeLost(NodeID(raw: 8))
     #expect(!starts.hasDue)
     starts.handleNodeLost(NodeID(raw: 7))
@@ -72,8 +72,8 @@ struct DelayedStartsTests {
   @Test("a second delayed start of the same task replaces the first, even if that was due")
   func replaced() {
     var starts = DelayedStartQueue()
-    starts.add(new, of: nil, after: .zero, waitingFor: nil, at: start)
-    starts.add(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
+    starts.addDelayedStart(new, of: nil, after: .zero, waitingFor: nil, at: start)
+    starts.addDelayedStart(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
     #expect(drain(&starts).isEmpty)
     starts.handleTaskChanged(old(.failed))
     starts.handleDeadline(at: start + .seconds(5))
@@ -85,8 +85,8 @@ struct DelayedStartsTests {
   func several() {
     var starts = DelayedStartQueue()
     let others = [TaskID(raw: 3), TaskID(raw: 4)]
-    for id in [new] + others { starts.add(id, of: nil, after: .zero, waitingFor: old(), at: start) }
-    starts.cancel(others[0])
+    for id in [new] + others { starts.addDelayedStart(id, of: nil, after: .zero, waitingFor: old(), at: start) }
+    starts.cancelDelayedStart(of: others[0])
     starts.handleTaskChanged(old(.complete))
     #expect(drain(&starts) == [new, others[1]])
     starts.handleDeadline(at: start + .hours(1))
@@ -112,14 +112,14 @@ struct RestartHistoryTests {
   @Test("restart attempts are counted per spec version")
   func versions() {
     var history = RestartHistory()
-    for _ in 0..<3 { history.recordRestart(task(), at: .zero) }
+    for _ in 0..<3 { history.recordRestart(replacement: task(), at: .zero) }
     let asked = [3, 4].map { history.allowsRestart(after: task(), limit: $0, window: nil) }
     #expect(asked == [false, true])
     func allowsOne(_ version: UInt64) -> Bool {
       history.allowsRestart(after: task(version: version), limit: 1, window: nil)
     }
     #expect(allowsOne(2))
-    history.recordRestart(task(version: 2), at: .zero)
+    history.recordRestart(replacement: task(version: 2), at: .zero)
     #expect(!allowsOne(2))
     #expect(allowsOne(1), "a task of an older version never exceeds the limit")
   }
@@ -127,7 +127,7 @@ struct RestartHistoryTests {
   @Test("a restart window counts the restarts between its start and the task's exit")
   func window() {
     var history = RestartHistory()
-    for created in [10, 20, 30] as [Int64] { history.recordRestart(task(created: created, window: 15), at: .zero) }
+    for created in [10, 20, 30] as [Int64] { history.recordRestart(replacement: task(created: created, window: 15), at: .zero) }
     func allows(_ ended: Int64, _ limit: UInt64) -> Bool {
       history.allowsRestart(after: task(ended: ended, window: 15), limit: limit, window: .seconds(15))
     }

@@ -43,7 +43,7 @@ struct DirtyTestTests {
     #expect(replaces { $0.setImage("v2") })
     #expect(replaces { $0.task.forceUpdate = 1 })
     #expect(replaces { $0.setRestart { $0.condition = .none } })
-    #expect(replaces { $0.task.logDriver = Driver(name: "none") })
+    #expect(replaces { $0.task.logDriver = DriverSpec(name: "none") })
     #expect(replaces { $0.task.resources = ResourceRequirements() })
     #expect(
       replaces {

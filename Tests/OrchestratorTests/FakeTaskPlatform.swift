@@ -36,7 +36,7 @@ struct FakeTaskPlatform: LeaderComponent {
   var nextDeadline: Instant? { steps.first?.instant }
   var wantsToWrite: Bool { !ready.isEmpty }
 
-  mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
+  mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     let kept = (behaviours, isIdle, silent)
     self = FakeTaskPlatform()
     (behaviours, isIdle, silent) = kept

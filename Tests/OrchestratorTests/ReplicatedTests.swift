@@ -25,11 +25,11 @@ struct ReplicatedTests {
     rig.platform.isIdle = true
     rig.write { tx in
       guard var cluster = tx.store.cluster?.value else { return }
-      cluster.spec.taskLogDriver = Driver(name: "syslog")
+      cluster.spec.taskLogDriver = DriverSpec(name: "syslog")
       tx.put(cluster)
     }
     let plain = rig.addService(.replicated(replicas: 1))
-    let own = rig.addService(.replicated(replicas: 1)) { $0.task.logDriver = Driver(name: "journald") }
+    let own = rig.addService(.replicated(replicas: 1)) { $0.task.logDriver = DriverSpec(name: "journald") }
     rig.settle()
     #expect(rig.tasks(plain).map(\.logDriver?.name) == ["syslog"])
     #expect(rig.tasks(own).map(\.logDriver?.name) == ["journald"])

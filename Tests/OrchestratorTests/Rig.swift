@@ -41,8 +41,8 @@ struct Rig {
     leaders = [
       ReplicatedOrchestrator(), GlobalOrchestrator(), JobsOrchestrator(), TaskReaper(), ConstraintEnforcer(),
     ]
-    for index in leaders.indices { leaders[index].start(store, at: now, rng: &rng) }
-    platform.start(store, at: now, rng: &rng)
+    for index in leaders.indices { leaders[index].start(with: store, at: now, rng: &rng) }
+    platform.start(with: store, at: now, rng: &rng)
   }
 
   // MARK: Time
@@ -255,7 +255,7 @@ struct Rig {
   func task(_ id: TaskID) -> SwarmTask? { store.tasks[id]?.value }
   /// One line per task: `slot state/desired image`.
   func show(_ id: ServiceID) -> [String] {
-    tasks(id).map { "\($0.slot) \($0.status.state.word)/\($0.desiredState.word) \($0.spec.container?.image ?? "")" }
+    tasks(id).map { "\($0.slot) \($0.status.state.apiName)/\($0.desiredState.apiName) \($0.spec.container?.image ?? "")" }
   }
 }
 

@@ -48,7 +48,7 @@ struct StormTests {
         disturb(&rig, &nodes, &services, &rng)
         rig.run(for: .seconds(2))
       }
-      return rig.taskEvents.map { "\($0.at) \($0.new?.id.description ?? "-") \($0.new?.status.state.word ?? "gone")" }
+      return rig.taskEvents.map { "\($0.at) \($0.new?.id.description ?? "-") \($0.new?.status.state.apiName ?? "gone")" }
     }
     let first = history()
     #expect(first.count > 100)
@@ -64,7 +64,7 @@ struct StormTests {
     case (0...1, _, _) where services.count < 5: services.append(addService(&rig, &rng))
     case (2...4, let service?, _): change(service, &rig, &rng)
     case (5, let service?, _): rig.rollBack(service)
-    case (6, let service?, _) where rng.chance(1, in: 3):
+    case (6, let service?, _) where rng.isTrue(withOdds: 1, in: 3):
       rig.remove(service)
       services.removeAll { $0 == service }
     case (7...8, _, let node?):
@@ -77,7 +77,7 @@ struct StormTests {
     case (11, _, let node?):
       let value = rng.pick(["ssd", "hdd"]) ?? ""
       rig.update(node) { $0.spec.annotations.labels["disk"] = value }
-    case (12, _, _) where nodes.count > 2 && rng.chance(1, in: 3):
+    case (12, _, _) where nodes.count > 2 && rng.isTrue(withOdds: 1, in: 3):
       let gone = nodes.removeLast()
       rig.write { tx in
         for task in tx.store.tasks(on: gone) where task.value.status.state < .complete {
@@ -89,7 +89,7 @@ struct StormTests {
     case (13, _, _): rig.lead()
     case (14...15, let service?, _):
       let alive = rig.tasks(service).filter { $0.status.state >= .assigned && $0.status.state <= .running }
-      if let task = rng.pick(alive) { rig.report(task.id, rng.chance(1, in: 2) ? .failed : .complete) }
+      if let task = rng.pick(alive) { rig.report(task.id, rng.isTrue(withOdds: 1, in: 2) ? .failed : .complete) }
     default: break
     }
   }
@@ -119,7 +119,7 @@ struct StormTests {
     rig.update(id) { spec in
       switch rng.nextBelow(4) {
       case 0: if case .replicated = spec.mode { spec.mode = .replicated(replicas: rng.nextBelow(8)) }
-      case 1: if rng.chance(1, in: 2) { spec.constrain("node.labels.disk!=hdd") } else { spec.task.placement = nil }
+      case 1: if rng.isTrue(withOdds: 1, in: 2) { spec.constrain("node.labels.disk!=hdd") } else { spec.task.placement = nil }
       default: spec.setImage(image)
       }
       if spec.mode.isJob { return }

@@ -66,7 +66,7 @@ import Testing
     func others(than writer: TaskWriter) -> [TaskWriter] { TaskWriter.allCases.filter { $0 != writer } }
     #expect(Self.refused { $0.desiredState = .shutdown } == others(than: .orchestrator))
     #expect(Self.refused { $0.networks = [NetworkAttachment()] } == others(than: .allocator))
-    #expect(Self.refused { $0.endpoint = Endpoint() } == others(than: .allocator))
+    #expect(Self.refused { $0.endpoint = ServiceEndpoint() } == others(than: .allocator))
     #expect(Self.refused { $0.assignedGenericResources = [GenericResource()] } == others(than: .scheduler))
     #expect(Self.refused({ $0.nodeID = nil }) { $0.nodeID = NodeID(raw: 2) } == others(than: .scheduler))
     #expect(Self.refused { $0.nodeID = NodeID(raw: 3) } == TaskWriter.allCases)

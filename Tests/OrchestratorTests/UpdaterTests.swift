@@ -143,7 +143,7 @@ struct UpdaterTests {
     let made = rig.taskEvents.count { $0.old == nil }
     rig.write { tx in
       guard var service = tx.store.services[web]?.value else { return }
-      service.endpoint = Endpoint()
+      service.endpoint = ServiceEndpoint()
       tx.put(service)
     }
     rig.settle()

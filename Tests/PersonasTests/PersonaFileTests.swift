@@ -10,7 +10,7 @@ import YAML
 
 @Suite("Images that a user describes")
 struct PersonaFileTests {
-  private func entry(_ text: String) throws -> PersonaFile.Entry {
+  private func entry(_ text: String) throws -> PersonaFile.ImageDefinition {
     try #require(try PersonaFile(name: "web.yml", text: text).parseEntries().first)
   }
 
@@ -64,7 +64,7 @@ struct PersonaFileTests {
     #expect(
       try persona.resolveCommand(["probe"]) == .program(Shared(SimulatedProgram(ending: .exit(0), onStop: .none))))
     #expect(persona.services == [PersonaService(8080, page("hello from {hostname}")), PersonaService(9, .opaque)])
-    #expect(entry.atHand.isEmpty)
+    #expect(entry.preloadedReferences.isEmpty)
   }
 
   private func page(_ text: Template) -> ServerDescription { .page(text, type: "text/plain; charset=utf-8") }
@@ -90,8 +90,8 @@ struct PersonaFileTests {
 
   @Test("preloaded images are on every machine from the start, under each of their tags")
   func atHand() throws {
-    #expect(try entry("image: a/b:1\ntags: [\"2\"]\nat-hand: true\n").atHand.map(\.familiar) == ["a/b:1", "a/b:2"])
-    #expect(try entry("image: a\nat-hand: true\n").atHand.map(\.familiar) == ["a:latest"])
+    #expect(try entry("image: a/b:1\ntags: [\"2\"]\nat-hand: true\n").preloadedReferences.map(\.familiar) == ["a/b:1", "a/b:2"])
+    #expect(try entry("image: a\nat-hand: true\n").preloadedReferences.map(\.familiar) == ["a:latest"])
     let catalog = try PersonaCatalog([PersonaFile(name: "x.yml", text: "image: a\nat-hand: true\n")], isStrict: true)
     #expect(catalog.engine.preinstalledImages.map(\.familiar) == ["a:latest"])
     #expect(throws: PersonaLibrary.LookupError.self) {

@@ -95,11 +95,11 @@ struct ServiceFileTests {
       """)
     var reply = WebReply(type: "text/x", headers: [.init("Set-Cookie", "seen={id}")], "{quote} {seen}")
     reply.line = "got {form:vote}"
-    var seen = ServiceCall.redisCall("seen", "INCR hits", at: "store:6380", otherwise: "none")
+    var seen = ServiceCall.redisCall(named: "seen", command: "INCR hits", at: "store:6380", fallback: "none")
     seen.timeout = .seconds(2)
     let calls = [
-      ServiceCall.httpCall("quote", "GET", "http://quotes/api"), seen,
-      .databaseCall("saved", "PUT votes {id} {form:vote}", at: "rows"),
+      ServiceCall.httpCall(named: "quote", method: "GET", url: "http://quotes/api"), seen,
+      .databaseCall(named: "saved", line: "PUT votes {id} {form:vote}", at: "rows"),
     ]
     let route = try #require(site.routes.first)
     #expect(route.calls == calls && route.reply == reply)
@@ -130,9 +130,9 @@ struct ServiceFileTests {
         at: store:5432
         says: "Processing {job.vote}"
       """
-    var job = ServiceCall.redisCall("job", "BLPOP votes 30")
+    var job = ServiceCall.redisCall(named: "job", command: "BLPOP votes 30")
     job.timeout = .seconds(35)
-    let work = ServiceCall.databaseCall("saved", "PUT votes {job.voter_id} {job.vote}", at: "store:5432")
+    let work = ServiceCall.databaseCall(named: "saved", line: "PUT votes {job.voter_id} {job.vote}", at: "store:5432")
     let worker = QueueWorker(job: job, work: [work], line: "Processing {job.vote}")
     #expect(try services(text) == [PersonaService(nil, .worker(worker))])
   }

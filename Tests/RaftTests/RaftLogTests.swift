@@ -40,8 +40,8 @@ import Testing
         log.append(entries(from, new))
       case 2:
         twin.committed = rng.int(in: twin.committed..<twin.terms.count + 1)
-        log.commitUp(to: UInt64(twin.committed))
-        log.markAppliedUp(to: UInt64(rng.int(in: Int(log.applied)..<twin.committed + 1)))
+        log.raiseCommitIndex(to: UInt64(twin.committed))
+        log.markApplied(upTo: UInt64(rng.int(in: Int(log.applied)..<twin.committed + 1)))
       case 3:
         if log.applied == 0 { continue }
         let at = UInt64(rng.int(in: 1..<Int(log.applied) + 1))
@@ -49,10 +49,10 @@ import Testing
         guard let atTerm = log.term(at: at) else { continue }
         let isNew = at > log.snapshot?.index ?? 0
         let snapshot = Snapshot(index: at, term: atTerm, voters: [1], membership: RaftMembership())
-        let isAdopted = log.compact(to: snapshot, keeping: kept)
+        let isAdopted = log.compact(to: snapshot, keepingEntries: kept)
         #expect(isAdopted == isNew)
         if isNew && at > kept { twin.first = max(twin.first, at - kept + 1) }
-      case 4 where rng.chance(1, in: 4):
+      case 4 where rng.isTrue(withOdds: 1, in: 4):
         let index = twin.last + UInt64(rng.nextBelow(50)) + 1
         log.restore(Snapshot(index: index, term: term, voters: [1], membership: RaftMembership()))
         log.markSnapshotApplied(at: index)

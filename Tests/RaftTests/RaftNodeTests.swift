@@ -201,7 +201,7 @@ import Testing
     var config = RaftConfig()
     config.maxBytesPerMessage = 100
     var member = SingleMemberRig(of: 1, terms: Array(repeating: 1, count: 50), config: config)
-    member.node.log.commitUp(to: 50)
+    member.node.log.raiseCommitIndex(to: 50)
     var pieces: [Int] = []
     while let ready = member.node.takeReady() {
       pieces.append(ready.committed.count)
@@ -215,7 +215,7 @@ import Testing
   @Test("a snapshot is due after the configured number of entries, and keeps the last 500 for slow followers")
   func compaction() throws {
     var member = SingleMemberRig(of: 1, terms: Array(repeating: 1, count: 1_200))
-    member.node.log.commitUp(to: 1_200)
+    member.node.log.raiseCommitIndex(to: 1_200)
     member.drain()
     #expect(member.node.isSnapshotDue(interval: 1_200) && !member.node.isSnapshotDue(interval: 1_201))
     #expect(!member.node.isSnapshotDue(interval: 0))
@@ -231,7 +231,7 @@ import Testing
     throws
   {
     var member = SingleMemberRig(of: 3, terms: [1, 1, 1], term: 1)
-    member.node.log.commitUp(to: 3)
+    member.node.log.raiseCommitIndex(to: 3)
     member.drain()
     let own = try #require(member.node.makeSnapshot(nil, size: 0))
     let theirs = Snapshot(index: 9, term: 1, voters: [1, 2, 3], membership: RaftMembership())

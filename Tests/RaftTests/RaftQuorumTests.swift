@@ -14,10 +14,10 @@ import Testing
           return UInt64(rest % 4)
         }
         let byHand = (UInt64(0)...3).last { index in matches.count { $0 >= index } * 2 > size }
-        #expect(RaftQuorum.committedIndex(matches) == byHand)
+        #expect(RaftQuorum.committedIndex(matchIndexes: matches) == byHand)
       }
     }
-    #expect(RaftQuorum.committedIndex([]) == nil)
+    #expect(RaftQuorum.committedIndex(matchIndexes: []) == nil)
   }
 
   @Test("a vote is decided as soon as the outstanding responses cannot change it") func tally() {

@@ -10,8 +10,8 @@ import Workloads
 
 @Suite struct WireTests {
   private func opened(window: UInt16) -> TCPEndpoint {
-    var end = TCPEndpoint(.own(1), calledBy: TCPSegment(flags: .syn, number: .max - 1, acknowledged: 0, window: window))
-    end.handleNetworkEvent(.connected(.own(1)))
+    var end = TCPEndpoint(.outgoing(1), replyingToSYN: TCPSegment(flags: .syn, number: .max - 1, acknowledged: 0, window: window))
+    end.handleNetworkEvent(.connected(.outgoing(1)))
     end.segments = []
     return end
   }
@@ -19,15 +19,15 @@ import Workloads
   @Test("data sent to a container respects its TCP window, and is retransmitted if unacknowledged")
   func window() {
     var end = opened(window: 2)
-    end.handleNetworkEvent(.received(.own(1), [1, 2, 3]))
-    end.handleNetworkEvent(.finished(.own(1)))
+    end.handleNetworkEvent(.received(.outgoing(1), [1, 2, 3]))
+    end.handleNetworkEvent(.finished(.outgoing(1)))
     end.retransmitIfStalled()
     end.retransmitIfStalled()
     end.receive(TCPSegment(flags: .ack, number: .max, acknowledged: 3))
     #expect(end.segments.map(\.data) == [[1, 2], [1, 2], [3], []])
     #expect(end.segments.map(\.number) == [1, 1, 3, 4])
     end.receive(TCPSegment(flags: [.ack, .fin], number: .max, acknowledged: 5))
-    #expect(end.actions == [.finish(.own(1)), .close(.own(1))])
+    #expect(end.actions == [.finish(.outgoing(1)), .close(.outgoing(1))])
   }
 
   @Test("the simulation receives each byte once and in order, even when sequence numbers wrap")
@@ -35,7 +35,7 @@ import Workloads
     var end = opened(window: 9)
     let pieces: [(UInt32, [UInt8])] = [(1, [3]), (.max, [1, 2]), (.max, [1, 2]), (0, [2, 3])]
     for (number, data) in pieces { end.receive(TCPSegment(flags: .ack, number: number, acknowledged: 1, data: data)) }
-    #expect(end.actions == [.send(.own(1), [1, 2]), .send(.own(1), [3])])
+    #expect(end.actions == [.send(.outgoing(1), [1, 2]), .send(.outgoing(1), [3])])
   }
 
   @Test("a truncated packet or DNS query is ignored")
@@ -46,8 +46,8 @@ import Workloads
     let packet = IPv4Packet(kind: .tcp, source: .any, target: .loopback, body: body).bytes
     let question = [UInt8](repeating: 0, count: 28) + [2, 100, 98, 0, 0, 1, 0, 1]
     for count in 0...packet.count { board.receive(packet: Array(packet[..<count])) }
-    for count in 0...question.count { board.receive(question: Array(question[..<count])) }
-    #expect(actions == [.dial(.own(1), to: SocketAddress(.loopback, 80)), .resolve(DNSLookup("db", .a))])
+    for count in 0...question.count { board.receive(dnsQuery: Array(question[..<count])) }
+    #expect(actions == [.dial(.outgoing(1), to: SocketAddress(.loopback, 80)), .resolve(DNSLookup("db", .a))])
   }
 
   @Test("every report from the real engine round-trips through the journal")
@@ -55,14 +55,14 @@ import Workloads
     let id = RealProcessID(hashOf: "one")
     let image = Image(real: ImageID(hashOf: "two"), digest: "d", config: ImageConfig(), size: 3, created: .zero)
     let actions: [NetAction] = [
-      .resolve(DNSLookup("db", .pointer)), .dial(.own(2), to: SocketAddress(.loopback, 53), over: .udp),
-      .send(.accepted(0), [1]), .finish(.own(0)), .close(.accepted(7)), .reset(.own(7)), .echo(4, to: .loopback),
+      .resolve(DNSLookup("db", .pointer)), .dial(.outgoing(2), to: SocketAddress(.loopback, 53), over: .udp),
+      .send(.accepted(0), [1]), .finish(.outgoing(0)), .close(.accepted(7)), .reset(.outgoing(7)), .echo(4, to: .loopback),
     ]
     let reports: [RealEngineReport] = [
       .image(image, name: "a"), .fetched(call: 1, image), .notFetched(call: 2, "no"), .started(id), .failed(id, "no"),
       .wrote(id, .error, [9]), .exited(id, code: -1, isOutOfMemory: true),
     ]
-    for report in reports + actions.map({ .talked(id, $0) }) {
+    for report in reports + actions.map({ .performedNetworkAction(id, $0) }) {
       #expect(RealEngineReportRecord(archived: RealEngineReportRecord(report).archived())?.report == report)
     }
   }

@@ -4,32 +4,32 @@ import Testing
 @testable import Experiment
 
 @Suite struct ProbeOutcomeTests {
-  private func trial(port: UInt16, loss: ProbeOutcome?) -> ProbeTrial {
+  private func trial(port: UInt16, loss: ProbeFailure?) -> ProbeTrial {
     ProbeTrial(probe: AvailabilityProbe(port: port, rate: 10, timeout: .seconds(1), service: "web"), loss: loss)
   }
 
   @Test(
     "a service's unused second port is left out, on simulated and on real engines",
-    arguments: [ProbeOutcome.refused, .noConnection])
-  func unusedPort(loss: ProbeOutcome) throws {
+    arguments: [ProbeFailure.refused, .noConnection])
+  func unusedPort(loss: ProbeFailure) throws {
     let selection = try SteadyState.selectProbes(from: [trial(port: 80, loss: nil), trial(port: 443, loss: loss)])
     #expect(selection.probes.map(\.port) == [80])
     #expect(selection.gaps == ["web:443 is not probed: \(loss)"])
   }
 
-  @Test("a service whose only port is closed has no steady state", arguments: [ProbeOutcome.refused, .noConnection])
-  func onlyPortClosed(loss: ProbeOutcome) {
+  @Test("a service whose only port is closed has no steady state", arguments: [ProbeFailure.refused, .noConnection])
+  func onlyPortClosed(loss: ProbeFailure) {
     #expect(throws: ExperimentError.self) { _ = try SteadyState.selectProbes(from: [trial(port: 80, loss: loss)]) }
   }
 
   @Test("the outcomes that load prints are parsed, and reported with the same text")
   func parsing() {
-    let outcomes: [(String, ProbeOutcome)] = [
+    let outcomes: [(String, ProbeFailure)] = [
       ("502 Bad Gateway", .response(status: 502, phrase: "Bad Gateway")), ("connection refused", .refused),
       ("timed out", .timedOut), ("no HTTP", .notHTTP), ("SSH-2.0", .other("SSH-2.0")),
     ]
     for (text, outcome) in outcomes {
-      #expect(ProbeOutcome(parsing: text) == outcome)
+      #expect(ProbeFailure(parsing: text) == outcome)
       #expect(outcome.description == text)
     }
   }

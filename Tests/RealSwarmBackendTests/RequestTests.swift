@@ -18,11 +18,11 @@ import Testing
       #"{"TaskTemplate":{"ContainerSpec":{"CapabilityAdd":["CAP_SYS_ADMIN"]}}}"#,
       #"{"DriverOpts":{"o":"bind","device":"/"}}"#,
     ])
-  func hostAccess(body: String) { #expect(ParsedRequest(post("/v1.51/containers/create", body)).hostAccess != nil) }
+  func hostAccess(body: String) { #expect(ParsedEngineRequest(post("/v1.51/containers/create", body)).hostAccess != nil) }
 
   @Test("named volumes and labels do not count as access to the host")
   func harmless() {
-    let call = ParsedRequest(
+    let call = ParsedEngineRequest(
       post("/containers/create", #"{"Labels":{"source":"a/b"},"HostConfig":{"Binds":["data:/d"],"CapAdd":null}}"#))
     #expect(call.hostAccess == nil)
     #expect(call.mountSources == ["data"])

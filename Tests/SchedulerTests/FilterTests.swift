@@ -50,7 +50,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
         var mount = Mount()
         mount.kind = filter == .plugin ? .volume : .cluster
         mount.volumeOptions = Mount.VolumeOptions()
-        if filter == .plugin { mount.volumeOptions?.driver = Driver(name: "nfs") }
+        if filter == .plugin { mount.volumeOptions?.driver = DriverSpec(name: "nfs") }
         var container = ContainerSpec()
         container.mounts = [mount]
         spec.task.runtime = .container(container)
@@ -73,11 +73,11 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     return changes
   }
 
-  static var endpoint: Endpoint {
+  static var endpoint: ServiceEndpoint {
     var port = PortConfig()
     port.mode = .host
     port.publishedPort = 8080
-    var endpoint = Endpoint()
+    var endpoint = ServiceEndpoint()
     endpoint.ports = [port]
     return endpoint
   }
@@ -132,7 +132,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     nodes.addOrUpdateNode(Shared(node(3)))
     var pipeline = FilterPipeline(for: task(1, of: service(1)))
     let explanations = [0, 1, 2, 0].map { position in
-      _ = pipeline.checkNode(nodes, position, held: 0)
+      _ = pipeline.checkNode(in: nodes, at: position, serviceTaskCount: 0)
       return pipeline.explanation
     }
     let (one, two) = ("1 node not available for new tasks", "2 nodes not available for new tasks")
@@ -183,7 +183,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
   @Test("a network's driver must be there, with the tag latest or none") func networkPlugins() {
     let attach = { (task: inout SwarmTask) in
       var network = Network()
-      network.driverState = Driver(name: "weave")
+      network.driverState = DriverSpec(name: "weave")
       task.networks = [NetworkAttachment(network: Shared(network))]
     }
     #expect(
@@ -198,7 +198,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     let logging = { (name: String) in
       { (task: inout SwarmTask) in
         var spec = task.serviceSpec.value
-        spec.task.logDriver = Driver(name: name)
+        spec.task.logDriver = DriverSpec(name: name)
         task.serviceSpec = Shared(spec)
       }
     }
@@ -272,9 +272,9 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
   func verdicts(filter: FilterCase) throws {
     let rig = Rig(filter.changes(nodes: 2))
     let task = try #require(rig.task(1))
-    #expect(rig.component.filterResults(on: task).map(\.failed) == [filter.filter, filter.filter])
+    #expect(rig.component.filterResults(for: task).map(\.failed) == [filter.filter, filter.filter])
     let plain = SwarmTask()
     let expected: PlacementFilter? = filter.filter == .ready ? .ready : nil
-    #expect(rig.component.filterResults(on: plain).map(\.failed) == [expected, expected])
+    #expect(rig.component.filterResults(for: plain).map(\.failed) == [expected, expected])
   }
 }

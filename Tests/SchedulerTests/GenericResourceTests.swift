@@ -42,28 +42,28 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
     let all = [discrete("apple", 3)] + named("gpu", "red", "blue")
     var free = all
     let held = free.claim([discrete("apple", 3), discrete("gpu", 1)])
-    free.reclaim(held, on: all)
+    free.reclaim(held, advertisedByNode: all)
     #expect(free == named("gpu", "blue") + [discrete("apple", 3)] + named("gpu", "red"))
   }
 
   @Test("a generic resource that the node no longer has is not restored on release") func reclaimsLess() {
     var free = [discrete("apple", 4)]
-    free.reclaim([discrete("apple", 2)], on: [discrete("apple", 5)])
+    free.reclaim([discrete("apple", 2)], advertisedByNode: [discrete("apple", 5)])
     #expect(free == [discrete("apple", 5)])
     free = named("gpu", "red")
-    free.reclaim(named("gpu", "blue"), on: named("gpu", "red", "green"))
+    free.reclaim(named("gpu", "blue"), advertisedByNode: named("gpu", "red", "green"))
     #expect(free == named("gpu", "red"))
     free = [discrete("apple", 1)]
-    free.reclaim([], on: [])
+    free.reclaim([], advertisedByNode: [])
     #expect(free.isEmpty)
   }
 
   @Test("a generic resource that changes between named and discrete is reset") func reclaimsOtherType() {
     var free = named("gpu", "red", "blue")
-    free.reclaim(named("gpu", "green"), on: [discrete("gpu", 4)])
+    free.reclaim(named("gpu", "green"), advertisedByNode: [discrete("gpu", 4)])
     #expect(free == [discrete("gpu", 4)])
     free = [discrete("gpu", 4)]
-    free.reclaim([], on: named("gpu", "red", "blue"))
+    free.reclaim([], advertisedByNode: named("gpu", "red", "blue"))
     #expect(free == named("gpu", "red", "blue"))
   }
 

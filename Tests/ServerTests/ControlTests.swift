@@ -119,13 +119,13 @@ import Testing
   @Test("a killed node stops listening on its unix socket and TCP port, and listens on both again after a restart")
   func deadNode() throws {
     let lab = try TestLab(nodes: 2)
-    let hosts = [lab.folder.sockets.dockerHost("node2"), "tcp://\(lab.plan.loopbackAddress(of: 1)):2375"]
-    let kept = try BlockingClient(host: hosts[0])
+    let hosts = [lab.folder.sockets.dockerHost(forNode: "node2"), "tcp://\(lab.plan.loopbackAddress(of: 1)):2375"]
+    let kept = try BlockingEngineClient(host: hosts[0])
     #expect(try kept.send(EngineRequest("GET", "/_ping")).status == 200)
     #expect(try lab.control("POST", "/chaos", ["words": ["kill", "node2"]]).status == 200)
     for host in hosts {
       let error = #expect(throws: EngineUnreachableError.self) {
-        try BlockingClient(host: host).send(EngineRequest("GET", "/_ping"))
+        try BlockingEngineClient(host: host).send(EngineRequest("GET", "/_ping"))
       }
       #expect(error?.reason.hasPrefix("dial ") == true, "\(String(describing: error))")
     }
@@ -134,7 +134,7 @@ import Testing
     let nodes = try lab.control("GET", "/status").document["nodes"]
     #expect(nodes[0]["up"] == true && nodes[1]["up"] == false)
     #expect(try lab.control("POST", "/chaos", ["words": ["restart", "node2"]]).status == 200)
-    for host in hosts { #expect(try BlockingClient(host: host).send(EngineRequest("GET", "/_ping")).status == 200) }
+    for host in hosts { #expect(try BlockingEngineClient(host: host).send(EngineRequest("GET", "/_ping")).status == 200) }
   }
 
   @Test("the swarm has a manager and all nodes are Ready before the endpoints accept requests")

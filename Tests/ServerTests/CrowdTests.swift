@@ -28,7 +28,7 @@ import Testing
   func burst(kind: String) throws {
     CurrentProcess.raiseDescriptorLimit()
     let lab = try TestLab()
-    let (socket, address) = (lab.folder.sockets.nodeSocketPath("node1"), lab.plan.loopbackAddress(of: 0))
+    let (socket, address) = (lab.folder.sockets.nodeSocketPath(forNode: "node1"), lab.plan.loopbackAddress(of: 0))
     // The event loop is blocked while they connect, so none is accepted before the last has connected.
     let clients = try lab.onLoop { _ in
       (0..<1_000).map { _ in kind == "unix" ? ImpatientClient(unix: socket) : ImpatientClient(tcp: address, 2_375) }
@@ -100,7 +100,7 @@ private final class ImpatientClient: Sendable {
     return (file, result == 0)
   }
 
-  func write(_ bytes: [UInt8]) { _ = Files.writeAll(file, bytes) }
+  func write(_ bytes: [UInt8]) { _ = Files.writeAll(toDescriptor: file, bytes: bytes) }
 
   func readText() -> String {
     var all: [UInt8] = []

@@ -41,7 +41,7 @@ struct EchoWorld: Sendable {
     switch input {
     case .request(let id, let node, _) where dead.contains(node): outputs.append(.closed(id))
     case .request(let id, let node, let request): handle(id, node, request)
-    case .bytes(let id, let bytes): post(.bytes(id, DatedBytes(bytes)))
+    case .bytes(let id, let bytes): post(.bytes(id, DatePlaceholderBuffer(bytes)))
     case .closeWriting(let id): post(.end(id))
     case .hangUp(let id):
       streaming[id] = nil
@@ -92,7 +92,7 @@ struct EchoWorld: Sendable {
   }
 
   private mutating func tick(_ id: RequestID) {
-    var line = DatedBytes("tick ")
+    var line = DatePlaceholderBuffer("tick ")
     line.append(now + .seconds(1), as: .unixNanoseconds)
     line.append(0x0A)
     post(.bytes(id, line), after: .seconds(1))
@@ -106,22 +106,22 @@ struct EchoWorld: Sendable {
     switch (request.method, route) {
     case (_, "/_ping"):
       let headers = [HTTPHeader("Api-Version", "1.51"), HTTPHeader("Ostype", "linux")]
-      answer(id, 200, DatedBytes(request.method == "HEAD" ? "" : "OK"), headers)
-    case ("GET", "/version"): answer(id, 200, DatedBytes("{\"ApiVersion\":\"1.51\",\"Version\":\"echo\"}\n"))
-    case ("GET", "/query"): answer(id, 200, DatedBytes(query))
+      answer(id, 200, DatePlaceholderBuffer(request.method == "HEAD" ? "" : "OK"), headers)
+    case ("GET", "/version"): answer(id, 200, DatePlaceholderBuffer("{\"ApiVersion\":\"1.51\",\"Version\":\"echo\"}\n"))
+    case ("GET", "/query"): answer(id, 200, DatePlaceholderBuffer(query))
     case ("GET", "/date"):
-      var body = DatedBytes()
+      var body = DatePlaceholderBuffer()
       body.append(now, as: .unixNanoseconds)
       answer(id, 200, body)
     case ("GET", "/slow"):
-      post(.answer(id, EngineResponse(status: 200), DatedBytes("late")), after: .milliseconds(number))
-    case ("GET", "/big"): answer(id, 200, DatedBytes([UInt8](repeating: 0x62, count: Int(number))))
+      post(.answer(id, EngineResponse(status: 200), DatePlaceholderBuffer("late")), after: .milliseconds(number))
+    case ("GET", "/big"): answer(id, 200, DatePlaceholderBuffer([UInt8](repeating: 0x62, count: Int(number))))
     case ("GET", "/events"):
       post(.head(id, EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/json")])))
       streaming[id] = now
     case ("GET", "/flood"):
       post(.head(id, EngineResponse(status: 200)))
-      let piece = DatedBytes([UInt8](repeating: 0x66, count: 65_536))
+      let piece = DatePlaceholderBuffer([UInt8](repeating: 0x66, count: 65_536))
       for count in 0..<number { post(.bytes(id, piece), after: .milliseconds(count)) }
       post(.end(id), after: .milliseconds(number))
     case ("POST", "/exec/echo/start"), ("POST", "/containers/echo/attach"):
@@ -129,37 +129,37 @@ struct EchoWorld: Sendable {
       post(.head(id, EngineResponse(status: 101, headers: [type])))
     case ("POST", "/exec/bye/start"):
       post(.head(id, EngineResponse(status: 101)))
-      post(.bytes(id, DatedBytes("bye")))
+      post(.bytes(id, DatePlaceholderBuffer("bye")))
       post(.end(id))
     case ("POST", "/publish"), ("POST", "/publish-udp"):
       published.append(
         LabPort(node: node, number: UInt16(truncatingIfNeeded: number), isUDP: route == "/publish-udp"))
-      answer(id, 200, DatedBytes("published"))
+      answer(id, 200, DatePlaceholderBuffer("published"))
     case ("POST", "/unpublish"):
       published.removeAll { $0.node == node && $0.number == number }
-      answer(id, 200, DatedBytes("unpublished"))
+      answer(id, 200, DatePlaceholderBuffer("unpublished"))
     case ("POST", "/cut"):
       isCut = number != 0
-      answer(id, 200, DatedBytes("cut"))
+      answer(id, 200, DatePlaceholderBuffer("cut"))
     case ("POST", "/keep"):
       news.append([UInt8](repeating: UInt8(truncatingIfNeeded: id.number), count: Int(number)))
-      answer(id, 200, DatedBytes("kept"))
-    case ("POST", "/echo"): answer(id, 200, DatedBytes(request.body))
+      answer(id, 200, DatePlaceholderBuffer("kept"))
+    case ("POST", "/echo"): answer(id, 200, DatePlaceholderBuffer(request.body))
     case ("POST", "/swarm/init"), ("POST", "/swarm/join"):
       joined += 1
-      post(.answer(id, EngineResponse(status: 200), DatedBytes("\"x\"\n")), after: .milliseconds(3))
-    case ("GET", "/swarm"): answer(id, 200, DatedBytes(#"{"JoinTokens":{"Worker":"w","Manager":"m"}}"#))
+      post(.answer(id, EngineResponse(status: 200), DatePlaceholderBuffer("\"x\"\n")), after: .milliseconds(3))
+    case ("GET", "/swarm"): answer(id, 200, DatePlaceholderBuffer(#"{"JoinTokens":{"Worker":"w","Manager":"m"}}"#))
     case ("GET", "/nodes"):
       let node = #"{"Status":{"State":"ready"},"ManagerStatus":{"Reachability":"reachable"}}"#
       let worker = #"{"Status":{"State":"ready"}}"#
       let all = [node] + Array(repeating: worker, count: max(0, joined - 1))
-      answer(id, 200, DatedBytes("[\(all.joined(separator: ","))]"))
-    default: answer(id, 404, DatedBytes("{\"message\":\"page not found\"}\n"))
+      answer(id, 200, DatePlaceholderBuffer("[\(all.joined(separator: ","))]"))
+    default: answer(id, 404, DatePlaceholderBuffer("{\"message\":\"page not found\"}\n"))
     }
   }
 
   private mutating func answer(
-    _ id: RequestID, _ status: Int, _ body: DatedBytes,
+    _ id: RequestID, _ status: Int, _ body: DatePlaceholderBuffer,
     _ headers: [HTTPHeader] = [HTTPHeader("Content-Type", "application/json")]
   ) {
     outputs.append(.answer(id, EngineResponse(status: status, headers: headers), body))
@@ -173,7 +173,7 @@ final class ServedEchoWorld: ServedSimulation {
   init() { super.init(LabPlan(name: "echo", seed: 0, nodes: [], managers: 0)) }
 
   override func now() -> Instant { echo.now }
-  override func nextEventAt() -> Instant? { echo.nextEventAt }
+  override func nextEventTime() -> Instant? { echo.nextEventAt }
   override func accept(_ input: JournalInput) { echo.accept(input) }
   override func run(until limit: Instant, atMost count: Int) -> Int { echo.run(until: limit, atMost: count) }
   override func drainOutputs() -> [EngineResponsePart] { echo.drainOutputs() }
@@ -188,7 +188,7 @@ final class ServedEchoWorld: ServedSimulation {
   override func nodeFiles(_ node: Int) -> FileTree { FileTree() }
 
   override func check(fault arguments: [String]) -> FaultCheckResult {
-    arguments.isEmpty ? .misspoken("which fault?") : .possible(.effective)
+    arguments.isEmpty ? .invalidArguments("which fault?") : .possible(.effective)
   }
   override func activeFaultRows() -> [[String]] { [["ID"]] }
 

@@ -16,9 +16,9 @@ import Testing
   func twoEndpoints() throws {
     let lab = try TestLab(nodes: 2)
     for host in [
-      "unix://" + lab.folder.sockets.nodeSocketPath("node2"), "tcp://" + lab.plan.loopbackAddress(of: 1) + ":2375",
+      "unix://" + lab.folder.sockets.nodeSocketPath(forNode: "node2"), "tcp://" + lab.plan.loopbackAddress(of: 1) + ":2375",
     ] {
-      let answer = try BlockingClient(host: host).send(EngineRequest("GET", "/_ping"))
+      let answer = try BlockingEngineClient(host: host).send(EngineRequest("GET", "/_ping"))
       #expect(answer.status == 200 && answer.text == "OK")
       #expect(answer.header("Api-Version") == "1.51")
       #expect(answer.header("Date")?.hasSuffix("GMT") == true)
@@ -78,7 +78,7 @@ import Testing
     let lab = try TestLab()
     let connection = try lab.connect()
     try connection.write(Array("GET /flood?2 HTTP/1.0\r\n\r\n".utf8))
-    try eventually("the request arrives") { try lab.onLoop { $0.world.nextEventAt() } != nil }
+    try eventually("the request arrives") { try lab.onLoop { $0.world.nextEventTime() } != nil }
     try lab.pass(.milliseconds(2))
     let text = connection.readAllText()
     #expect(!text.includes("chunked"))
@@ -177,9 +177,9 @@ import Testing
     try lab.pass(.seconds(1))
     let first = String(decoding: try #require(stream.read()), as: UTF8.self)
     #expect(first == "tick \(lab.clock.date.unixNanoseconds)\n")
-    #expect(try lab.onLoop { $0.world.nextEventAt() } != nil)
+    #expect(try lab.onLoop { $0.world.nextEventTime() } != nil)
     stream.close()
     // The clock is stopped, so only the disconnect can cancel the world's next tick.
-    try eventually("the tick is gone") { try lab.onLoop { $0.world.nextEventAt() } == nil }
+    try eventually("the tick is gone") { try lab.onLoop { $0.world.nextEventTime() } == nil }
   }
 }

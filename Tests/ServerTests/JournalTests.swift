@@ -33,7 +33,7 @@ import Testing
   }
 
   private func write(_ records: [JournalRecord]) throws {
-    let journal = try Journal(creating: path, bodies: bodies, JournalHeader(build: "b1", seed: 7))
+    let journal = try Journal(creating: path, bodies: bodies, header: JournalHeader(build: "b1", seed: 7))
     for record in records { try journal.append(record) }
   }
 
@@ -78,7 +78,7 @@ import Testing
     let body = [UInt8](repeating: 3, count: 100_000)
     let record = JournalRecord(instant: .zero, replayHash: 0, input: .bytes(RequestID(1), body))
     try write(Array(repeating: record, count: 20))
-    #expect(Files.names(in: folder + "/bodies").count == 1)
+    #expect(Files.visibleEntryNames(in: folder + "/bodies").count == 1)
     #expect(try Files.read(path).count < 4_000)
     #expect(try Journal.read(path, bodies: bodies).records == Array(repeating: record, count: 20))
   }

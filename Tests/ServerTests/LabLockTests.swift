@@ -15,7 +15,7 @@ import Testing
 
   /// Creates a lab on disk that has no server.
   func lab(_ name: String = "lab") throws -> LabFolder {
-    let folder = LabFolders(state: root + "/s", runtime: root + "/r").lab(name)
+    let folder = LabFolders(state: root + "/s", runtime: root + "/r").labFolder(named: name)
     try folder.create(LabPlanTests.plan(1))
     return folder
   }
@@ -42,7 +42,7 @@ import Testing
     defer { try? Files.remove(root) }
     let folder = try lab()
     let lock = try FileLock(waitingFor: folder.pidPath)
-    #expect(lock.replaceContents("4711"))
+    #expect(lock.replaceContents(with: "4711"))
     #expect(folder.holder == LabLockOwner(pid: 4_711, status: .running))
     #expect(!folder.isHeld(by: 4_711))
     withExtendedLifetime(lock) {}
@@ -69,15 +69,15 @@ import Testing
   let root = "/tmp/sls\(CurrentProcess.pid)-\(UInt32.random(in: 0 ... .max))"
 
   func lab(_ name: String = "lab", home: String = "s") throws -> LabFolder {
-    let folder = LabFolders(state: root + "/" + home, runtime: root + "/r").lab(name)
+    let folder = LabFolders(state: root + "/" + home, runtime: root + "/r").labFolder(named: name)
     try folder.create(LabPlanTests.plan(2))
     return folder
   }
 
   /// Claims the lab's socket folder and leaves stale sockets in it, as a killed server does.
   func leaveStaleSockets(_ folder: LabFolder) throws -> LabSockets {
-    let (sockets, _) = try folder.createSocketFolder(folder.readPlan()) { _ in }
-    for path in [sockets.control, sockets.nodeSocketPath("n0"), sockets.nodeSocketPath("n1")] {
+    let (sockets, _) = try folder.createSocketFolder(for: folder.readPlan()) { _ in }
+    for path in [sockets.control, sockets.nodeSocketPath(forNode: "n0"), sockets.nodeSocketPath(forNode: "n1")] {
       _ = try TestSocket(listeningAt: path)
     }
     return sockets
@@ -92,7 +92,7 @@ import Testing
     try Files.write(Files.read(folder.socketsPointerPath), to: copy.socketsPointerPath)
     #expect(try copy.sockets.removeStaleSockets(for: copy) == nil)
     #expect(Files.exists(sockets.control))
-    let renamed = folder.folders.lab("renamed")
+    let renamed = folder.folders.labFolder(named: "renamed")
     #expect(rename(folder.path, renamed.path) == 0)
     #expect(try renamed.sockets.removeStaleSockets(for: renamed) == nil)
     #expect(!Files.exists(sockets.folder))
@@ -115,12 +115,12 @@ import Testing
   func folderInUse() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
-    let (first, listener) = try folder.createSocketFolder(folder.readPlan()) { sockets throws(LabError) in
+    let (first, listener) = try folder.createSocketFolder(for: folder.readPlan()) { sockets throws(LabError) in
       try TestSocket(listeningAt: sockets.control)
     }
     defer { withExtendedLifetime(listener) {} }
     let twin = try lab(home: "s2")
-    let (second, _) = try twin.createSocketFolder(twin.readPlan()) { _ in }
+    let (second, _) = try twin.createSocketFolder(for: twin.readPlan()) { _ in }
     #expect(first.folder == root + "/r/lab" && second.folder == root + "/r/lab-2")
     #expect(Files.exists(first.control))
   }
@@ -131,10 +131,10 @@ import Testing
     let folder = try lab()
     let sockets = try leaveStaleSockets(folder)
     let twin = try lab(home: "s2")
-    #expect(try twin.createSocketFolder(twin.readPlan()) { _ in }.0.folder == root + "/r/lab-2")
+    #expect(try twin.createSocketFolder(for: twin.readPlan()) { _ in }.0.folder == root + "/r/lab-2")
     #expect(Files.exists(sockets.control))
     try Files.remove(folder.path)
-    #expect(try twin.createSocketFolder(twin.readPlan()) { _ in }.0.folder == sockets.folder)
+    #expect(try twin.createSocketFolder(for: twin.readPlan()) { _ in }.0.folder == sockets.folder)
     #expect(!Files.exists(sockets.control) && !Files.exists(root + "/r/lab-2"))
   }
 
@@ -144,7 +144,7 @@ import Testing
     let folder = try lab()
     try Files.makeFolder(root + "/r/lab")
     try Files.write([1], to: root + "/r/lab/n0.sock")
-    let (sockets, _) = try folder.createSocketFolder(folder.readPlan()) { _ in }
+    let (sockets, _) = try folder.createSocketFolder(for: folder.readPlan()) { _ in }
     #expect(sockets.folder == root + "/r/lab-2")
     #expect(try Files.read(root + "/r/lab/n0.sock") == [1])
   }

@@ -40,10 +40,10 @@ import Testing
   @Test("nodes get 192.168.99.100 and up, and a subnet that is too small says how to get a wider one")
   func addresses() throws {
     let wide = try NodeAddressAllocator(subnet: "192.168.99.0/24")
-    #expect(try wide.address(0) == "192.168.99.100")
-    #expect(try wide.address(154) == "192.168.99.254")
-    #expect(throws: LabError.self) { try wide.address(155) }
-    #expect(try NodeAddressAllocator(subnet: "10.1.2.64/28").address(0) == "10.1.2.65")
+    #expect(try wide.address(forNodeAt: 0) == "192.168.99.100")
+    #expect(try wide.address(forNodeAt: 154) == "192.168.99.254")
+    #expect(throws: LabError.self) { try wide.address(forNodeAt: 155) }
+    #expect(try NodeAddressAllocator(subnet: "10.1.2.64/28").address(forNodeAt: 0) == "10.1.2.65")
   }
 
   @Test(
@@ -56,11 +56,11 @@ import Testing
   @Test(
     "names that would escape their folder or be hidden in it are rejected",
     arguments: ["", "..", "a/b", ".x", "-n", "ä"])
-  func badNames(name: String) { #expect(throws: LabError.self) { try LabName.validate(name, "lab") } }
+  func badNames(name: String) { #expect(throws: LabError.self) { try LabNameRules.validate(name, objectKind: "lab") } }
 
   @Test("the error for an unknown node lists the nodes that exist")
   func unknownNode() {
-    let error = #expect(throws: LabError.self) { try LabPlanTests.plan(2).index(of: "web") }
+    let error = #expect(throws: LabError.self) { try LabPlanTests.plan(2).nodeIndex(named: "web") }
     #expect(error?.description == "lab a has no node web. It has n0, n1.")
   }
 
@@ -94,7 +94,7 @@ import Testing
   @Test("a socket path over 100 bytes is rejected with a remedy before anything is created")
   func longPath() throws {
     let root = "/tmp/" + String(repeating: "x", count: 90)
-    let folder = LabFolders(state: root, runtime: root).lab("lab")
+    let folder = LabFolders(state: root, runtime: root).labFolder(named: "lab")
     let error = #expect(throws: LabError.self) { try folder.create(LabPlanTests.plan(1)) }
     #expect(error == .pathTooLong(root + "/lab/.control.sock"))
     #expect(error?.description.includes("XDG_RUNTIME_DIR") == true)

@@ -12,7 +12,7 @@ import Testing
 @Suite final class StoredStateTests {
   let folder = "/tmp/sll\(CurrentProcess.pid)-\(UInt32.random(in: 0 ... .max))"
   var path: String { folder + "/disks" }
-  var blobs: BlobStore { BlobStore(folder + "/blobs", comeAgain: true) }
+  var blobs: BlobStore { BlobStore(folder + "/blobs", retainsWhileInUse: true) }
 
   init() throws { try Files.makeFolder(folder) }
   deinit { try? Files.remove(folder) }
@@ -27,8 +27,8 @@ import Testing
   func roundTrip() throws {
     let large = [UInt8](repeating: 7, count: 9_000)
     let state = StateFile(path, bodies: blobs)
-    try state.writeFullState(ServerState(), [[1, 2], large])
-    try state.appendChanges(serverState, [[3]])
+    try state.writeFullState(serverState: ServerState(), simulationState: [[1, 2], large])
+    try state.appendChanges(serverState: serverState, changes: [[3]])
     try state.sync()
     let content = try StateFile.read(path, bodies: blobs)
     #expect(content.changes == [[[1, 2], large], [[3]]])
@@ -42,17 +42,17 @@ import Testing
   func unreferencedBlobs() throws {
     let pieces = (0..<3).map { [UInt8](repeating: $0, count: 5_000) }
     let state = StateFile(path, bodies: blobs)
-    try state.writeFullState(serverState, pieces)
-    try state.writeFullState(serverState, [pieces[2]], keeping: [SHA256.digest(pieces[0])])
-    let left = Files.names(in: folder + "/blobs")
+    try state.writeFullState(serverState: serverState, simulationState: pieces)
+    try state.writeFullState(serverState: serverState, simulationState: [pieces[2]], keepingBlobs: [SHA256.digest(pieces[0])])
+    let left = Files.visibleEntryNames(in: folder + "/blobs")
     #expect(Set(left.map { String($0.prefix(64)) }) == Set([pieces[0], pieces[2]].map { hexText(SHA256.digest($0)) }))
   }
 
   @Test("a torn last record is ignored, and earlier corruption is reported with its offset")
   func damage() throws {
     let state = StateFile(path, bodies: blobs)
-    try state.writeFullState(serverState, [[UInt8](repeating: 1, count: 600)])
-    for number in 0..<20 { try state.appendChanges(serverState, [[UInt8(number)]]) }
+    try state.writeFullState(serverState: serverState, simulationState: [[UInt8](repeating: 1, count: 600)])
+    for number in 0..<20 { try state.appendChanges(serverState: serverState, changes: [[UInt8(number)]]) }
     var bytes = try Files.read(path)
     try Files.write(Array(bytes.dropLast(3)), to: path)
     let torn = try StateFile.read(path, bodies: blobs)

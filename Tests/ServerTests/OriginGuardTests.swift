@@ -26,7 +26,7 @@ import Testing
       ["Host": "127.99.0.1:2375", "Origin": "http://localhost:3000", "Sec-Fetch-Site": "cross-site"],
     ])
   func allowedOrigins(headers: [String: String]) {
-    #expect(pages.rejectionReason(of: HTTPHeaders(headers.map { ($0.key, $0.value) })) == nil)
+    #expect(pages.rejectionReason(for: HTTPHeaders(headers.map { ($0.key, $0.value) })) == nil)
   }
 
   @Test(
@@ -41,7 +41,7 @@ import Testing
       ["Host": "127.99.0.1:2375", "Sec-Fetch-Site": "cross-site"],
     ])
   func foreignOrigins(headers: [String: String]) throws {
-    let reason = try #require(pages.rejectionReason(of: HTTPHeaders(headers.map { ($0.key, $0.value) })))
+    let reason = try #require(pages.rejectionReason(for: HTTPHeaders(headers.map { ($0.key, $0.value) })))
     #expect(reason.includes("this lab"))
   }
 
@@ -80,6 +80,6 @@ import Testing
       #expect(try lab.control("POST", "/chaos", ["words": [.string(word), "node1"]]).status == 200)
     }
     let request = EngineRequest("GET", "/_ping", headers: [HTTPHeader("Host", "evil.example")])
-    #expect(try BlockingClient(host: "tcp://\(lab.plan.loopbackAddress(of: 0)):2375").send(request).status == 403)
+    #expect(try BlockingEngineClient(host: "tcp://\(lab.plan.loopbackAddress(of: 0)):2375").send(request).status == 403)
   }
 }

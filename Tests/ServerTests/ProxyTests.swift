@@ -78,7 +78,7 @@ import Testing
       #expect(try ask("CONNECT \(host):\(number)").hasPrefix("HTTP/1.1 200 "))
     }
     // A server on the host, which must not be reachable through the lab.
-    let program = try ListeningSocket(on: "127.0.0.1", 0, isUDP: false)
+    let program = try ListeningSocket(on: "127.0.0.1", port: 0, isUDP: false)
     defer { program.end() }
     for place in ["127.0.0.1:\(program.number)", "elsewhere.invalid:80", "node3:80"] {
       for line in ["GET http://\(place)/", "CONNECT \(place)"] {

@@ -37,7 +37,7 @@ import Testing
     let lab = try TestLab(nodes: 2)
     let log = Log()
     try lab.onLoop { $0.log = { log.lines.append($0) } }
-    let program = try ListeningSocket(on: "127.0.0.1", 0, isUDP: false)
+    let program = try ListeningSocket(on: "127.0.0.1", port: 0, isUDP: false)
     defer { program.end() }
     for node in ["node1", "node2"] { try lab.ask("/publish?port=\(program.number)", of: node) }
     let places = try lab.answers(of: 0)[0]

@@ -36,7 +36,7 @@ import Testing
     stream.closeWriting()
     try eventually("the world has nothing left to do") {
       try lab.pass(.zero)
-      return try lab.onLoop { $0.world.nextEventAt() } == nil
+      return try lab.onLoop { $0.world.nextEventTime() } == nil
     }
     var received: [UInt8] = []
     while let more = stream.read() { received += more }
@@ -86,7 +86,7 @@ import Testing
       if try waiting.append(bytes[...]) { list += bytes } else { #expect(list.count + bytes.count > 100) }
       #expect(waiting.count == list.count)
       if list.isEmpty { continue }
-      let next = Array(try waiting.dequeue(rng.int(in: 1..<61)).readableBytesView)
+      let next = Array(try waiting.dequeue(maxBytes: rng.int(in: 1..<61)).readableBytesView)
       #expect(!next.isEmpty && next[...] == list.prefix(next.count))
       list.removeFirst(next.count)
     }
@@ -99,7 +99,7 @@ extension TestLab {
     let end = try onLoop { $0.world.now() } + duration
     while case let now = try onLoop({ $0.world.now() }), now < end {
       try pass(min(.milliseconds(50), end - now))
-      try eventually("the world catches up") { try onLoop { $0.world.now() >= $0.pace.dueInstant($0.clock) } }
+      try eventually("the world catches up") { try onLoop { $0.world.now() >= $0.pace.dueInstant(clock: $0.clock) } }
     }
   }
 }

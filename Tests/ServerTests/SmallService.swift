@@ -17,41 +17,41 @@ final class SmallService: HTTPService {
 
   init(log: @escaping (String) -> Void) { self.log = log }
 
-  func received(_ request: EngineRequest, from connection: HTTPConnection) {
+  func handleRequest(_ request: EngineRequest, from connection: HTTPConnection) {
     let path = request.target.split(separator: "/").last.map(String.init) ?? ""
     let count = path.firstIndex(of: "=").flatMap { Int(path[path.index(after: $0)...]) } ?? 0
     switch path.prefix(while: { $0 != "?" && $0 != "=" }) {
     case "_ping":
       connection.sendResponse(
         EngineResponse(status: 200, headers: [HTTPHeader("Api-Version", "1.50"), HTTPHeader("Ostype", "linux")]),
-        Array("OK".utf8))
-    case "echo" where request.method == "POST": connection.sendResponse(EngineResponse(status: 200), request.body)
+        body: Array("OK".utf8))
+    case "echo" where request.method == "POST": connection.sendResponse(EngineResponse(status: 200), body: request.body)
     case "json" where request.target.hasSuffix("/exec/echo/json"):
-      connection.sendResponse(EngineResponse(status: 200), Array(#"{"ID":"echo","Running":false,"ExitCode":0}"#.utf8))
+      connection.sendResponse(EngineResponse(status: 200), body: Array(#"{"ID":"echo","Running":false,"ExitCode":0}"#.utf8))
     case "json" where request.target.hasSuffix("/containers/echo/json"):
       connection.sendResponse(
-        EngineResponse(status: 200), Array(#"{"Id":"echo","State":{"Running":true},"Config":{"Tty":false}}"#.utf8))
-    case "json": connection.sendResponse(EngineResponse(status: 200), Array("[]".utf8))
-    case "exec": connection.sendResponse(EngineResponse(status: 201), Array(#"{"Id":"echo"}"#.utf8))
+        EngineResponse(status: 200), body: Array(#"{"Id":"echo","State":{"Running":true},"Config":{"Tty":false}}"#.utf8))
+    case "json": connection.sendResponse(EngineResponse(status: 200), body: Array("[]".utf8))
+    case "exec": connection.sendResponse(EngineResponse(status: 201), body: Array(#"{"Id":"echo"}"#.utf8))
     case "start", "attach": connection.beginStreaming(EngineResponse(status: 101))
-    case "big": connection.sendResponse(EngineResponse(status: 200), [UInt8](repeating: 0x62, count: count))
-    default: connection.sendResponse(EngineResponse(status: 404), Array(#"{"message":"page not found"}"#.utf8))
+    case "big": connection.sendResponse(EngineResponse(status: 200), body: [UInt8](repeating: 0x62, count: count))
+    default: connection.sendResponse(EngineResponse(status: 404), body: Array(#"{"message":"page not found"}"#.utf8))
     }
   }
 
   /// Echoes each chunk as a stdout frame, as an engine sends it.
-  func received(_ bytes: [UInt8], from connection: HTTPConnection) {
+  func handleHijackedBytes(_ bytes: [UInt8], from connection: HTTPConnection) {
     let length = (0..<4).map { UInt8(truncatingIfNeeded: bytes.count >> (24 - 8 * $0)) }
-    connection.send([1, 0, 0, 0] + length + bytes)
+    connection.sendChunk([1, 0, 0, 0] + length + bytes)
   }
 
-  func clientClosedWriting(_ connection: HTTPConnection) {
-    received(Array("bye\n".utf8), from: connection)
+  func clientDidCloseWriteSide(of connection: HTTPConnection) {
+    handleHijackedBytes(Array("bye\n".utf8), from: connection)
     connection.endStream()
   }
 
-  func clientDisconnected(_ connection: HTTPConnection) {}
-  func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) { behindCount += isBehind ? 1 : 0 }
+  func clientDidDisconnect(from connection: HTTPConnection) {}
+  func backpressureDidChange(on connection: HTTPConnection, isClientBehind isBehind: Bool) { behindCount += isBehind ? 1 : 0 }
 }
 
 /// A TLS endpoint on the loopback interface that serves a `SmallService`.
@@ -72,12 +72,12 @@ final class SmallEndpoint {
       ?? SmallEndpoint.authority.serverCredentials(names: ["node1"], addresses: [IPv4Address(127, 99, 0, 1)])
     let loop = group.next()
     let service = try loop.submit { NIOLoopBound(SmallService(log: log), eventLoop: loop) }.wait()
-    let bootstrap = TLSListener(on: loop) { credentials }.bootstrap(
-      ServerBootstrap(group: loop)
+    let bootstrap = TLSListener(on: loop) { credentials }.addingTLS(
+      to: ServerBootstrap(group: loop)
         .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
         .childChannelOption(.allowRemoteHalfClosure, value: true)
         .childChannelOption(.writeBufferWaterMark, value: .init(low: 256 << 10, high: 1 << 20)),
-      endpoint: ListenerPolicy(node: 0, pages: nil, folder: folder), service: service)
+      policy: ListenerPolicy(node: 0, pages: nil, folder: folder), service: service)
     let channel = try bootstrap.bind(host: "127.0.0.1", port: port).wait()
     self.port = channel.localAddress?.port ?? 0
   }
@@ -85,8 +85,8 @@ final class SmallEndpoint {
   deinit { group.shutdownGracefully { _ in } }
 
   /// Returns a client of the endpoint, by default with credentials from the same CA.
-  func client(_ credentials: DockerCredentials? = authority.client, host: String = "127.0.0.1") throws -> BlockingClient
+  func client(_ credentials: DockerCredentials? = authority.client, host: String = "127.0.0.1") throws -> BlockingEngineClient
   {
-    try BlockingClient(host: "tcp://\(host):\(port)", credentials: credentials)
+    try BlockingEngineClient(host: "tcp://\(host):\(port)", credentials: credentials)
   }
 }

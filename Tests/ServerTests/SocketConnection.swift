@@ -28,11 +28,11 @@ final class SocketConnection {
   deinit { close(file) }
 
   func write(_ bytes: [UInt8]) throws {
-    if !Files.writeAll(file, bytes) { throw IOError(errnoCode: errno, reason: "write") }
+    if !Files.writeAll(toDescriptor: file, bytes: bytes) { throw IOError(errnoCode: errno, reason: "write") }
   }
 
   /// Waits for more bytes; empty once the other side has closed.
-  func read() -> [UInt8] { (try? Files.readSome(file)) ?? [] }
+  func read() -> [UInt8] { (try? Files.readChunk(fromDescriptor: file)) ?? [] }
 
   func closeWriting() { shutdown(file, Int32(SHUT_WR)) }
   func hangUp() { shutdown(file, Int32(SHUT_RDWR)) }

@@ -54,10 +54,10 @@ import Testing
         for _ in 0..<20 { try lab.onLoop { _ in } }
       }
       #expect(try lab.client().send(EngineRequest("GET", "/_ping")).status == 200)
-      #expect(Files.names(in: lab.folder.blobsPath).isEmpty)
+      #expect(Files.visibleEntryNames(in: lab.folder.blobsPath).isEmpty)
     }
     for connection in connections { #expect(connection.readAllText().hasSuffix("kept")) }
-    #expect(Files.names(in: lab.folder.blobsPath).count == 2)
+    #expect(Files.visibleEntryNames(in: lab.folder.blobsPath).count == 2)
     let state = try StateFile.read(lab.folder.disksPath, bodies: BlobStore(lab.folder.blobsPath))
     #expect(state.damage == nil && state.changes.joined().contains { $0.count >= size })
   }

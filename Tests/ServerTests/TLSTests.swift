@@ -15,16 +15,16 @@ private struct Pair {
     server serverCredentials: DockerCredentials, client clientCredentials: DockerCredentials, peer: String,
     verifying: Bool = true
   ) throws {
-    server = try TLSSession(TLSContext(.server, serverCredentials))
-    client = try TLSSession(TLSContext(.client(verifies: verifying), clientCredentials), peer: peer)
+    server = try TLSSession(TLSContext(role: .server, credentials: serverCredentials))
+    client = try TLSSession(TLSContext(role: .client(verifies: verifying), credentials: clientCredentials), peer: peer)
   }
 
   /// Transfers bytes in both directions until none are pending.
   func transfer() {
     while server.outgoingCount + client.outgoingCount > 0 {
-      client.takeOutgoing().withUnsafeBytes { server.receive($0) }
+      client.takeEncryptedOutput().withUnsafeBytes { server.receive($0) }
       _ = TLSTests.readText(from: server)
-      server.takeOutgoing().withUnsafeBytes { client.receive($0) }
+      server.takeEncryptedOutput().withUnsafeBytes { client.receive($0) }
       _ = TLSTests.readText(from: client)
     }
   }
@@ -50,7 +50,7 @@ private struct Pair {
   }
 
   private static func pass(_ from: TLSSession, _ to: TLSSession) {
-    from.takeOutgoing().withUnsafeBytes { to.receive($0) }
+    from.takeEncryptedOutput().withUnsafeBytes { to.receive($0) }
   }
 
   @Test("peers with the same CA complete a handshake, and one that has closed its side still receives") func halfClose()
@@ -60,7 +60,7 @@ private struct Pair {
     pair.transfer()
     #expect(pair.client.isOpen && pair.server.isOpen && pair.client.failure == nil && pair.server.failure == nil)
     TLSTests.write("hello", pair.client)
-    pair.client.finish()
+    pair.client.sendCloseNotify()
     TLSTests.pass(pair.client, pair.server)
     #expect(TLSTests.readText(from: pair.server) == "hello" && pair.server.peerHasFinished)
     TLSTests.write("still here", pair.server)
@@ -94,7 +94,7 @@ private struct Pair {
     "a server without TLS is recognized by its first bytes",
     arguments: ["HTTP/1.1 400 Bad Request\r\n", "220 mail\r\n"])
   func plainServer(words: String) throws {
-    let client = try TLSSession(TLSContext(.client(verifies: true), TLSTests.authority.client), peer: "node1")
+    let client = try TLSSession(TLSContext(role: .client(verifies: true), credentials: TLSTests.authority.client), peer: "node1")
     Array(words.utf8).withUnsafeBytes { client.receive($0) }
     #expect(
       client.failure?.reason
@@ -107,7 +107,7 @@ private struct Pair {
       var credentials = TLSTests.authority.client
       change(&credentials)
       do throws(TLSError) {
-        _ = try TLSContext(.client(verifies: true), credentials)
+        _ = try TLSContext(role: .client(verifies: true), credentials: credentials)
         return nil
       } catch { return error.reason }
     }
@@ -121,7 +121,7 @@ private struct Pair {
   }
 
   @Test("a machine without OpenSSL says what to install") func noLibrary() {
-    #expect(throws: TLSError.noLibrary) { try OpenSSL(anyOf: ["libssl.so.none"]) }
+    #expect(throws: TLSError.noLibrary) { try OpenSSL(firstExistingOf: ["libssl.so.none"]) }
   }
 
   @Test("requests, large responses and hijacked connections work over TLS as they do without it") func endpoint()

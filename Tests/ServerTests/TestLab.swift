@@ -36,7 +36,7 @@ final class TestLab {
       return $0
     }
     let root = "/tmp/slt\(CurrentProcess.pid)-\(number)"
-    folder = LabFolders(state: root + "/s", runtime: root + "/r").lab("lab")
+    folder = LabFolders(state: root + "/s", runtime: root + "/r").labFolder(named: "lab")
     plan = LabPlan(
       name: "lab", seed: 7,
       nodes: (1...nodes).map { LabPlan.Node(name: "node\($0)", address: "10.99.0.\(10 + $0)") },
@@ -50,7 +50,7 @@ final class TestLab {
     let (plan, folder) = (plan, folder)
     server = try loop.submit {
       let journal = try Journal(
-        creating: folder.journalPath, bodies: BlobStore(folder.bodiesPath), JournalHeader(build: "test", seed: 7))
+        creating: folder.journalPath, bodies: BlobStore(folder.bodiesPath), header: JournalHeader(build: "test", seed: 7))
       let world = isReal ? ServedSimulation(plan) : ServedEchoWorld()
       var endpoint = ServerState()
       endpoint.speed = plan.speed
@@ -76,7 +76,7 @@ final class TestLab {
   private func bind(_ listeners: ListenerFactory) throws -> ListenerFactory.BoundSockets {
     for _ in 0..<50 {
       do {
-        return try listeners.bindAll(folder, plan)
+        return try listeners.bindAll(in: folder, plan: plan)
       } catch LabError.addressInUse {
         plan.block = Int.random(in: 130...254)
       }
@@ -106,12 +106,12 @@ final class TestLab {
   }
 
   /// A client of a node, over its unix socket.
-  func client(_ node: String = "node1") throws -> BlockingClient {
-    try BlockingClient(host: "unix://" + folder.sockets.nodeSocketPath(node))
+  func client(_ node: String = "node1") throws -> BlockingEngineClient {
+    try BlockingEngineClient(host: "unix://" + folder.sockets.nodeSocketPath(forNode: node))
   }
 
   /// A client of the control socket.
-  func control() throws -> BlockingClient { try BlockingClient(host: "unix://" + folder.sockets.control) }
+  func control() throws -> BlockingEngineClient { try BlockingEngineClient(host: "unix://" + folder.sockets.control) }
 
   /// Sends a request to the control socket, and returns the status and the JSON body.
   func control(_ method: String, _ path: String, _ body: JSON = .null) throws -> (status: Int, document: JSON) {
@@ -123,7 +123,7 @@ final class TestLab {
 
   /// Opens a raw connection to a node.
   func connect(_ node: String = "node1") throws -> SocketConnection {
-    try SocketConnection(to: EngineAddress("unix://" + folder.sockets.nodeSocketPath(node)))
+    try SocketConnection(to: EngineAddress("unix://" + folder.sockets.nodeSocketPath(forNode: node)))
   }
 
   /// Reads the journal.
@@ -133,7 +133,7 @@ final class TestLab {
   func replayedHash() throws -> UInt64 {
     let past = try past()
     let world = ServedEchoWorld()
-    _ = try JournalReplayer(world: world, build: BuildInfo.identity, report: { _ in }).run(past.records, to: .zero)
+    _ = try JournalReplayer(world: world, build: BuildInfo.identity, report: { _ in }).replay(past.records, to: .zero)
     return world.traceHash()
   }
 }

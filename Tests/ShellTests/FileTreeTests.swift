@@ -7,9 +7,9 @@ import Testing
   private func tree() throws -> FileTree {
     var files = FileTree()
     try files.makeDirectory("/a/b", parents: true, at: .zero)
-    try files.write("/a/b/f", Array("text".utf8), at: .zero + .seconds(1))
-    try files.write("/a/b-1", [], at: .zero)
-    try files.write("/a.txt", [], at: .zero)
+    try files.write("/a/b/f", contents: Array("text".utf8), at: .zero + .seconds(1))
+    try files.write("/a/b-1", contents: [], at: .zero)
+    try files.write("/a.txt", contents: [], at: .zero)
     return files
   }
 
@@ -33,7 +33,7 @@ import Testing
     #expect(files.readText("/a/up") == "text")
     #expect(files.entryWithoutFollowingLink("/a/up")?.isLink == true)
     #expect(files.realPath("/a/up") == "/a/b/f")
-    try files.write("/l/g", [1], at: .zero)
+    try files.write("/l/g", contents: [1], at: .zero)
     #expect(try files.read("/a/b/g") == [1])
     try files.createSymlink("/x", to: "/y", at: .zero)
     try files.createSymlink("/y", to: "/x", at: .zero)
@@ -44,14 +44,14 @@ import Testing
   @Test("a failed file operation reports its cause")
   func refusals() throws {
     var files = try tree()
-    #expect(throws: FileError.isDirectory) { try files.write("/a", [], at: .zero) }
-    #expect(throws: FileError.notFound) { try files.write("/z/f", [], at: .zero) }
-    #expect(throws: FileError.notDirectory) { try files.write("/a.txt/f", [], at: .zero) }
+    #expect(throws: FileError.isDirectory) { try files.write("/a", contents: [], at: .zero) }
+    #expect(throws: FileError.notFound) { try files.write("/z/f", contents: [], at: .zero) }
+    #expect(throws: FileError.notDirectory) { try files.write("/a.txt/f", contents: [], at: .zero) }
     #expect(throws: FileError.exists) { try files.makeDirectory("/a", at: .zero) }
     #expect(throws: FileError.notEmpty) { try files.remove("/a") }
     #expect(throws: FileError.notPermitted) { try files.remove("/", recursive: true) }
     #expect(throws: FileError.invalid) { try files.move("/a", to: "/a/b/c") }
-    #expect(throws: FileError.notFound) { try files.setMode("/z", 0) }
+    #expect(throws: FileError.notFound) { try files.setMode(of: "/z", to: 0) }
     #expect(files == (try tree()))
   }
 
@@ -70,7 +70,7 @@ import Testing
   func copies() throws {
     var files = try tree()
     let copy = files
-    try files.append("/a/b/f", Array("!".utf8), at: .zero + .seconds(9))
+    try files.append("/a/b/f", contents: Array("!".utf8), at: .zero + .seconds(9))
     #expect(files.readText("/a/b/f") == "text!")
     #expect(copy.readText("/a/b/f") == "text")
     #expect(files.entry("/a/b/f")?.modified == .zero + .seconds(9))
@@ -80,14 +80,14 @@ import Testing
   func readOnly() throws {
     var files = try tree()
     files.readOnly = ["/a/b"]
-    #expect(throws: FileError.readOnly) { try files.write("/a/b/f", [], at: .zero) }
-    #expect(throws: FileError.readOnly) { try files.write("/a/b/new", [], at: .zero) }
+    #expect(throws: FileError.readOnly) { try files.write("/a/b/f", contents: [], at: .zero) }
+    #expect(throws: FileError.readOnly) { try files.write("/a/b/new", contents: [], at: .zero) }
     #expect(throws: FileError.readOnly) { try files.remove("/a/b/f") }
     #expect(throws: FileError.readOnly) { try files.move("/a/b/f", to: "/f") }
-    #expect(throws: FileError.readOnly) { try files.setMode("/a/b/f", 0) }
+    #expect(throws: FileError.readOnly) { try files.setMode(of: "/a/b/f", to: 0) }
     #expect(throws: FileError.busy) { try files.remove("/a/b", recursive: true) }
     #expect(files.readText("/a/b/f") == "text")
-    try files.write("/a/b-1", [1], at: .zero)
+    try files.write("/a/b-1", contents: [1], at: .zero)
     #expect(try files.read("/a/b-1") == [1])
   }
 
@@ -95,8 +95,8 @@ import Testing
   func archive() throws {
     var files = try tree()
     try files.createSymlink("/l", to: "a", at: .zero)
-    try files.setMode("/a.txt", 0o600)
-    try files.setOwner("/a.txt", user: 5, group: 6)
+    try files.setMode(of: "/a.txt", to: 0o600)
+    try files.setOwner(of: "/a.txt", user: 5, group: 6)
     let bytes = files.archived()
     #expect(FileTree(archived: bytes) == files)
     #expect(FileTree(archived: Array(bytes.dropLast())) == nil)

@@ -9,10 +9,10 @@ import Testing
   /// Sets up a copy of a file tree that has become stale.
   init() throws {
     try owner.makeDirectory("/data", at: .zero)
-    try owner.write("/data/log", Array("old".utf8), at: .zero)
+    try owner.write("/data/log", contents: Array("old".utf8), at: .zero)
     view = owner
     view.recordWrites()
-    try owner.write("/data/log", Array("new".utf8), at: .zero)
+    try owner.write("/data/log", contents: Array("new".utf8), at: .zero)
   }
 
   @Test("reading files adds nothing to the write log") mutating func reading() throws {
@@ -22,8 +22,8 @@ import Testing
 
   @Test("replaying a change of mode, owner or time keeps the file's newer content, also after journal encoding")
   mutating func attributes() throws {
-    try view.setMode("/data/log", 0o600)
-    try view.setOwner("/data/log", user: 7, group: 8)
+    try view.setMode(of: "/data/log", to: 0o600)
+    try view.setOwner(of: "/data/log", user: 7, group: 8)
     try view.touch("/data/log", at: .zero + .seconds(1))
     owner.apply(try #require(FileChanges(archived: view.takeWrites().archived())))
     #expect(owner.readText("/data/log") == "new")
@@ -33,10 +33,10 @@ import Testing
 
   @Test("replaying the write log makes the original file tree equal to the modified copy") mutating func writes() throws
   {
-    try view.append("/data/log", Array("er".utf8), at: .zero)
+    try view.append("/data/log", contents: Array("er".utf8), at: .zero)
     try view.move("/data", to: "/moved")
     try view.createSymlink("/link", to: "/moved", at: .zero)
-    try view.write("/gone", [], at: .zero)
+    try view.write("/gone", contents: [], at: .zero)
     try view.remove("/gone")
     owner.apply(view.takeWrites())
     #expect(owner == view)

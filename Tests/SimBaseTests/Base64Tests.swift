@@ -27,7 +27,7 @@ import Testing
     ])
   func strictRefusal(text: String, place: Int) {
     let refusal = #expect(throws: Base64.CorruptInputError.self) { try Base64.decodeStrictly(text) }
-    #expect(refusal?.place == place)
+    #expect(refusal?.byteOffset == place)
   }
 
   @Test(

@@ -44,16 +44,16 @@ struct TextNetwork {
     case ("send", let id?, _, _): for word in words[2...] { network.send(word, on: id, from: hosts[0], at: now) }
     case ("flood", let id?, _, _):
       for number in 1...(Int(words[2]) ?? 1) { network.send("\(number)", on: id, from: hosts[0], at: now) }
-    case ("backlog", let id?, _, _): lines.append("\(network.backlog(id, from: hosts[0])) wait")
+    case ("backlog", let id?, _, _): lines.append("\(network.queuedMessageCount(on: id, from: hosts[0])) wait")
     case ("close", let id?, _, _): network.close(id, from: hosts[0], at: now)
-    case ("cut", _, _, _): network.cut(hosts[0])
-    case ("heal", _, _, _): network.heal(hosts[0], at: now)
-    case ("block", _, _, _): network.block(hosts[0], hosts[1])
-    case ("unblock", _, _, _): network.unblock(hosts[0], hosts[1], at: now)
+    case ("cut", _, _, _): network.disconnect(hosts[0])
+    case ("heal", _, _, _): network.reconnect(hosts[0], at: now)
+    case ("block", _, _, _): network.blockTraffic(between: hosts[0], and: hosts[1])
+    case ("unblock", _, _, _): network.unblockTraffic(between: hosts[0], and: hosts[1], at: now)
     case ("block-port", _, let address?, let owner?): network.blockPort(address.port, of: owner)
     case ("unblock-port", _, let address?, let owner?): network.unblockPort(address.port, of: owner, at: now)
-    case ("slow", _, _, _): network.degradeLink(of: hosts[0], by: duration, lossPercent: 0)
-    case ("lossy", _, _, _): network.degradeLink(of: hosts[0], by: .zero, lossPercent: Int(words[1]) ?? 0)
+    case ("slow", _, _, _): network.degradeLink(of: hosts[0], addedLatency: duration, lossPercent: 0)
+    case ("lossy", _, _, _): network.degradeLink(of: hosts[0], addedLatency: .zero, lossPercent: Int(words[1]) ?? 0)
     case ("crash", _, _, _): network.crash(hosts[0], silently: false, at: now)
     case ("power-cut", _, _, _): network.crash(hosts[0], silently: true, at: now)
     case ("power-on", _, _, _): network.powerOn(hosts[0])
@@ -80,7 +80,7 @@ struct TextNetwork {
       switch entry.event {
       case .alarm(let number): lines.append("\(now - Instant.zero) alarm \(number)")
       case .network(let event):
-        if let (host, notice) = network.handle(event, at: now) {
+        if let (host, notice) = network.handleEvent(event, at: now) {
           lines.append("\(now - Instant.zero) h\(host.number) \(Self.text(notice))")
         }
       }

@@ -35,7 +35,7 @@ import Testing
     #expect(town.get("echo", "/any") == "hi there\n")
     func port(_ words: [String]) -> UInt16 {
       ServerDescription.httpEcho.listeningPort(
-        5_678, in: ProgramEnvironment(hostname: "a", addresses: [], arguments: words))
+        default: 5_678, in: ProgramEnvironment(hostname: "a", addresses: [], arguments: words))
     }
     #expect(
       [port(["/http-echo", "--listen", ":80"]), port(["/http-echo"]), port(["-listen=x"])] == [80, 5_678, 5_678])

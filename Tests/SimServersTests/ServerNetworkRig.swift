@@ -56,7 +56,7 @@ struct ServerNetworkRig {
     let connection = count
     guard let house = houses.firstIndex(where: { $0.name == name && $0.exit == nil }) else { return connection }
     link(
-      End(house: ServerNetworkRig.client, socket: .own(connection)), to: house,
+      End(house: ServerNetworkRig.client, socket: .outgoing(connection)), to: house,
       from: SocketAddress(IPv4Address(10, 0, 0, 2), 40_000))
     return connection
   }
@@ -68,7 +68,7 @@ struct ServerNetworkRig {
   @discardableResult
   mutating func say(_ bytes: [UInt8], on connection: Int) -> String {
     heard[connection] = []
-    if let peer = peers[End(house: ServerNetworkRig.client, socket: .own(connection))] {
+    if let peer = peers[End(house: ServerNetworkRig.client, socket: .outgoing(connection))] {
       tell(peer.house, .received(peer.socket, bytes))
     }
     return String(decoding: heard[connection] ?? [], as: UTF8.self)
@@ -91,7 +91,7 @@ struct ServerNetworkRig {
 
   /// Closes the client's connection, with a reset or gracefully.
   mutating func hangUp(_ connection: Int, reset: Bool = true) {
-    let end = End(house: ServerNetworkRig.client, socket: .own(connection))
+    let end = End(house: ServerNetworkRig.client, socket: .outgoing(connection))
     guard let peer = peers[end] else { return }
     if reset { (peers[end], peers[peer]) = (nil, nil) }
     tell(peer.house, reset ? .reset(peer.socket) : .finished(peer.socket))
@@ -134,7 +134,7 @@ struct ServerNetworkRig {
     case .send(let socket, let bytes):
       guard let peer = peers[End(house: index, socket: socket)] else { return }
       if peer.house == ServerNetworkRig.client {
-        if case .own(let number) = peer.socket { heard[number, default: []] += bytes }
+        if case .outgoing(let number) = peer.socket { heard[number, default: []] += bytes }
       } else {
         tell(peer.house, .received(peer.socket, bytes))
       }
@@ -143,7 +143,7 @@ struct ServerNetworkRig {
       guard let peer = peers.removeValue(end) else { return }
       peers[peer] = nil
       if peer.house == ServerNetworkRig.client {
-        if case .own(let number) = peer.socket { closed.insert(number) }
+        if case .outgoing(let number) = peer.socket { closed.insert(number) }
       } else {
         tell(peer.house, .finished(peer.socket))
       }

@@ -188,7 +188,7 @@ import World
   }
 
   @Test("a label selector matches both node labels and engine labels") func labels() throws {
-    let daemons: SortedMap<String, DaemonFlags> = ["worker2": try DaemonFlags(["--label", "zone=a"])]
+    let daemons: SortedMap<String, DaemonFlags> = ["worker2": try DaemonFlags(arguments: ["--label", "zone=a"])]
     var lab = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 3, daemons: daemons)
     let node = try lab.sendJSONRequest("GET", "/nodes/worker1", at: manager).json
     let spec: JSON = ["Role": "worker", "Availability": "active", "Labels": ["zone": "a"]]
@@ -201,10 +201,10 @@ import World
 
   @Test("a fault command that has no effect says why") func outcomes() throws {
     var lab = try swarm()
-    #expect(try chaos("heal all", &lab) == .needless("there is no such fault to end"))
+    #expect(try chaos("heal all", &lab) == .nothingToHeal("there is no such fault to end"))
     try chaos("partition worker1 | manager1", &lab)
     #expect(try chaos("unblock worker1 manager1", &lab).isMoot)
-    #expect(try chaos("partition worker1 | manager1", &lab) == .moot("that is already the case"))
+    #expect(try chaos("partition worker1 | manager1", &lab) == .ineffective("that is already the case"))
   }
 
   @Test("a leader that was cut off for a minute is Ready again as late as a real one: after 23 to 64 s")

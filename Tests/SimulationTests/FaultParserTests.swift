@@ -18,7 +18,7 @@ import Testing
       nodes: ["manager1", "worker1", "worker2"].enumerated().map { .init(name: $1, ip: "10.0.0.\($0 + 1)") }))
 
   func faults(_ text: String) throws -> [Fault] {
-    try FaultParser.parse(text.split(separator: " ").map(String.init), in: world).map(\.fault)
+    try FaultParser.parseCommand(text.split(separator: " ").map(String.init), in: world).map(\.fault)
   }
 
   @Test("fault arguments parse to the specified fault and target nodes")
@@ -33,9 +33,9 @@ import Testing
     #expect(
       try faults("slow worker* 200ms") == [.slow(HostID(1), .milliseconds(200)), .slow(HostID(2), .milliseconds(200))])
     #expect(try faults("lossy worker1 30%") == [.lossy(HostID(1), percent: 30)])
-    let quoted = try FaultParser.parse(["partition", "worker1|manager1"], in: world)
+    let quoted = try FaultParser.parseCommand(["partition", "worker1|manager1"], in: world)
     #expect(quoted.map(\.fault) == [.partition([HostID(1)], [HostID(0)])])
-    let brief = try FaultParser.parse(["cut", "worker1", "--for", "30s"], in: world)
+    let brief = try FaultParser.parseCommand(["cut", "worker1", "--for", "30s"], in: world)
     #expect(brief == [.init(fault: .cut(HostID(1)), duration: .seconds(30), selectors: ["worker1"])])
   }
 
@@ -83,7 +83,7 @@ import Testing
 /// Lasting faults, in a swarm.
 @Suite struct LastingFaultTests {
   func apply(_ text: String, to lab: inout Simulation) throws {
-    for order in try FaultParser.parse(text.split(separator: " ").map(String.init), in: lab.world) {
+    for order in try FaultParser.parseCommand(text.split(separator: " ").map(String.init), in: lab.world) {
       lab.applyFault(order.fault, for: order.duration)
     }
   }
@@ -95,9 +95,9 @@ import Testing
     try apply("partition worker1 | manager1", to: &lab)
     #expect(lab.world.faults.active.map(\.id.description) == ["f1", "f2"])
     try apply("heal f1", to: &lab)
-    #expect(!lab.world.canReach(manager, worker) && lab.world.canReach(worker, HostID(2)))
+    #expect(!lab.world.canReach(from: manager, to: worker) && lab.world.canReach(from: worker, to: HostID(2)))
     try apply("heal worker1", to: &lab)
-    #expect(lab.world.canReach(manager, worker) && lab.world.faults.active.isEmpty)
+    #expect(lab.world.canReach(from: manager, to: worker) && lab.world.faults.active.isEmpty)
   }
 
   @Test("a fault with a duration heals automatically, and not before it expires") func timed() throws {
@@ -107,7 +107,7 @@ import Testing
     lab.advance(by: .milliseconds(4_999))
     #expect(lab.world.faults.active.count == 2)
     lab.advance(by: .milliseconds(2))
-    #expect(lab.world.faults.active.count == 1 && lab.world.canReach(HostID(0), HostID(1)))
+    #expect(lab.world.faults.active.count == 1 && lab.world.canReach(from: HostID(0), to: HostID(1)))
     #expect(!lab.world[HostID(0)].isUp)
     lab.advance(by: .seconds(3))
     #expect(lab.world.faults.active.isEmpty && lab.world[HostID(0)].isUp)
@@ -117,12 +117,12 @@ import Testing
   func frozen() throws {
     var lab = try Simulation.makeSwarm(managers: 1, workers: 1, seed: 3)
     let worker = try #require(lab.world[HostID(1)].nodeID)
-    func state(_ lab: Simulation) -> String? { lab.world[HostID(0)].store?.nodes[worker]?.value.status.state.word }
+    func state(_ lab: Simulation) -> String? { lab.world[HostID(0)].store?.nodes[worker]?.value.status.state.apiName }
     try apply("freeze workers", to: &lab)
     #expect(lab.world.faults.active.count == 1)
     lab.advance(by: .seconds(30))
     #expect(state(lab) == "down" && lab.world[HostID(1)].isUp)
-    #expect(lab.world.effect(of: try #require(lab.world.faults.active.first)).isAny)
+    #expect(lab.world.describeEffect(of: try #require(lab.world.faults.active.first)).isAny)
     try apply("thaw worker1", to: &lab)
     lab.advance(by: .seconds(15))
     #expect(state(lab) == "ready" && lab.world.faults.active.isEmpty)
@@ -132,13 +132,13 @@ import Testing
     var lab = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 3)
     try apply("block-port leader 2377", to: &lab)
     lab.advance(by: .seconds(40))
-    let states = lab.world[HostID(0)].store?.nodes.values.map(\.value.status.state.word).sorted()
-    #expect(states == ["down", "down", "ready"] && lab.world.canReach(HostID(0), HostID(1)))
-    let effect = lab.world.effect(of: try #require(lab.world.faults.active.first))
+    let states = lab.world[HostID(0)].store?.nodes.values.map(\.value.status.state.apiName).sorted()
+    #expect(states == ["down", "down", "ready"] && lab.world.canReach(from: HostID(0), to: HostID(1)))
+    let effect = lab.world.describeEffect(of: try #require(lab.world.faults.active.first))
     #expect(effect.isAny && effect.text.hasSuffix("messages were held up"))
     try apply("heal all", to: &lab)
     lab.advance(by: .seconds(40))
-    #expect(lab.world[HostID(0)].store?.nodes.values.map(\.value.status.state.word) == ["ready", "ready", "ready"])
+    #expect(lab.world[HostID(0)].store?.nodes.values.map(\.value.status.state.apiName) == ["ready", "ready", "ready"])
   }
 
   @Test("a slow link delays traffic both ways, a lossy one only sometimes, and both recover when healed")
@@ -146,7 +146,7 @@ import Testing
     var lab = try Simulation.makeSwarm(managers: 1, workers: 1, seed: 3)
     try apply("slow worker1 300ms", to: &lab)
     let slow = try #require(lab.world.faults.active.first)
-    #expect(lab.world.effect(of: slow).text == "all takes 300ms longer each way")
+    #expect(lab.world.describeEffect(of: slow).text == "all takes 300ms longer each way")
     lab.advance(by: .seconds(20))
     let worker = try #require(lab.world[HostID(1)].nodeID)
     #expect(lab.world[HostID(0)].store?.nodes[worker]?.value.status.state == .ready)
@@ -155,8 +155,8 @@ import Testing
     lab.advance(by: .seconds(20))
     let lossy = try #require(lab.world.faults.active.first)
     #expect(
-      lab.world.effect(of: lossy).isAny
-        && lab.world.effect(of: lossy).text.hasSuffix("messages were lost and sent again"))
+      lab.world.describeEffect(of: lossy).isAny
+        && lab.world.describeEffect(of: lossy).text.hasSuffix("messages were lost and sent again"))
     try apply("heal all", to: &lab)
     lab.advance(by: .seconds(20))
     #expect(lab.world.faults.active.isEmpty)

@@ -56,7 +56,7 @@ import World
     lab.advance(by: .seconds(1))
     var world = lab.world
     let bytes = PersistedWorld.capture(of: &world).1
-    var kept = PersistedWorld(nodes: 1)
+    var kept = PersistedWorld(nodeCount: 1)
     let isTaken = kept.applyChanges(bytes)
     #expect(isTaken)
     var plan = WorldPlan(seed: 8, nodes: Array(lab.world.plan.nodes.prefix(1)))

@@ -10,16 +10,16 @@ import World
 
   init() throws { world = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 7).world }
 
-  private func accepting(_ input: Input) -> World {
+  private func accepting(_ input: SimulationInput) -> World {
     var copy = world
-    copy.accept(input)
+    copy.acceptInput(input)
     return copy
   }
 
   @Test("inputs that differ in any part give different trace hashes") func inputs() {
     let id = RequestID(1_000)
     let ping = EngineRequest("GET", "/_ping")
-    let inputs: [Input] = [
+    let inputs: [SimulationInput] = [
       .fault(.fullDisk(HostID(1))), .fault(.fullDisk(HostID(2))), .fault(.fullDisk(HostID(2)), for: .seconds(5)),
       .fault(.narrowMTU(HostID(2), 900)), .fault(.narrowMTU(HostID(2), 1_000)),
       .request(id, node: HostID(1), ping), .request(id, node: HostID(2), ping),

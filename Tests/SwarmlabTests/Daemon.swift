@@ -60,7 +60,7 @@ final class Daemon {
     let request = EngineRequest(
       method, path, headers: [HTTPHeader("Content-Type", "application/json")],
       body: body.isNull ? [] : Array(body.text.utf8))
-    let answer = try BlockingClient(host: "unix://" + socket).send(request).body
+    let answer = try BlockingEngineClient(host: "unix://" + socket).send(request).body
     return (try? JSON.parse(answer)) ?? .string(String(decoding: answer, as: UTF8.self))
   }
 

@@ -6,7 +6,7 @@ import HTTP
 /// It lies below the range from which the system assigns ports, so that no outgoing connection takes it meanwhile.
 func freePort() throws -> UInt16 {
   let sockets = (0..<100).lazy.map { _ in
-    try? ListeningSocket(on: "127.0.0.1", .random(in: 20_000..<28_000), isUDP: false)
+    try? ListeningSocket(on: "127.0.0.1", port: .random(in: 20_000..<28_000), isUDP: false)
   }
   for case let socket? in sockets {
     close(socket.file)

@@ -17,7 +17,7 @@ import Testing
     let address = try command.run("dashboard").out
     #expect(up.out.contains("Dashboard: \(address)"))
     let (_, place, key) = try #require(address.firstMatch(of: /http:..(127.0.0.1:\d+)(.\w{24}.)/)).output
-    let client = try BlockingClient(host: "tcp://\(place)")
+    let client = try BlockingEngineClient(host: "tcp://\(place)")
     #expect(try client.send(EngineRequest("GET", "/events")).status == 403)
 
     let feed = try client.open(EngineRequest("GET", key + "events"))
@@ -27,7 +27,7 @@ import Testing
       heard += String(decoding: more, as: UTF8.self)
     }
     #expect(heard.matches(of: /event: (\w+)/).prefix(3).map(\.1) == ["lab", "scene", "clock"])
-    let history = try BlockingClient(host: "tcp://\(place)").send(EngineRequest("GET", key + "history"))
+    let history = try BlockingEngineClient(host: "tcp://\(place)").send(EngineRequest("GET", key + "history"))
     #expect(try JSON.parse(history.body)["frames"].text.contains("worker1 is killed"))
 
     #expect(try command.run("stop").code == 0)
@@ -48,7 +48,7 @@ import Testing
       "Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13",
       "Sec-WebSocket-Key": "dGhlIHNhbXBsZSBub25jZQ==",
     ]
-    let socket = try BlockingClient(host: "tcp://\(place)").open(
+    let socket = try BlockingEngineClient(host: "tcp://\(place)").open(
       EngineRequest("GET", key + "desk", headers: headers.map { HTTPHeader($0, $1) }))
     #expect(socket.head.header("Sec-WebSocket-Accept") == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
     socket.write([0x89, 0x81, 0, 0, 0, 0, 7])

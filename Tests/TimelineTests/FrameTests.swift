@@ -6,7 +6,7 @@ import World
 @testable import Timeline
 
 @Suite struct FrameTests {
-  private static let kinds: [DashboardSnapshot.Kind] = [
+  private static let kinds: [DashboardSnapshot.RowKind] = [
     .nodes, .members, .services, .tasks, .networks, .faults, .obstacles, .beliefs,
   ]
 
@@ -63,7 +63,7 @@ import World
     try lab.deploy()
     let count = lab.frames.count
     lab.wait(seconds: 120)
-    #expect(lab.frames.count == count && lab.chronicler.eventsUntilNextNotable(in: lab.world) == nil)
+    #expect(lab.frames.count == count && lab.chronicler.eventCountUntilNextMarker(in: lab.world) == nil)
   }
 
   @Test("a full frame history merges quiet frames first, drops its oldest last, and keeps the same final state")
@@ -73,7 +73,7 @@ import World
     lab.run("load http://worker2:8080/ --rate 5 --for 60s")
     lab.wait(seconds: 61)
     for (limit, isShortened) in [(150, false), (10, true)] {
-      var film = TimelineRecording(opening: lab.frames[0], limit: limit)
+      var film = TimelineRecording(initialFrame: lab.frames[0], limit: limit)
       for frame in lab.frames.dropFirst() { film.append(frame) }
       #expect(film.all.dropFirst().reduce(0) { $0 + $1.weight } <= limit && film.hasLostBeginning == isShortened)
       #expect(isShortened || film.all.requests("answered") == 300)

@@ -27,7 +27,7 @@ struct ObservedSwarm {
   var happenings: [TimelineEvent] { frames.flatMap(\.happenings) }
 
   /// Returns the rows of a kind, as a client has them after applying all frames.
-  func rows(_ kind: DashboardSnapshot.Kind) -> SortedMap<String, JSON> { frames.rows(kind) }
+  func rows(_ kind: DashboardSnapshot.RowKind) -> SortedMap<String, JSON> { frames.rows(kind) }
 
   /// Returns the last event message that contains this text, preceded by the messages of its causes.
   func story(of words: String) throws -> [String] {
@@ -47,11 +47,11 @@ struct ObservedSwarm {
     let end = world.now + .seconds(seconds)
     _ = chronicler.run(&world, until: end, atMost: .max)
     twin.run(until: end)
-    frames += chronicler.takeFrames(of: world)
+    frames += chronicler.finishAndTakeFrames(of: world)
   }
 
   mutating func chaos(_ line: String) throws {
-    for order in try FaultParser.parse(line.split(separator: " ").map(String.init), in: world) {
+    for order in try FaultParser.parseCommand(line.split(separator: " ").map(String.init), in: world) {
       accept { _ in .fault(order.fault, for: order.duration) }
     }
   }
@@ -84,21 +84,21 @@ struct ObservedSwarm {
     wait(seconds: 30)
   }
 
-  private mutating func accept(_ input: (RequestID) -> Input) {
+  private mutating func accept(_ input: (RequestID) -> SimulationInput) {
     lastRequest += 1
-    chronicler.accept(input(RequestID(lastRequest)), into: &world)
-    twin.accept(input(RequestID(lastRequest)))
+    chronicler.acceptInput(input(RequestID(lastRequest)), into: &world)
+    twin.acceptInput(input(RequestID(lastRequest)))
   }
 }
 
 extension [TimelineFrame] {
   /// Returns the rows of a kind after applying all frames.
-  func rows(_ kind: DashboardSnapshot.Kind) -> SortedMap<String, JSON> {
-    SortedMap((joined(atMost: 1)[0].rows[kind] ?? SortedMap()).filter { !$0.value.isNull }.map { ($0.key, $0.value) })
+  func rows(_ kind: DashboardSnapshot.RowKind) -> SortedMap<String, JSON> {
+    SortedMap((mergingFrames(toAtMost: 1)[0].rows[kind] ?? SortedMap()).filter { !$0.value.isNull }.map { ($0.key, $0.value) })
   }
 
   /// Returns the number of requests with this outcome.
   func requests(_ outcome: String) -> Int {
-    joined(atMost: 1)[0].requests.reduce(0) { $0 + ($1.key.outcome == outcome ? $1.value : 0) }
+    mergingFrames(toAtMost: 1)[0].requests.reduce(0) { $0 + ($1.key.outcome == outcome ? $1.value : 0) }
   }
 }

@@ -21,7 +21,7 @@ import Testing
     var reference = SecretReference()
     reference.secretID = secret(n).value.id.description
     reference.secretName = "secret\(n)"
-    reference.file = FileTarget()
+    reference.file = SecretOrConfigFileTarget()
     reference.file?.name = "file\(n)"
     reference.file?.uid = "0"
     reference.file?.gid = "0"

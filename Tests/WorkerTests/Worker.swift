@@ -56,7 +56,7 @@ struct Worker {
   mutating func assign(_ changes: [AssignmentChange], isComplete: Bool = false, afterGap: Bool = false) {
     if afterGap { sent += 1 }
     sent += 1
-    let message = Assignments(isComplete: isComplete, changes: changes, appliesTo: sent - 1, resultsIn: sent)
+    let message = AssignmentsMessage(isComplete: isComplete, changes: changes, appliesTo: sent - 1, resultsIn: sent)
     answer(.assignments, .assignments(message))
     run(for: .seconds(1))
   }
@@ -122,7 +122,7 @@ struct Worker {
       case .call(let activity, let call): if isManagerUp { serve(activity, call) }
       case .record(let bytes): disk.append(bytes)
       case .rewriteRecords(let records): disk = records
-      case .disconnect, .registered, .message, .noticed, .log: break
+      case .disconnect, .registered, .message, .forwardEngineNotice, .log: break
       }
     }
   }
@@ -142,18 +142,18 @@ struct Worker {
     case .assignments: listings += 1
     case .updateStatus(_, let statuses):
       for report in statuses {
-        reports.append("\(report.task.raw) \(report.status.state.word)")
+        reports.append("\(report.task.raw) \(report.status.state.apiName)")
         if !report.status.error.isEmpty { errors.append(report.status.error) }
       }
-      answer(activity, .taken)
-    case .publish: answer(activity, .taken)
+      answer(activity, .acknowledged)
+    case .publish: answer(activity, .acknowledged)
     case .listen: break
     }
   }
 
   private mutating func answer(_ activity: AgentSession.CallKind, _ reply: DispatcherReply) {
     var actions = Outbox<AgentSession.Action>()
-    agent.handleReply(activity, reply, at: now, rng: &rng, into: &actions)
+    agent.handleDispatcherReply(to: activity, reply: reply, at: now, rng: &rng, into: &actions)
     var out = Outbox<AgentAction>()
     agent.performSessionActions(&actions, at: now, engine: &engine, into: &out)
     perform(&out)

@@ -13,7 +13,7 @@ struct MadeImageTests {
   private func made(
     on base: String, _ words: [String], named names: [String] = [], _ files: [(String, String)] = [],
     directory: String = "/", exposing ports: [UInt16] = []
-  ) throws -> (persona: Persona, behaviour: LocalImage.Behaviour?) {
+  ) throws -> (persona: Persona, behaviour: LocalImage.BehaviourOrigin?) {
     var persona = try library.persona(for: ImageReference(base))
     var config = persona.config
     config.command = words
@@ -21,7 +21,7 @@ struct MadeImageTests {
     config.exposedPorts = ports.map { ContainerPort($0) }
     var tree = persona.initialFiles()
     try tree.makeDirectory(directory, parents: true, at: .zero)
-    for (path, text) in files { try tree.write(path, Array(text.utf8), mode: 0o755, at: .zero) }
+    for (path, text) in files { try tree.write(path, contents: Array(text.utf8), mode: 0o755, at: .zero) }
     let image = LocalImage(config: config, names: try names.map { try ImageReference($0) }, files: tree)
     let behaviour = persona.adaptToImage(image, with: library)
     return (persona, behaviour)
@@ -104,13 +104,13 @@ struct MadeImageTests {
   func own() throws {
     var persona = Persona("web", layers: [])
     persona.services = [PersonaService(9, .redis)]
-    let mine = PersonaLibrary(own: [persona])
+    let mine = PersonaLibrary(userPersonas: [persona])
     let names = [try ImageReference("registry.lab:5000/web:2")]
     var made = try library.persona(for: ImageReference("python"))
     var config = made.config
     config.command = ["python", "/app.py"]
     var files = made.initialFiles()
-    try files.write("/app.py", Array(Self.counter.utf8), at: .zero)
+    try files.write("/app.py", contents: Array(Self.counter.utf8), at: .zero)
     let image = LocalImage(config: config, names: names, files: files)
     #expect(made.adaptToImage(image, with: mine) == .name(like: "web"))
     #expect(made.services == persona.services)

@@ -65,7 +65,7 @@ import Workloads
   @Test("a user's persona overrides a built-in one of the same name") func own() throws {
     var mine = Persona("nginx", layers: [])
     mine.config.command = ["mine"]
-    #expect(try PersonaLibrary(own: [mine]).persona(for: ImageReference("nginx:alpine")).config.command == ["mine"])
+    #expect(try PersonaLibrary(userPersonas: [mine]).persona(for: ImageReference("nginx:alpine")).config.command == ["mine"])
   }
 
   @Test("commands are found by name and by path, and others are rejected with runc's error message") func launching()
@@ -256,7 +256,7 @@ import Workloads
     ])
   func commandServers(command: String, port: UInt16, folder: String) throws {
     let server = try #require(
-      RecognizedServerCommand.recognize(command.split(separator: " ").map(String.init), in: "/srv"))
+      RecognizedServerCommand.recognizeServer(command.split(separator: " ").map(String.init), in: "/srv"))
     #expect(server.service.port == ContainerPort(port))
     guard case .site(let site) = server.service.server else { throw LaunchError.notOnPath("") }
     #expect(site.folder?.path == folder)

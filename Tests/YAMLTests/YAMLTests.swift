@@ -14,7 +14,7 @@ private func show(_ node: YAMLNode) -> String {
 private func read(_ bytes: [UInt8]) -> [String] {
   var documents: [String] = []
   do throws(YAMLError) {
-    var stream = try YAMLStream(bytes)
+    var stream = try YAMLDocumentParser(bytes)
     while let node = try stream.next() { documents.append(show(node)) }
   } catch {
     documents.append(error.message)
@@ -118,7 +118,7 @@ struct YAMLTests {
   @Test("an explicit tag sets a scalar's type")
   func tags() throws {
     func scalar(_ text: String) throws -> YAMLScalar? {
-      try YAMLStream.firstDocument(in: Array(text.utf8))?.resolvedScalar()
+      try YAMLDocumentParser.firstDocument(in: Array(text.utf8))?.resolvedScalar()
     }
     #expect(try scalar("!!str 12") == .text("12"))
     #expect(try scalar("!!float 3") == .double(3))

@@ -24,23 +24,23 @@ import World
     var arguments = Array(CommandLine.arguments.dropFirst())
     do {
       switch arguments.first {
-      case "history": try printHistoryHashes(UInt64(arguments.dropFirst().first ?? "") ?? 50)
-      case "events": try printHistoryEvents(UInt64(arguments.dropFirst().first ?? "") ?? 1)
+      case "history": try printHistoryHashes(seedCount: UInt64(arguments.dropFirst().first ?? "") ?? 50)
+      case "events": try printHistoryEvents(seed: UInt64(arguments.dropFirst().first ?? "") ?? 1)
       case "storm":
         let from = UInt64(arguments.dropFirst().first ?? "") ?? 1
-        try runStorms(from...max(from, UInt64(arguments.dropFirst(2).first ?? "") ?? from))
+        try runStorms(seeds: from...max(from, UInt64(arguments.dropFirst(2).first ?? "") ?? from))
       case "fuzz-samples": try Fuzzer(seed: 1).checkSamples()
       case "fuzz" where arguments.count == 5:
         let numbers = arguments[1...3].map { Int($0) ?? 0 }
-        try Fuzzer(seed: UInt64(numbers[0])).runCases(numbers[1]..<numbers[2], notingIn: arguments[4])
-      case "shrink": try printShrunkStorm(UInt64(arguments.dropFirst().first ?? "") ?? 1)
+        try Fuzzer(seed: UInt64(numbers[0])).runCases(numbers[1]..<numbers[2], recordingInputAt: arguments[4])
+      case "shrink": try printMinimalFailingStorm(seed: UInt64(arguments.dropFirst().first ?? "") ?? 1)
       default:
         var file: String?
         if let place = arguments.firstIndex(of: "--write"), place + 1 < arguments.count {
           file = arguments[place + 1]
           arguments.removeSubrange(place...place + 1)
         }
-        try BenchmarkTable.runBenchmarks(only: arguments, writingTo: file)
+        try BenchmarkRunner.runBenchmarks(only: arguments, writingTo: file)
       }
     } catch {
       print("swarmlab-bench: \(error)")
@@ -48,19 +48,19 @@ import World
     }
   }
 
-  private static func printHistoryHashes(_ count: UInt64) throws {
+  private static func printHistoryHashes(seedCount count: UInt64) throws {
     for seed in 1...max(1, count) {
       let world = try DeterminismScenario.run(seed: seed).world
       print("\(seed) \(world.traceHex) \(world.handledEvents)")
     }
   }
 
-  private static func printHistoryEvents(_ seed: UInt64) throws {
+  private static func printHistoryEvents(seed: UInt64) throws {
     let lab = try DeterminismScenario.run(seed: seed, recorder: TraceRecorder())
     for line in lab.recorder?.lines ?? [] { print(line) }
   }
 
-  private static func printShrunkStorm(_ seed: UInt64) throws {
+  private static func printMinimalFailingStorm(seed: UInt64) throws {
     guard let plan = try Storm.shrink(StormPlan(seed: seed)) else {
       return print("the storm of seed \(seed) is clean")
     }
@@ -68,7 +68,7 @@ import World
     print(storm.run())
   }
 
-  private static func runStorms(_ seeds: ClosedRange<UInt64>) throws {
+  private static func runStorms(seeds: ClosedRange<UInt64>) throws {
     var failures: [UInt64] = []
     var events = UInt64(0)
     var recovery = Duration.zero

@@ -1,6 +1,6 @@
 /// Benchmarks of the dashboard's CPU time and memory.
 extension Benchmarks {
-  static var page: [BenchmarkTable.Benchmark] {
+  static var page: [BenchmarkRunner.Benchmark] {
     let cases = [
       ("closed", "the lab, page closed"), ("open", "the lab, page open"), ("browser", "the page in Chromium"),
     ]
@@ -8,19 +8,19 @@ extension Benchmarks {
       cases.flatMap { word, whose in
         [
           makeDashboardBenchmark(
-            "\(nodes) \(word) time", "a minute of class, \(nodes) nodes: processor time of \(whose)", .seconds),
-          makeDashboardBenchmark("\(nodes) \(word) memory", "its memory (PSS) after that", .bytes),
+            scriptArguments: "\(nodes) \(word) time", summary: "a minute of class, \(nodes) nodes: processor time of \(whose)", unit: .seconds),
+          makeDashboardBenchmark(scriptArguments: "\(nodes) \(word) memory", summary: "its memory (PSS) after that", unit: .bytes),
         ]
       }
     }
   }
 
-  private static func makeDashboardBenchmark(_ words: String, _ what: String, _ unit: BenchmarkTable.MeasurementUnit)
-    -> BenchmarkTable.Benchmark
+  private static func makeDashboardBenchmark(scriptArguments: String, summary: String, unit: BenchmarkRunner.MeasurementUnit)
+    -> BenchmarkRunner.Benchmark
   {
     .init(
-      key: "page-" + words.replacing(" ", with: "-"), what: what,
+      key: "page-" + scriptArguments.replacing(" ", with: "-"), summary: summary,
       unit: unit
-    ) { try readMeasurement(printedBy: "sh scripts/browser cost.py \(words)") }
+    ) { try readMeasurement(printedBy: "sh scripts/browser cost.py \(scriptArguments)") }
   }
 }

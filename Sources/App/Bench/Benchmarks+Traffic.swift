@@ -7,29 +7,29 @@ import World
 
 /// Benchmarks of network traffic through a lab.
 extension Benchmarks {
-  static var traffic: [BenchmarkTable.Benchmark] {
+  static var traffic: [BenchmarkRunner.Benchmark] {
     [
-      makePublishedPortBenchmark("lab rate", "a published nginx of 4 replicas under `wrk -t1 -c50 -d10s`"),
+      makePublishedPortBenchmark(scriptArguments: "lab rate", summary: "a published nginx of 4 replicas under `wrk -t1 -c50 -d10s`"),
       makePublishedPortBenchmark(
-        "real rate", "a real nginx behind haproxy as a TCP proxy, a thread each, under the same"),
-      makePublishedPortBenchmark("lab memory", "memory (PSS) of the whole lab after that, its logs included"),
-      makePublishedPortBenchmark("real memory", "memory (PSS) of the real nginx and haproxy after that"),
-      makeContainerStartBenchmark("lab", "`docker run -d` of a real container through a lab, its plug included"),
-      makeContainerStartBenchmark("plain", "the same on that engine itself, on its bridge"),
+        scriptArguments: "real rate", summary: "a real nginx behind haproxy as a TCP proxy, a thread each, under the same"),
+      makePublishedPortBenchmark(scriptArguments: "lab memory", summary: "memory (PSS) of the whole lab after that, its logs included"),
+      makePublishedPortBenchmark(scriptArguments: "real memory", summary: "memory (PSS) of the real nginx and haproxy after that"),
+      makeContainerStartBenchmark(variant: "lab", summary: "`docker run -d` of a real container through a lab, its plug included"),
+      makeContainerStartBenchmark(variant: "plain", summary: "the same on that engine itself, on its bridge"),
     ]
   }
 
-  private static func makeContainerStartBenchmark(_ way: String, _ what: String) -> BenchmarkTable.Benchmark {
-    .init(key: "start-" + way, what: what, unit: .seconds) {
-      try readMeasurement(of: "real.py", way)
+  private static func makeContainerStartBenchmark(variant: String, summary: String) -> BenchmarkRunner.Benchmark {
+    .init(key: "start-" + variant, summary: summary, unit: .seconds) {
+      try readMeasurement(fromScript: "real.py", arguments: variant)
     }
   }
 
-  private static func makePublishedPortBenchmark(_ words: String, _ what: String) -> BenchmarkTable.Benchmark {
+  private static func makePublishedPortBenchmark(scriptArguments: String, summary: String) -> BenchmarkRunner.Benchmark {
     .init(
-      key: words.replacing(" ", with: "-"), what: what,
-      unit: words.hasSuffix("rate") ? .perSecond : .bytes
-    ) { try readMeasurement(of: "published.py", words) }
+      key: scriptArguments.replacing(" ", with: "-"), summary: summary,
+      unit: scriptArguments.hasSuffix("rate") ? .perSecond : .bytes
+    ) { try readMeasurement(fromScript: "published.py", arguments: scriptArguments) }
   }
 
   /// Measures the seconds taken by 2,000 requests, each on a new connection.

@@ -19,65 +19,65 @@ import World
 
 /// The benchmarks: one for each row of the result tables.
 enum Benchmarks {
-  static var simulation: [BenchmarkTable.Benchmark] {
-    func timed(_ key: String, _ what: String, per: Double = 1, _ measure: @escaping () throws -> Double)
-      -> BenchmarkTable.Benchmark
+  static var simulation: [BenchmarkRunner.Benchmark] {
+    func makeTimedBenchmark(key: String, summary: String, per: Double = 1, measure: @escaping () throws -> Double)
+      -> BenchmarkRunner.Benchmark
     {
-      BenchmarkTable.Benchmark(key: key, what: what, unit: .seconds, counting: .timedSections(per: per)) {
+      BenchmarkRunner.Benchmark(key: key, summary: summary, unit: .seconds, counting: .timedSections(per: per)) {
         try measure() / per
       }
     }
-    func ready(_ managers: Int, _ workers: Int) throws -> Double {
+    func measureSwarmStartup(managers: Int, workers: Int) throws -> Double {
       try BenchmarkClock.time {
         _ = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil)
       }.wall
     }
-    func command(_ key: String, _ what: String, _ words: String, per: Double = 1) -> BenchmarkTable.Benchmark {
-      BenchmarkTable.Benchmark(key: key, what: what, unit: .seconds, counting: .command(words, per: per)) {
-        try BenchmarkClock.time { try readMeasurement(printedBy: "\(swarmlab) \(words) >/dev/null && echo 0") }.wall
+    func makeCommandBenchmark(key: String, summary: String, arguments: String, per: Double = 1) -> BenchmarkRunner.Benchmark {
+      BenchmarkRunner.Benchmark(key: key, summary: summary, unit: .seconds, counting: .command(arguments, per: per)) {
+        try BenchmarkClock.time { try readMeasurement(printedBy: "\(swarmlab) \(arguments) >/dev/null && echo 0") }.wall
           / per
       }
     }
     let failing =
       "experiment -c Tests/Experiments/three-replicas.yml --fault 'cut node-of(s_web.1)' --seeds 10 --jobs 1"
     return [
-      command(
-        "experiment", "`experiment`: a seed of a failover on 3 + 3 nodes, watched for two minutes",
-        failing + " --for 2m", per: 10),
-      command("settling", "the same, watched until it has settled", failing, per: 10),
-      command(
-        "transcript", "`lab run` of the transcript of a manager's failover",
-        "lab run Tests/Transcripts/06-manager-failover.md"),
-      timed("ready4", "forming a swarm of 1 + 3 nodes") { try ready(1, 3) },
-      timed("ready80", "the same, 80 nodes") { try ready(3, 77) },
-      timed("ready1000", "the same, 1,000 nodes") { try ready(3, 997) },
-      timed("replicas", "200 replicas until Running, 1 + 3 nodes") { try replicas },
-      timed("scheduler", "the scheduler alone, 1,000 nodes and 10,000 tasks: decide and commit") { try scheduler },
-      timed("idle", "an hour of an idle 4-node swarm") { try measureIdleSwarm(.hours(1), managers: 1, workers: 3) },
-      timed("idle1000", "a minute of 1,000 idle nodes") {
+      makeCommandBenchmark(
+        key: "experiment", summary: "`experiment`: a seed of a failover on 3 + 3 nodes, watched for two minutes",
+        arguments: failing + " --for 2m", per: 10),
+      makeCommandBenchmark(key: "settling", summary: "the same, watched until it has settled", arguments: failing, per: 10),
+      makeCommandBenchmark(
+        key: "transcript", summary: "`lab run` of the transcript of a manager's failover",
+        arguments: "lab run Tests/Transcripts/06-manager-failover.md"),
+      makeTimedBenchmark(key: "ready4", summary: "forming a swarm of 1 + 3 nodes") { try measureSwarmStartup(managers: 1, workers: 3) },
+      makeTimedBenchmark(key: "ready80", summary: "the same, 80 nodes") { try measureSwarmStartup(managers: 3, workers: 77) },
+      makeTimedBenchmark(key: "ready1000", summary: "the same, 1,000 nodes") { try measureSwarmStartup(managers: 3, workers: 997) },
+      makeTimedBenchmark(key: "replicas", summary: "200 replicas until Running, 1 + 3 nodes") { try replicas },
+      makeTimedBenchmark(key: "scheduler", summary: "the scheduler alone, 1,000 nodes and 10,000 tasks: decide and commit") { try scheduler },
+      makeTimedBenchmark(key: "idle", summary: "an hour of an idle 4-node swarm") { try measureIdleSwarm(.hours(1), managers: 1, workers: 3) },
+      makeTimedBenchmark(key: "idle1000", summary: "a minute of 1,000 idle nodes") {
         try measureIdleSwarm(.minutes(1), managers: 3, workers: 997)
       },
-      timed("failover", "leader failover, 3 managers") { try failover },
-      timed("tasks200", "GET /tasks, 200 tasks") { try measureTaskListing(200) },
-      timed("create", "POST /services/create, 1 + 3 nodes") { try creation },
-      timed("mesh4", "a request to nginx through the routing mesh, 4 nodes", per: 2_000) {
+      makeTimedBenchmark(key: "failover", summary: "leader failover, 3 managers") { try failover },
+      makeTimedBenchmark(key: "tasks200", summary: "GET /tasks, 200 tasks") { try measureTaskListing(200) },
+      makeTimedBenchmark(key: "create", summary: "POST /services/create, 1 + 3 nodes") { try creation },
+      makeTimedBenchmark(key: "mesh4", summary: "a request to nginx through the routing mesh, 4 nodes", per: 2_000) {
         try measureMeshRequests(workers: 3)
       },
-      timed("mesh100", "the same, 100 nodes with a task each", per: 2_000) { try measureMeshRequests(workers: 99) },
-      timed("storm6", "a storm over 3 + 3 nodes, all invariants on", per: 3) { try storms },
-      timed("checkpoint", "writing down a change, 1 + 3 nodes with 100 tasks") { try checkpoint },
-      .init(key: "snapshots", what: "slow-down by a snapshot a virtual second, 1,000 nodes", unit: .times) {
+      makeTimedBenchmark(key: "mesh100", summary: "the same, 100 nodes with a task each", per: 2_000) { try measureMeshRequests(workers: 99) },
+      makeTimedBenchmark(key: "storm6", summary: "a storm over 3 + 3 nodes, all invariants on", per: 3) { try storms },
+      makeTimedBenchmark(key: "checkpoint", summary: "writing down a change, 1 + 3 nodes with 100 tasks") { try checkpoint },
+      .init(key: "snapshots", summary: "slow-down by a snapshot a virtual second, 1,000 nodes", unit: .times) {
         try snapshots
       },
-      .init(key: "memory1000", what: "memory per idle worker, at 1,000 nodes", unit: .bytes) { try memoryPerWorker },
-      .init(key: "memorytask", what: "memory per running task, at 2,000", unit: .bytes) { try memoryPerTask },
+      .init(key: "memory1000", summary: "memory per idle worker, at 1,000 nodes", unit: .bytes) { try memoryPerWorker },
+      .init(key: "memorytask", summary: "memory per running task, at 2,000", unit: .bytes) { try memoryPerTask },
     ]
   }
 
-  static var served: [BenchmarkTable.Benchmark] {
+  static var served: [BenchmarkRunner.Benchmark] {
     [("commands", "10,000 commands"), ("week", "a virtual week"), ("polls", "50,000 polls")].map { key, age in
-      BenchmarkTable.Benchmark(key: key, what: "`up` after a kill, \(age) old", unit: .seconds) {
-        try readMeasurement(of: "resume.py", key)
+      BenchmarkRunner.Benchmark(key: key, summary: "`up` after a kill, \(age) old", unit: .seconds) {
+        try readMeasurement(fromScript: "resume.py", arguments: key)
       }
     } + traffic + page
   }
@@ -113,7 +113,7 @@ enum Benchmarks {
       lab.advance(by: .milliseconds(100))
       let tasks = lab.world[HostID(0)].store?.tasks.values ?? []
       runs = tasks.count { $0.value.status.state == .running } == replicas
-      if lab.now > .zero + .seconds(600) { throw BenchError(description: "\(replicas) replicas never ran") }
+      if lab.now > .zero + .seconds(600) { throw BenchmarkError(description: "\(replicas) replicas never ran") }
     }
     return lab
   }
@@ -182,7 +182,7 @@ enum Benchmarks {
         lab.applyFault(.kill(HostID(0)))
         guard lab.advance(upTo: .seconds(60), until: { world in (1...2).contains { world[HostID($0)].isLeading } })
         else {
-          throw BenchError(description: "no leader was elected")
+          throw BenchmarkError(description: "no leader was elected")
         }
       }
     }
@@ -242,7 +242,7 @@ enum Benchmarks {
   private static var checkpoint: Double {
     get throws {
       var lab = try makeSwarmWithReplicas(100, workers: 3)
-      var persisted = PersistedWorld(nodes: lab.world.hosts.count)
+      var persisted = PersistedWorld(nodeCount: lab.world.hosts.count)
       _ = lab.encodeDiskChanges(since: &persisted)
       return try median(
         (0..<50).map { number in
@@ -254,14 +254,14 @@ enum Benchmarks {
   }
 
   /// Runs a script that measures a lab server from outside, and returns the number that it prints.
-  static func readMeasurement(of script: String, _ words: String) throws -> Double {
-    try readMeasurement(printedBy: "python3 Tests/Clients/\(script) \(swarmlab) \(words)")
+  static func readMeasurement(fromScript script: String, arguments: String) throws -> Double {
+    try readMeasurement(printedBy: "python3 Tests/Clients/\(script) \(swarmlab) \(arguments)")
   }
 
   /// Runs a command and returns the number that it prints.
   static func readMeasurement(printedBy command: String) throws -> Double {
     guard let figure = try ShellCommandRunner.firstOutputLine(of: command).flatMap({ Double($0) }) else {
-      throw BenchError(description: "`\(command)` gave no figure")
+      throw BenchmarkError(description: "`\(command)` gave no figure")
     }
     return figure
   }

@@ -8,10 +8,10 @@ import SimBase
 
 /// A running classroom: its stored settings and its students' labs. It must be used from one event loop only.
 final class Classroom {
-  let folder: ClassFolder
-  let lessons: [ClassLesson]
+  let folder: ClassroomFolder
+  let lessons: [ClassroomLesson]
   let loop: any EventLoop
-  private(set) var record: ClassRecord
+  private(set) var record: ClassroomRecord
   private(set) var labs: [Int: StudentLab] = [:]
   /// Labs indexed by the SHA-256 of their key, so that lookup timing reveals nothing about the keys.
   private var byKey: [[UInt8]: StudentLab] = [:]
@@ -20,14 +20,14 @@ final class Classroom {
   private static let longestName: Int = 60
 
   /// Creates the classroom. `lessons` must not be empty.
-  init(_ record: ClassRecord, in folder: ClassFolder, lessons: [ClassLesson], loop: any EventLoop) {
+  init(_ record: ClassroomRecord, in folder: ClassroomFolder, lessons: [ClassroomLesson], loop: any EventLoop) {
     (self.record, self.folder, self.lessons, self.loop) = (record, folder, lessons, loop)
     for student in record.students { registerLab(student) }
   }
 
   /// Changes the class record. The change takes effect only after it has been written to disk.
   @discardableResult
-  func updateRecord<Result>(_ change: (inout ClassRecord) -> Result) throws(ClassRequestError) -> Result {
+  func updateRecord<Result>(_ change: (inout ClassroomRecord) -> Result) throws(ClassroomRequestError) -> Result {
     var changed = record
     let result = change(&changed)
     try performStorageWrite { try changed.write(to: folder) }
@@ -47,10 +47,10 @@ final class Classroom {
     } catch { CurrentProcess.log("\(error)") }
   }
 
-  private func performStorageWrite(_ write: () throws -> Void) throws(ClassRequestError) {
+  private func performStorageWrite(_ write: () throws -> Void) throws(ClassroomRequestError) {
     do { try write() } catch {
       CurrentProcess.log("\(error)")
-      throw ClassRequestError(500, "the class cannot be stored; its log says why")
+      throw ClassroomRequestError(500, "the class cannot be stored; its log says why")
     }
   }
 
@@ -59,26 +59,26 @@ final class Classroom {
   func lab(withKey key: Substring) -> StudentLab? { byKey[SHA256.digest(key.utf8)] }
   func lab(withSiteKey key: Substring) -> StudentLab? { bySiteKey[SHA256.digest(key.utf8)] }
 
-  func enrollStudent(as typedName: String) throws(ClassRequestError) -> ClassRecord.Student {
+  func enrollStudent(named typedName: String) throws(ClassroomRequestError) -> ClassroomRecord.Student {
     if !record.isOpen {
-      throw ClassRequestError(403, "This class is closed to new students. Ask your teacher to open it.")
+      throw ClassroomRequestError(403, "This class is closed to new students. Ask your teacher to open it.")
     }
     let name = try Self.validatedStudentName(typedName)
     if record.students.contains(where: { $0.name.lowercased() == name.lowercased() }) {
-      throw ClassRequestError(
+      throw ClassroomRequestError(
         409, "This name is taken. Choose another, or ask your teacher for your lab's link.")
     }
     if record.students.count >= record.seats {
-      throw ClassRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
+      throw ClassroomRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
     }
     let number = record.nextStudentNumber(in: folder)
-    try performStorageWrite { try StudentResults.create(for: folder.labFolder(of: number)) }
+    try performStorageWrite { try StudentResults.create(for: folder.labFolder(ofStudent: number)) }
     let student = try updateRecord { $0.addStudent(named: name, number: number) }
     registerLab(student).start()
     return student
   }
 
-  func removeStudent(_ lab: StudentLab) throws(ClassRequestError) -> EventLoopFuture<Void> {
+  func removeStudent(_ lab: StudentLab) throws(ClassroomRequestError) -> EventLoopFuture<Void> {
     try updateRecord { $0.students.removeAll { $0.number == lab.student.number } }
     labs[lab.student.number] = nil
     byKey = byKey.filter { $0.value !== lab }
@@ -87,7 +87,7 @@ final class Classroom {
   }
 
   @discardableResult
-  private func registerLab(_ student: ClassRecord.Student) -> StudentLab {
+  private func registerLab(_ student: ClassroomRecord.Student) -> StudentLab {
     let lab = StudentLab(student, in: folder, loop: loop) { [unowned self] in currentLesson(of: $0) }
     labs[student.number] = lab
     byKey[SHA256.digest(student.key.utf8)] = lab
@@ -95,35 +95,35 @@ final class Classroom {
     return lab
   }
 
-  private static func validatedStudentName(_ typed: String) throws(ClassRequestError) -> String {
+  private static func validatedStudentName(_ typed: String) throws(ClassroomRequestError) -> String {
     let name = typed.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     if name.unicodeScalars.allSatisfy({ $0 == " " || $0.properties.isDefaultIgnorableCodePoint }) {
-      throw ClassRequestError(400, "Enter your name.")
+      throw ClassroomRequestError(400, "Enter your name.")
     }
     if name.count > longestName || name.utf8.count > 10 * longestName {
-      throw ClassRequestError(400, "A name has \(longestName) characters at most.")
+      throw ClassroomRequestError(400, "A name has \(longestName) characters at most.")
     }
     if name.printable != name {
-      throw ClassRequestError(400, "This name has control characters. Type it instead of pasting it.")
+      throw ClassroomRequestError(400, "This name has control characters. Type it instead of pasting it.")
     }
     return name
   }
 
   // MARK: Lessons
 
-  func lesson(withID id: String?) -> ClassLesson? { lessons.first { $0.lesson.id == id } }
+  func lesson(withID id: String?) -> ClassroomLesson? { lessons.first { $0.lesson.id == id } }
 
   /// Returns the student's current lesson, or the classroom's current lesson if the student has none.
-  func currentLesson(of lab: StudentLab) -> ClassLesson {
+  func currentLesson(of lab: StudentLab) -> ClassroomLesson {
     lesson(withID: StudentResults(of: lab.folder).lessonID) ?? lesson(withID: record.lesson) ?? lessons[0]
   }
 
   /// The lesson after the class's current one, in the same language if possible.
-  var nextLesson: ClassLesson? {
+  var nextLesson: ClassroomLesson? {
     let rest = lessons.drop { $0.lesson.id != record.lesson }
     guard let present = rest.first?.lesson else { return nil }
     let later = rest.filter { $0.lesson.name != present.name }
-    let isChosen = { (lesson: ClassLesson) in self.record.lessonPaths.contains(lesson.lesson.path) }
+    let isChosen = { (lesson: ClassroomLesson) in self.record.lessonPaths.contains(lesson.lesson.path) }
     return later.first(where: isChosen)
       ?? later.first { $0.lesson.isKorean == present.isKorean && $0.lesson.name > present.name } ?? later.first
   }

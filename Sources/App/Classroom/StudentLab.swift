@@ -17,18 +17,18 @@ import OSSupport
 /// Starting and replacing a lab block, so these jobs run one at a time on a separate thread. A request waits only for
 /// the jobs of its own lab.
 final class StudentLab {
-  let student: ClassRecord.Student
+  let student: ClassroomRecord.Student
   let folder: LabFolder
-  var requestLimit: RateLimit = RateLimit(burst: 200, perSecond: 40)
+  var requestLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: 200, perSecond: 40)
   /// Limits the bytes of request bodies, terminal input and responses from published ports.
-  var byteLimit: RateLimit = RateLimit(burst: Double(32 << 20), perSecond: Double(512 << 10))
+  var byteLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: Double(32 << 20), perSecond: Double(512 << 10))
   /// The number of requests in progress. `pageCount` counts those that are a dashboard page's terminal connection.
   var requestCount: Int = 0
   var pageCount: Int = 0
   // Process starts are rate-limited, because each may use a burst of CPU: page helpers, new labs and resumed labs.
-  var helperLimit: RateLimit = RateLimit(burst: 40, perSecond: 0.1)
-  var renewalLimit: RateLimit = RateLimit(burst: 10, perSecond: 0.05)
-  private var startLimit: RateLimit = RateLimit(burst: 5, perSecond: 0.05)
+  var helperLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: 40, perSecond: 0.1)
+  var renewalLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: 10, perSecond: 0.05)
+  private var startLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: 5, perSecond: 0.05)
   private let loop: any EventLoop
   private var lastJob: EventLoopFuture<Void>
   private var jobCount: Int = 0
@@ -36,14 +36,14 @@ final class StudentLab {
   /// The reason why the lab failed to start, shown to the student and the teacher.
   private(set) var startFailure: String?
   /// Returns the lesson to use if the lab has to be created.
-  private let presentLesson: (StudentLab) -> ClassLesson
+  private let currentLesson: (StudentLab) -> ClassroomLesson
 
   init(
-    _ student: ClassRecord.Student, in folder: ClassFolder, loop: any EventLoop,
-    presentLesson: @escaping (StudentLab) -> ClassLesson
+    _ student: ClassroomRecord.Student, in folder: ClassroomFolder, loop: any EventLoop,
+    presentLesson: @escaping (StudentLab) -> ClassroomLesson
   ) {
-    (self.student, self.folder, self.loop) = (student, folder.labFolder(of: student.number), loop)
-    (self.presentLesson, lastJob) = (presentLesson, loop.makeSucceededVoidFuture())
+    (self.student, self.folder, self.loop) = (student, folder.labFolder(ofStudent: student.number), loop)
+    (self.currentLesson, lastJob) = (presentLesson, loop.makeSucceededVoidFuture())
   }
 
   /// A future that succeeds once the queued jobs have finished.
@@ -52,7 +52,7 @@ final class StudentLab {
   // MARK: Requests
 
   /// Connects to one of the lab's sockets, starting the lab first if it is not running.
-  func openConnection(_ socket: KeyPath<LabSockets, String>) -> EventLoopFuture<StudentLabRequest>.Isolated {
+  func openConnection(to socket: KeyPath<LabSockets, String>) -> EventLoopFuture<StudentLabRequest>.Isolated {
     func connect() -> EventLoopFuture<any Channel> {
       let sockets = folder.sockets
       // The lab's recorded socket folder may now belong to another class's lab, or the record may be corrupt.
@@ -66,7 +66,7 @@ final class StudentLab {
     return idle.assumeIsolated().flatMap { connect() }
       .flatMapError { [self] _ in start().assumeIsolated().flatMap { connect() }.nonisolated() }
       .flatMapErrorThrowing {
-        throw $0 as? ClassRequestError ?? ClassRequestError(503, "the lab is starting; try again")
+        throw $0 as? ClassroomRequestError ?? ClassroomRequestError(503, "the lab is starting; try again")
       }
       .flatMapThrowing { try StudentLabRequest(on: $0) }
   }
@@ -80,18 +80,18 @@ final class StudentLab {
     if !startLimit.tryConsume() {
       let failure = startFailure ?? "The lab keeps exiting, perhaps for lack of memory. " + Self.remedy
       startFailure = failure
-      return loop.makeFailedFuture(ClassRequestError(503, failure))
+      return loop.makeFailedFuture(ClassroomRequestError(503, failure))
     }
-    let lesson = presentLesson(self)
+    let lesson = currentLesson(self)
     return enqueueJob { folder in
-      if StudentLabRepair.hasLab(in: folder) { return try Self.resumeLab(folder, for: lesson) }
-      let isLost = StudentLabRepair.isLost(folder, StudentResults(of: folder))
-      try Self.createLab(folder, for: lesson, notice: isLost ? StudentLabRepair.missingLabNotice : nil)
+      if StudentLabRepairer.hasLab(in: folder) { return try Self.resumeLab(folder, for: lesson) }
+      let isLost = StudentLabRepairer.isLost(folder, StudentResults(of: folder))
+      try Self.createLab(folder, for: lesson, notice: isLost ? StudentLabRepairer.missingLabNotice : nil)
     }
   }
 
   /// Replaces the student's lab with a new lab for the given lesson.
-  func recreate(for lesson: ClassLesson) -> EventLoopFuture<Void> {
+  func recreate(for lesson: ClassroomLesson) -> EventLoopFuture<Void> {
     // Kill the server even if it is still starting, since that would delay this job.
     folder.signalServer(SIGKILL)
     return enqueueJob { try Self.createLab($0, for: lesson) }
@@ -115,25 +115,25 @@ final class StudentLab {
   }
 
   private static let remedy: String = "Restarting the lesson gives a new one."
-  private static let diskRefusal: ClassRequestError = ClassRequestError(
+  private static let diskRefusal: ClassroomRequestError = ClassroomRequestError(
     507, "it holds more than its limit of \(StudentLimits.diskBytes >> 20) MiB")
 
-  private static func resumeLab(_ folder: LabFolder, for lesson: ClassLesson) throws {
+  private static func resumeLab(_ folder: LabFolder, for lesson: ClassroomLesson) throws {
     if isOverDiskLimit(folder) { throw diskRefusal }
     folder.waitUntilStopped()
     // Restarting the lab records its socket folder again.
     if folder.isRunning, !folder.sockets.belong(to: folder) { try folder.stop() }
     guard let hold = try folder.acquireLock(under: folder.folders.lock()) else { return }
-    let repair = StudentLabRepair(folder: folder, lesson: lesson)
-    try repair.run()
-    try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: repair.recordNotice)
+    let repair = StudentLabRepairer(folder: folder, lesson: lesson)
+    try repair.checkAndRepair()
+    try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: repair.recordNotice)
   }
 
-  private static func createLab(_ folder: LabFolder, for lesson: ClassLesson, notice: String? = nil) throws {
+  private static func createLab(_ folder: LabFolder, for lesson: ClassroomLesson, notice: String? = nil) throws {
     var plan = lesson.plan
     plan.name = folder.name
     try lesson.lesson.recreateLab(in: folder, plan: plan) {
-      try StudentResults.update(of: folder) { results in
+      try StudentResults.updateStoredResults(in: folder) { results in
         results.beginLesson(lesson.lesson)
         if let notice { results.add(notice: notice) }
       }
@@ -141,18 +141,18 @@ final class StudentLab {
   }
 
   private func enqueueJob(_ job: @escaping @Sendable (LabFolder) throws -> Void) -> EventLoopFuture<Void> {
-    if isRemoved { return loop.makeFailedFuture(ClassRequestError(403, "this student was removed from the class")) }
+    if isRemoved { return loop.makeFailedFuture(ClassroomRequestError(403, "this student was removed from the class")) }
     jobCount += 1
     lastJob = idle.flatMap { [loop, folder] in loop.offload { try job(folder) } }.assumeIsolated()
       .always { [self] _ in (jobCount, startFailure) = (jobCount - 1, nil) }
       .flatMapErrorThrowing { [self] error in
-        if jobCount > 0 { throw ClassRequestError(503, "the lab is being replaced") }
+        if jobCount > 0 { throw ClassroomRequestError(503, "the lab is being replaced") }
         // The details contain this machine's paths, so they go only to the teacher's log.
         CurrentProcess.log("\(folder.name): \(error)")
-        let cause = (error as? ClassRequestError)?.description ?? "the class's log says why"
+        let cause = (error as? ClassroomRequestError)?.description ?? "the class's log says why"
         let failure = "The lab cannot start: \(cause). " + Self.remedy
         startFailure = failure
-        throw ClassRequestError(503, failure)
+        throw ClassroomRequestError(503, failure)
       }.nonisolated()
     return lastJob
   }

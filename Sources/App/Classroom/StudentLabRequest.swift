@@ -21,10 +21,10 @@ final class StudentLabRequest: ChannelInboundHandler {
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) { onBytes(Array(buffer: unwrapInboundIn(data))) }
-  func channelInactive(context: ChannelHandlerContext) { end(isWhole: false) }
-  func errorCaught(context: ChannelHandlerContext, error: any Error) { end(isWhole: false) }
+  func channelInactive(context: ChannelHandlerContext) { closeConnection(isResponseComplete: false) }
+  func errorCaught(context: ChannelHandlerContext, error: any Error) { closeConnection(isResponseComplete: false) }
 
-  private func end(isWhole: Bool) {
+  private func closeConnection(isResponseComplete isWhole: Bool) {
     let onEnd = onEnd
     self.onEnd = nil
     onBytes = { _ in }
@@ -36,17 +36,17 @@ final class StudentLabRequest: ChannelInboundHandler {
   func fetch(_ request: EngineRequest) -> EventLoopFuture<EngineResponse> {
     let promise = channel.eventLoop.makePromise(of: EngineResponse.self)
     var answer = EngineResponse(status: 0)
-    var failure = ClassRequestError(502, "the lab closed the connection")
+    var failure = ClassroomRequestError(502, "the lab closed the connection")
     let timer = channel.eventLoop.assumeIsolated().scheduleTask(in: Self.timeout) { [self] in
-      failure = ClassRequestError(504, "no answer came in time. Is the lab's clock paused, or the node cut off?")
-      end(isWhole: false)
+      failure = ClassroomRequestError(504, "no answer came in time. Is the lab's clock paused, or the node cut off?")
+      closeConnection(isResponseComplete: false)
     }
     http.onHead = { answer = $0 }
     onBytes = { [self] in
       answer.body += $0
       if answer.body.count <= Self.largestBody { return }
-      failure = ClassRequestError(502, "the answer is larger than the limit of \(Self.largestBody >> 20) MiB")
-      end(isWhole: false)
+      failure = ClassroomRequestError(502, "the answer is larger than the limit of \(Self.largestBody >> 20) MiB")
+      closeConnection(isResponseComplete: false)
     }
     onEnd = { isWhole in
       timer.cancel()
@@ -64,18 +64,18 @@ final class StudentLabRequest: ChannelInboundHandler {
       head.headers.removeAll { ["content-length", "transfer-encoding", "date"].contains($0.name.lowercased()) }
       client.beginStreaming(head)
     }
-    onBytes = client.send
+    onBytes = client.sendChunk
     onEnd = { isWhole in
       done()
-      if client.isWaiting { return client.sendErrorAndClose(502, "the lab has stopped") }
+      if client.isWaiting { return client.sendErrorAndClose(status: 502, message: "the lab has stopped") }
       if isWhole { client.endStream() } else { client.closeImmediately() }
     }
     send(request)
   }
 
   private func send(_ request: EngineRequest) {
-    http.onEnd = { [weak self] _ in self?.end(isWhole: true) }
-    if channel.isActive { http.send(request, host: "localhost") } else { end(isWhole: false) }
+    http.onEnd = { [weak self] _ in self?.closeConnection(isResponseComplete: true) }
+    if channel.isActive { http.send(request, host: "localhost") } else { closeConnection(isResponseComplete: false) }
   }
 
   /// Sends WebSocket bytes. Returns false if the lab has stopped reading.
@@ -86,5 +86,5 @@ final class StudentLabRequest: ChannelInboundHandler {
 
   func setReading(_ isReading: Bool) { _ = channel.setOption(.autoRead, value: isReading) }
 
-  func cancel() { end(isWhole: false) }
+  func cancel() { closeConnection(isResponseComplete: false) }
 }

@@ -13,9 +13,9 @@ struct ComposeDindNodes {
   let others: [String]
 
   init(at path: String) throws {
-    let host = TerminalHost(variables: [:])
+    let host = ProcessCLIHost(variables: [:])
     // The path may name the built-in file. Text that is not Unicode is rejected here, with its line number.
-    host.substitutes[host.absolute(path)] = Array(try UserFile(path: path).readYAML().utf8)
+    host.substitutes[host.absolutePath(path)] = Array(try UserFile(path: path).readYAML().utf8)
     let services: [JSON.Field]
     do { services = try ComposeCommandLine.loadServices(of: path, project: "lab", in: host) } catch {
       throw LabError.refused("\(error.message)\nCorrect that in \(path); docker compose says the same.")
@@ -27,12 +27,12 @@ struct ComposeDindNodes {
     others = services.map(\.key).filter { name in !engines.contains { $0.key == name } }
     nodes = try engines.map { service in
       let name = service.value["container_name"].string ?? service.key
-      return (name, try Self.parseDaemonFlags(service.value["command"].array?.compactMap(\.string) ?? [], of: name))
+      return (name, try Self.parseDaemonFlags(service.value["command"].array?.compactMap(\.string) ?? [], ofService: name))
     }
   }
 
-  private static func parseDaemonFlags(_ words: [String], of name: String) throws -> DaemonFlags {
-    do { return try DaemonFlags(words) } catch { throw LabError.refused("service \(name): \(error.text)") }
+  private static func parseDaemonFlags(_ arguments: [String], ofService name: String) throws -> DaemonFlags {
+    do { return try DaemonFlags(arguments: arguments) } catch { throw LabError.refused("service \(name): \(error.text)") }
   }
 
   /// Whether an image is `docker:dind` or one of its versions, such as `docker:28-dind` or `docker:28.5.2-dind-rootless`.

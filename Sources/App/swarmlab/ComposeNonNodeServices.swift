@@ -14,13 +14,13 @@ struct ComposeNonNodeServices {
   /// Starts the services as `docker compose up` does, and connects them to the nodes' network.
   func start(beside folder: LabFolder) throws {
     if services.isEmpty { return }
-    let host = try folder.laptopHost()
+    let host = try folder.clientMachineDockerHost()
     let words = ["-p", folder.name.lowercased(), "-f", file, "up", "-d", "--no-deps"] + services
-    let status = ComposeCommandLine.run(words, as: .plugin, in: BuiltInDocker.makeTerminalHost(at: host))
+    let status = ComposeCommandLine.run(words, as: .plugin, in: BuiltInDockerRunner.makeTerminalHost(dockerHost: host))
     if status != 0 {
       throw LabError.refused("\(services.joined(separator: ", ")) could not be started. The nodes are running.")
     }
-    let laptop = try BlockingClient(host: host)
+    let laptop = try BlockingEngineClient(host: host)
     let filters = #"{"label":{"com.docker.compose.project=\#(folder.name.lowercased())":true}}"#
     let path = "/v1.51/containers/json?all=1&filters=" + PercentEncoding.encode(filters)
     let containers = (try? laptop.send(EngineRequest("GET", path))).flatMap { try? JSON.parse($0.body) }?.array ?? []

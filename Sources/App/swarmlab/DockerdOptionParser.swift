@@ -6,22 +6,22 @@ import World
 /// Parses `up --dockerd 'NODES=FLAGS'`, which gives dockerd flags to some nodes. `NODES` is a name or a pattern (`worker*`).
 enum DockerdOptionParser {
   /// Returns a node's own flags, followed by those of each option that matches its name.
-  static func daemonFlags(of node: String, added options: [String], to own: DaemonFlags) throws -> DaemonFlags {
+  static func daemonFlags(ofNode node: String, dockerdOptions options: [String], baseFlags own: DaemonFlags) throws -> DaemonFlags {
     var words = own.arguments
     for option in options {
       let (pattern, flags) = try splitPatternAndFlags(option)
-      if FaultParser.matches(pattern, node) { words += DaemonFlags.splitArguments(flags) }
+      if FaultParser.matchesGlob(pattern: pattern, name: node) { words += DaemonFlags.splitArguments(flags) }
     }
-    do { return try DaemonFlags(words) } catch {
+    do { return try DaemonFlags(arguments: words) } catch {
       throw LabError.malformed("--dockerd for \(node): \(error.text). `swarmlab dockerd --help` lists the flags.")
     }
   }
 
   /// Throws if an option matches no node.
-  static func validateNodePatterns(_ options: [String], name names: [String]) throws {
+  static func validateNodePatterns(_ options: [String], nodeNames names: [String]) throws {
     for option in options {
       let pattern = try splitPatternAndFlags(option).pattern
-      if !names.contains(where: { FaultParser.matches(pattern, $0) }) {
+      if !names.contains(where: { FaultParser.matchesGlob(pattern: pattern, name: $0) }) {
         throw LabError.malformed(
           "--dockerd \(option): no node is called '\(pattern)'. The nodes are \(names.prefix(12).joined(separator: ", "))."
         )

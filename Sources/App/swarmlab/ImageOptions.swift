@@ -31,10 +31,10 @@ struct ImageOptions: ParsableArguments {
   var areGiven: Bool { personas != nil || strictImages || !outsideServer.isEmpty }
 
   /// Loads the simulated image descriptions for a new lab, from `--personas` or `$SWARMLAB_PERSONAS`.
-  func loadPersonaCatalog() throws -> PersonaCatalog { try loadPersonaCatalog(strict: strictImages, besides: nil) }
+  func loadPersonaCatalog() throws -> PersonaCatalog { try loadPersonaCatalog(strict: strictImages, additionalPath: nil) }
 
   /// Loads the personas (simulated image descriptions) that these options name, plus those at a path from a lab file.
-  func loadPersonaCatalog(strict: Bool, besides own: String?) throws -> PersonaCatalog {
+  func loadPersonaCatalog(strict: Bool, additionalPath own: String?) throws -> PersonaCatalog {
     let paths = [own, personas ?? Terminal.environmentVariable("SWARMLAB_PERSONAS")].compactMap { $0 }.filter {
       !$0.isEmpty
     }
@@ -51,7 +51,7 @@ struct ImageOptions: ParsableArguments {
   private static func readPersonaFiles(at path: String) throws -> [PersonaFile] {
     var paths = [path]
     if Files.isFolder(path) {
-      paths = Files.names(in: path).sorted().filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }
+      paths = Files.visibleEntryNames(in: path).sorted().filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }
         .map { "\(path)/\($0)" }
       if paths.isEmpty { throw LabError.refused("\(path): there is no .yml or .yaml file in it to read images from.") }
     }

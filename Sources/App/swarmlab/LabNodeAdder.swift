@@ -9,7 +9,7 @@ import SimBase
 /// the Docker engine of the simulated client machine, and joins the swarm through the Engine API.
 struct LabNodeAdder {
   private let folder: LabFolder
-  private let laptop: BlockingClient
+  private let laptop: BlockingEngineClient
   private let status: JSON
   /// The tokens of the `freeze` rows of `chaos ls`. They include the names of frozen nodes, which would never respond.
   private let frozen: [Substring]
@@ -18,7 +18,7 @@ struct LabNodeAdder {
 
   init(_ folder: LabFolder) throws {
     self.folder = folder
-    laptop = try BlockingClient(host: folder.laptopHost(), observer: PausedClockNotice.makeWaitObserver(of: folder))
+    laptop = try BlockingEngineClient(host: folder.clientMachineDockerHost(), observer: PausedClockNotice.makeWaitObserver(of: folder))
     let control = try ControlClient(folder)
     status = try control.get("/status")
     let faults = try control.get("/chaos")["rows"].array ?? []
@@ -44,16 +44,16 @@ struct LabNodeAdder {
     let missing = try LabPlan.defaultNodeNames(managers: managers, workers: workers).filter { name in
       if !existing.contains(name) { return true }
       if planned.contains(name) { return false }
-      if responsive.contains(name) { return try fetchSwarmInfo(of: name)["LocalNodeState"].string == "inactive" }
+      if responsive.contains(name) { return try fetchSwarmInfo(ofNode: name)["LocalNodeState"].string == "inactive" }
       Terminal.writeError("\(name) exists but is stopped or frozen, and stays as it is.")
       return false
     }
     if missing.isEmpty { return [] }
-    try PausedClockNotice.refuseIfPaused(folder, "nodes cannot join")
+    try PausedClockNotice.throwIfPaused(folder, consequence: "nodes cannot join")
     let (manager, tokens) = try findManagerWithQuorum()
     var lastAddress = nodes.compactMap { $0["address"].string.flatMap { IPv4Address($0)?.raw } }.max() ?? 0
     for name in missing {
-      if Interrupt.isRaised {
+      if InterruptHandler.isRaised {
         throw LabError.interrupted("interrupted before \(name); run the same command again to continue.")
       }
       let isNew = !existing.contains(name)
@@ -68,13 +68,13 @@ struct LabNodeAdder {
       ]
       do {
         if isNew { try startNodeContainer(name) }
-        _ = try sendRequest(makeEngineClient(of: name), "POST", "/v1.51/swarm/join", request)
+        _ = try sendRequest(using: makeEngineClient(forNode: name), method: "POST", path: "/v1.51/swarm/join", body: request)
       } catch {
         // Ctrl+C only ends the wait for the response: the join itself continues.
-        if Interrupt.isRaised {
+        if InterruptHandler.isRaised {
           throw LabError.interrupted("interrupted at \(name); run the same command again to continue.")
         }
-        do { if isNew { _ = try sendRequest(laptop, "DELETE", "/v1.51/containers/\(name)?force=1") } } catch {
+        do { if isNew { _ = try sendRequest(using: laptop, method: "DELETE", path: "/v1.51/containers/\(name)?force=1") } } catch {
           Terminal.writeError("swarmlab: the machine \(name) could not be removed again: \(error)")
         }
         throw LabError.refused("\(name) could not join the swarm: \(error)")
@@ -86,8 +86,8 @@ struct LabNodeAdder {
   /// The address and join tokens of a manager that has a quorum.
   private func findManagerWithQuorum() throws -> (address: JSON, tokens: JSON) {
     for name in responsive {
-      guard let swarm = try? sendRequest(makeEngineClient(of: name), "GET", "/v1.51/swarm"),
-        let info = try? fetchSwarmInfo(of: name),
+      guard let swarm = try? sendRequest(using: makeEngineClient(forNode: name), method: "GET", path: "/v1.51/swarm"),
+        let info = try? fetchSwarmInfo(ofNode: name),
         let own = info["RemoteManagers"].array?.first(where: { $0["NodeID"] == info["NodeID"] })
       else { continue }
       return (own["Addr"], swarm["JoinTokens"])
@@ -96,37 +96,37 @@ struct LabNodeAdder {
       "no node was added: no manager has a quorum. `\(Terminal.program) chaos ls` shows the faults to heal first.")
   }
 
-  private func makeEngineClient(of name: String) throws -> BlockingClient {
-    try BlockingClient(host: folder.sockets.dockerHost(name), observer: PausedClockNotice.makeWaitObserver(of: folder))
+  private func makeEngineClient(forNode name: String) throws -> BlockingEngineClient {
+    try BlockingEngineClient(host: folder.sockets.dockerHost(forNode: name), observer: PausedClockNotice.makeWaitObserver(of: folder))
   }
 
-  private func fetchSwarmInfo(of name: String) throws -> JSON {
-    try sendRequest(makeEngineClient(of: name), "GET", "/v1.51/info")["Swarm"]
+  private func fetchSwarmInfo(ofNode name: String) throws -> JSON {
+    try sendRequest(using: makeEngineClient(forNode: name), method: "GET", path: "/v1.51/info")["Swarm"]
   }
 
   private func createNodeContainer(_ name: String, at address: String) throws {
     // An interrupted run may have created the container without starting it.
-    let left = try? sendRequest(laptop, "GET", "/v1.51/containers/\(name)/json")
+    let left = try? sendRequest(using: laptop, method: "GET", path: "/v1.51/containers/\(name)/json")
     if left?["Config"]["Image"].string == "docker:dind", left?["State"]["Status"].string == "created" { return }
     let endpoint: JSON = ["IPAMConfig": ["IPv4Address": .string(address)]]
     _ = try sendRequest(
-      laptop, "POST", "/v1.51/containers/create?name=\(name)",
-      [
+      using: laptop, method: "POST", path: "/v1.51/containers/create?name=\(name)",
+      body: [
         "Image": "docker:dind", "Hostname": .string(name), "HostConfig": ["Privileged": true, "NetworkMode": "lab"],
         "NetworkingConfig": ["EndpointsConfig": ["lab": endpoint]],
       ])
   }
 
   private func startNodeContainer(_ name: String) throws {
-    _ = try sendRequest(laptop, "POST", "/v1.51/containers/\(name)/start")
+    _ = try sendRequest(using: laptop, method: "POST", path: "/v1.51/containers/\(name)/start")
     // Its socket listens a moment after its engine is up.
     for _ in 0..<1_500 {
-      if (try? sendRequest(makeEngineClient(of: name), "GET", "/_ping")) != nil { return }
+      if (try? sendRequest(using: makeEngineClient(forNode: name), method: "GET", path: "/_ping")) != nil { return }
       laptop.sleep(.milliseconds(20))
     }
   }
 
-  private func sendRequest(_ client: BlockingClient, _ method: String, _ path: String, _ body: JSON? = nil) throws
+  private func sendRequest(using client: BlockingEngineClient, method: String, path: String, body: JSON? = nil) throws
     -> JSON
   {
     let headers = [commandHeader] + (body == nil ? [] : [HTTPHeader("Content-Type", "application/json")])

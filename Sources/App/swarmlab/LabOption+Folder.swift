@@ -7,14 +7,14 @@ import OSSupport
 extension LabNameOption {
   /// Returns the lab's folder, whether or not the lab exists.
   func labFolder() throws -> LabFolder {
-    try LabName.validate(name, "lab")
-    return try LabFolders.current().lab(name)
+    try LabNameRules.validate(name, objectKind: "lab")
+    return try LabFolders.current().labFolder(named: name)
   }
 
   /// Returns the lab's folder, and throws if the lab does not exist.
   func existingLabFolder() throws -> LabFolder {
-    try LabName.validate(name, "lab")
-    return try LabFolders.current().existingLab(name)
+    try LabNameRules.validate(name, objectKind: "lab")
+    return try LabFolders.current().existingLab(named: name)
   }
 
   /// Returns the folder of a running lab. Creates an empty lab if none has this name.

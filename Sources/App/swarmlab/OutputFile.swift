@@ -26,29 +26,29 @@ struct OutputFile {
   func write(_ bytes: [UInt8]) throws(OutputFileError) {
     // Opening it again would truncate what has been printed there.
     if let stream = standardStream {
-      if !Files.writeAll(stream, bytes) { throw lastError }
+      if !Files.writeAll(toDescriptor: stream, bytes: bytes) { throw lastError }
       return
     }
-    try writeAndClose(openFile(O_TRUNC), bytes)
+    try writeAndClose(openFile(extraFlags: O_TRUNC), bytes)
   }
 
   /// Creates a file that must not exist yet. If writing fails, the partial file is removed.
   func create(with bytes: [UInt8]) throws(OutputFileError) {
-    let file = try openFile(O_EXCL)
+    let file = try openFile(extraFlags: O_EXCL)
     do { try writeAndClose(file, bytes) } catch {
       unlink(path)
       throw error
     }
   }
 
-  private func openFile(_ flag: Int32) throws(OutputFileError) -> Int32 {
+  private func openFile(extraFlags flag: Int32) throws(OutputFileError) -> Int32 {
     let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOCTTY | flag, 0o666)
     if file < 0 { throw lastError }
     return file
   }
 
   private func writeAndClose(_ file: Int32, _ bytes: [UInt8]) throws(OutputFileError) {
-    guard Files.writeAll(file, bytes) else {
+    guard Files.writeAll(toDescriptor: file, bytes: bytes) else {
       let error = lastError
       close(file)
       throw error

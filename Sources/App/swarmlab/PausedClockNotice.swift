@@ -40,11 +40,11 @@ final class PausedClockNotice {
   /// Prints the paused-clock notice if the lab's clock is paused now. Call it before a session whose commands may
   /// block.
   static func printIfPaused(_ folder: LabFolder) {
-    if isPaused(folder) { printOnce(for: folder) }
+    if isPaused(folder) { printNoticeOnce(for: folder) }
   }
 
   /// Throws if the lab's clock is paused. It is for commands that cannot begin until the clock runs.
-  static func refuseIfPaused(_ folder: LabFolder, _ consequence: String) throws(LabError) {
+  static func throwIfPaused(_ folder: LabFolder, consequence: String) throws(LabError) {
     if isPaused(folder) {
       throw .refused("the clock is paused, so \(consequence): `\(resumeCommand(for: folder))` first")
     }
@@ -54,7 +54,7 @@ final class PausedClockNotice {
 
   /// Returns the `clock resume` command line for a lab, with `--name` unless that lab is the default.
   private static func resumeCommand(for folder: LabFolder) -> String {
-    let isImplied = folder.name == LabName.standard && Terminal.environmentVariable("SWARMLAB_LAB") == nil
+    let isImplied = folder.name == LabNameRules.standard && Terminal.environmentVariable("SWARMLAB_LAB") == nil
     return "\(Terminal.program) clock resume" + (isImplied ? "" : " --name \(folder.name)")
   }
 
@@ -64,7 +64,7 @@ final class PausedClockNotice {
     guard clock["paused"].bool == true, clock["advancingTo"].isNull else { return }
     // The server of an earlier build does not count its waiting requests.
     if case .response(let isPending) = wait, clock["waitingRequests"].int == 0 || !isPending() { return }
-    Self.printOnce(for: folder)
+    Self.printNoticeOnce(for: folder)
   }
 
   private func observedLab() -> LabFolder? {
@@ -78,7 +78,7 @@ final class PausedClockNotice {
     (try? ControlClient(folder).get("/clock")) ?? .null
   }
 
-  private static func printOnce(for folder: LabFolder) {
+  private static func printNoticeOnce(for folder: LabFolder) {
     if printed.exchange(true, ordering: .relaxed) { return }
     // The terminal may be in raw mode, where a line feed alone keeps the column.
     let carriageReturn = isatty(2) == 1 ? "\r" : ""

@@ -23,35 +23,35 @@ enum ProgramAlias: String, CaseIterable {
   }
 
   /// Runs the program with these arguments, and returns its exit status.
-  func run(_ words: [String], calledAs name: String) throws -> ExitCode {
+  func run(_ arguments: [String], calledAs name: String) throws -> ExitCode {
     switch self {
-    case .docker: BuiltInDocker.run(words, at: try BuiltInDockerCommand.resolveDockerHost(of: nil, for: words))
-    case .dockerd: ExitCode(DaemonProcess.run(words))
+    case .docker: BuiltInDockerRunner.run(arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: nil, arguments: arguments))
+    case .dockerd: ExitCode(DaemonProcess.run(arguments: arguments))
     case .dockerCompose:
       ExitCode(
         ComposeCommandLine.run(
-          words, as: .standalone,
-          in: BuiltInDocker.makeTerminalHost(at: try BuiltInDockerCommand.resolveDockerHost(of: nil, for: words))))
-    case .dockerMachine: try BuiltInDockerMachine.run(words, calledAs: name)
+          arguments, as: .standalone,
+          in: BuiltInDockerRunner.makeTerminalHost(dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: nil, arguments: arguments))))
+    case .dockerMachine: try BuiltInDockerMachineRunner.run(arguments, calledAs: name)
     }
   }
 }
 
 /// Runs the built-in docker-machine in the user's terminal. It manages the machines of the lab that `swarmlab shell`
 /// selected, or else of the default lab.
-enum BuiltInDockerMachine {
-  static func run(_ words: [String], calledAs name: String) throws -> ExitCode {
+enum BuiltInDockerMachineRunner {
+  static func run(_ arguments: [String], calledAs name: String) throws -> ExitCode {
     let lab = try LabNameOption.parse([])
-    let creates = words.contains("create") && !words.contains { ["help", "--help", "-h"].contains($0) }
+    let creates = arguments.contains("create") && !arguments.contains { ["help", "--help", "-h"].contains($0) }
     let folder = try creates ? lab.findOrCreateRunningLab() : lab.existingLabFolder()
-    Interrupt.watch()
+    InterruptHandler.catchSignal()
     let control = try ControlClient(folder)
     let status = MachineCommandLine.run(
-      words, calledAs: name, engine: try folder.laptopHost(),
+      arguments, calledAs: name, engine: try folder.clientMachineDockerHost(),
       endpoint: { machine in
         let answer = try? control.post("/tls", .object([JSON.Field("node", .string(machine))]))
         return answer?["tls"].string.map { "tcp://" + $0 }
-      }, in: TerminalHost(variables: [:]))
+      }, in: ProcessCLIHost(variables: [:]))
     return ExitCode(status)
   }
 }

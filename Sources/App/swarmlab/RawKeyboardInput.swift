@@ -25,7 +25,7 @@ enum RawKeyboardInput {
       $0[Int(VMIN)] = 1
       $0[Int(VTIME)] = 0
     }
-    for number in fatalSignals { signal(number) { RawKeyboardInput.restoreAndRaise(at: $0) } }
+    for number in fatalSignals { signal(number) { RawKeyboardInput.restoreTerminalAndRaise(signal: $0) } }
     signal(SIGCONT) { _ in RawKeyboardInput.enterRawMode() }
     enterRawMode()
     defer {
@@ -56,12 +56,12 @@ enum RawKeyboardInput {
   }
 
   private static func enterRawMode() {
-    signal(SIGTSTP) { RawKeyboardInput.restoreAndRaise(at: $0) }
+    signal(SIGTSTP) { RawKeyboardInput.restoreTerminalAndRaise(signal: $0) }
     tcsetattr(0, TCSANOW, &rawSettings)
   }
 
   /// Restores the terminal's settings, and then raises the signal again with its default action.
-  private static func restoreAndRaise(at number: Int32) {
+  private static func restoreTerminalAndRaise(signal number: Int32) {
     tcsetattr(0, TCSANOW, &originalSettings)
     signal(number, SIG_DFL)
     raise(number)

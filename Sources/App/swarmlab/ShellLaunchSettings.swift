@@ -21,13 +21,13 @@ struct ShellLaunchSettings {
     switch shell.split(separator: "/").last {
     case "bash":
       try ShellLaunchSettings.writeStartupFile(
-        "[ -r ~/.bashrc ] && . ~/.bashrc\nPS1=\"(\(label)) $PS1\"\n" + overrides, "bashrc", in: folder)
+        "[ -r ~/.bashrc ] && . ~/.bashrc\nPS1=\"(\(label)) $PS1\"\n" + overrides, named: "bashrc", in: folder)
       arguments = ["--rcfile", folder + "/bashrc", "-i"]
     case "zsh":
       let own = Terminal.environmentVariable("ZDOTDIR") ?? Terminal.environmentVariable("HOME") ?? "/"
       let text =
         "ZDOTDIR=\(own.shellQuoted)\n[ -r \"$ZDOTDIR/.zshrc\" ] && . \"$ZDOTDIR/.zshrc\"\nPROMPT=\"(\(label)) $PROMPT\"\n"
-      try ShellLaunchSettings.writeStartupFile(text + overrides, ".zshrc", in: folder + "/zsh")
+      try ShellLaunchSettings.writeStartupFile(text + overrides, named: ".zshrc", in: folder + "/zsh")
       variables = [("ZDOTDIR", folder + "/zsh")]
     case "fish":
       arguments = [
@@ -39,7 +39,7 @@ struct ShellLaunchSettings {
     }
   }
 
-  private static func writeStartupFile(_ text: String, _ name: String, in folder: String) throws {
+  private static func writeStartupFile(_ text: String, named name: String, in folder: String) throws {
     try Files.makeFolder(folder)
     try Files.write(Array(text.utf8), to: "\(folder)/\(name)")
   }

@@ -22,7 +22,7 @@ struct SwarmlabCommand: ParsableCommand {
         eval "$(swarmlab env manager1)"
         docker node ls
       """,
-    version: BuildInfo.version + (QuickBuild.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
+    version: BuildInfo.version + (DebugBuildWarning.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
     subcommands: [
       ServeLabCommand.self, ServeTerminalsCommand.self, RecreateLabCommand.self, ExperimentShardCommand.self,
       ManPageCommand.self,
@@ -63,10 +63,10 @@ struct SwarmlabCommand: ParsableCommand {
       if CommandLine.arguments.first == SidecarProgram.path { SidecarProgram.run() }
       if CommandLine.arguments.first == DaemonSimulationServer.programName { try DaemonSimulationServer.run() }
       // dockerd parses its own arguments, including `--help` and `--version`.
-      if words.first == DockerdCommand._commandName { throw ExitCode(DaemonProcess.run(Array(words.dropFirst()))) }
+      if words.first == DockerdCommand._commandName { throw ExitCode(DaemonProcess.run(arguments: Array(words.dropFirst()))) }
       if let docker = BuiltInDockerCommand.splitCommandLine(CommandLine.arguments) {
-        throw BuiltInDocker.run(
-          docker.arguments, at: try BuiltInDockerCommand.resolveDockerHost(of: docker.lab, for: docker.arguments))
+        throw BuiltInDockerRunner.run(
+          docker.arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: docker.lab, arguments: docker.arguments))
       }
       var command = try parseCommandLine(words)
       if let verb = command as? any ClusterControlSubcommand { try runControlCommand(verb) } else { try command.run() }
@@ -88,18 +88,18 @@ struct SwarmlabCommand: ParsableCommand {
     }
   }
 
-  private static func runControlCommand(_ verb: any ClusterControlSubcommand) throws {
-    let client = try verb.lab.makeControlClient()
-    if case .wait = verb.command {
-      try PausedClockNotice.refuseIfPaused(verb.lab.existingLabFolder(), "the wait would never end")
+  private static func runControlCommand(_ subcommand: any ClusterControlSubcommand) throws {
+    let client = try subcommand.lab.makeControlClient()
+    if case .wait = subcommand.command {
+      try PausedClockNotice.throwIfPaused(subcommand.lab.existingLabFolder(), consequence: "the wait would never end")
     }
-    if case .clock(.advance(let duration)) = verb.command, duration >= .hours(24) { QuickBuild.suggestOptimisedBuild() }
+    if case .clock(.advance(let duration)) = subcommand.command, duration >= .hours(24) { DebugBuildWarning.suggestOptimisedBuild() }
     Terminal.writeWithReadableTimes(
-      try verb.outputText(of: client.perform(verb.command, for: TerminalHost(variables: [:]))))
+      try subcommand.outputText(of: client.perform(subcommand.command, for: ProcessCLIHost(variables: [:]))))
   }
 }
 
 /// The `swarmlab chaos` command group, extended with the `storm` subcommand, which needs no running lab.
 private struct ChaosWithStormCommand: ParsableCommand {
-  static let configuration: CommandConfiguration = ChaosCommand.makeConfiguration(adding: [ChaosStormCommand.self])
+  static let configuration: CommandConfiguration = ChaosCommand.makeConfiguration(addingSubcommands: [ChaosStormCommand.self])
 }

@@ -12,22 +12,22 @@ import SimBase
 /// Output and environment helpers for the commands.
 enum Terminal {
   /// Prints a line on standard output.
-  static func printLine(_ text: String) { writeToDescriptor(text + "\n", 1) }
+  static func printLine(_ text: String) { write(text + "\n", toDescriptor: 1) }
   /// Prints text on standard output without adding a line break.
-  static func write(_ text: String) { writeToDescriptor(text, 1) }
+  static func write(_ text: String) { write(text, toDescriptor: 1) }
   /// Prints a line on standard error.
-  static func writeError(_ text: String) { writeToDescriptor(text + "\n", 2) }
+  static func writeError(_ text: String) { write(text + "\n", toDescriptor: 2) }
 
   /// Shows a progress line, which the next call overwrites. Prints nothing unless standard error is a terminal.
   static func showProgress(_ text: String) {
-    if isatty(2) == 1 { writeToDescriptor("\r\u{1B}[2K\(text)", 2) }
+    if isatty(2) == 1 { write("\r\u{1B}[2K\(text)", toDescriptor: 2) }
   }
 
-  private static func writeToDescriptor(_ text: String, _ file: Int32) { writeToDescriptor(Array(text.utf8), file) }
+  private static func write(_ text: String, toDescriptor file: Int32) { write(Array(text.utf8), toDescriptor: file) }
 
   /// Writes all bytes to a file descriptor, and remembers a failure of standard output other than a closed pipe.
-  static func writeToDescriptor(_ bytes: [UInt8], _ file: Int32) {
-    if Files.writeAll(file, bytes) { return }
+  static func write(_ bytes: [UInt8], toDescriptor file: Int32) {
+    if Files.writeAll(toDescriptor: file, bytes: bytes) { return }
     let code = errno
     if file == STDOUT_FILENO, code != EPIPE { outputFailure.withLockedValue { $0 = code } }
   }

@@ -14,7 +14,7 @@ struct UserFile {
 
   /// Reads the text, whatever its encoding and line endings.
   func read() throws -> DecodedTextFile {
-    DecodedTextFile(try BuiltInLabs.fallbackFileName(for: path).map(BuiltInLabs.bytes) ?? Files.read(path))
+    DecodedTextFile(try BuiltInLabs.fallbackFileName(for: path).map(BuiltInLabs.contents) ?? Files.read(path))
   }
 
   /// Reads the text of a YAML file, which must be in a Unicode encoding, as docker also requires.
@@ -30,7 +30,7 @@ struct UserFile {
     let file = open(path, O_WRONLY | O_CLOEXEC)
     if file < 0 { throw LabError.system(doing: "write", path, errno) }
     defer { close(file) }
-    func put(_ part: ArraySlice<UInt8>) -> Bool {
+    func writeBytes(_ part: ArraySlice<UInt8>) -> Bool {
       var rest = part
       while !rest.isEmpty {
         let count = rest.withUnsafeBytes { pwrite(file, $0.baseAddress, $0.count, off_t(rest.startIndex)) }
@@ -41,7 +41,7 @@ struct UserFile {
     }
     // The bytes beyond the old end are written first, so that a full disk fails while the old text is still intact.
     let size = max(0, lseek(file, 0, SEEK_END))
-    if put(bytes.dropFirst(Int(size))), put(bytes.prefix(Int(size))), ftruncate(file, off_t(bytes.count)) == 0 {
+    if writeBytes(bytes.dropFirst(Int(size))), writeBytes(bytes.prefix(Int(size))), ftruncate(file, off_t(bytes.count)) == 0 {
       return
     }
     let failure = errno

@@ -4,19 +4,19 @@ import SimBase
 
 /// The declaration of a `docker compose` subcommand: its usage, flags and implementation.
 struct ComposeCommand: Sendable {
-  typealias Run = @Sendable (ComposeInvocation) throws(CLIError) -> Void
+  typealias Implementation = @Sendable (ComposeInvocation) throws(CLIError) -> Void
 
   /// The usage line, such as `up [OPTIONS] [SERVICE...]`.
   var use: String
   var short: String
   /// The minimum number of arguments.
-  var minimum = 0
+  var minimumArgumentCount = 0
   var options: [Option] = []
   /// Whether flag parsing stops at the first positional argument, because the rest is a container's command line.
   var endsFlagsAtArgument = false
   /// The implementation to use when invoked as `docker-compose`, if version 1.29 printed something different.
-  var legacy: Run?
-  var run: Run
+  var legacy: Implementation?
+  var run: Implementation
 
   var name: String { use.splitOnce(" ")?.before ?? use }
 
@@ -28,7 +28,7 @@ struct ComposeCommand: Sendable {
   /// Returns the text that `--help` prints.
   func helpText(in session: CLISession) -> String {
     let command = CLICommand(use: use, short: short, options: allOptions(for: session))
-    return session.helpText(on: command, path: "docker compose \(name)")
+    return session.helpText(for: command, path: "docker compose \(name)")
   }
 }
 
@@ -47,7 +47,7 @@ struct ComposeInvocation {
   let form: ComposeCommandLine.InvocationStyle
   let notices: WarningPrinter
   /// The style of the progress display: plain, terminal or quiet.
-  let mode: ComposeProgressDisplay.Mode
+  let mode: ComposeProgressDisplay.OutputMode
   /// Whether standard output is coloured.
   let hasColours: Bool
   var options: ProjectOptions
@@ -64,7 +64,7 @@ struct ComposeInvocation {
     notices = WarningPrinter(session, isLegacy: form == .standalone)
     let ansi = globals.valueIfGiven("ansi") ?? session.host.environmentVariable("COMPOSE_ANSI") ?? "auto"
     let progress = globals.valueIfGiven("progress") ?? session.host.environmentVariable("COMPOSE_PROGRESS") ?? ""
-    mode = try ComposeProgressDisplay.Mode(ansi: ansi, progress: progress, isTerminal: session.host.isTerminal(.error))
+    mode = try ComposeProgressDisplay.OutputMode(ansi: ansi, progress: progress, isTerminal: session.host.isTerminal(.error))
     let isMute = session.host.environmentVariable("NO_COLOR")?.isEmpty == false
     hasColours = !isMute && (ansi == "always" || ansi == "auto" && session.host.isTerminal(.output))
     options = ProjectOptions()
@@ -84,18 +84,18 @@ struct ComposeInvocation {
   var engine: DaemonClient { session.engine() }
 
   /// Loads the project, enables the profiles of the named services, and disables the services that they do not need.
-  func loadProject(_ services: [String] = [], options: ProjectOptions? = nil) throws(CLIError) -> ComposeProject {
+  func loadProject(services: [String] = [], options: ProjectOptions? = nil) throws(CLIError) -> ComposeProject {
     let options = options ?? self.options
-    var project = try ProjectLoader(options, session, notices).load()
+    var project = try ProjectLoader(options: options, session: session, warningPrinter: notices).load()
     project = try project.enablingServices(services).selectingServices(services)
-    return options.keepsUnused ? project : project.withoutUnused
+    return options.keepsUnused ? project : project.withoutUnusedResources
   }
 
   /// Returns the project and its name. With `-p` and no `-f`, no file is read and only the name is returned.
-  func loadProjectOrName(_ services: [String] = []) throws(CLIError) -> (project: ComposeProject?, name: String) {
+  func loadProjectOrName(services: [String] = []) throws(CLIError) -> (project: ComposeProject?, name: String) {
     if options.files.isEmpty, let name = options.name, !name.isEmpty { return (nil, name) }
     do throws(CLIError) {
-      let project = try loadProject(services)
+      let project = try loadProject(services: services)
       return (project, project.name)
     } catch {
       if let name = session.host.environmentVariable("COMPOSE_PROJECT_NAME"), !name.isEmpty { return (nil, name) }
@@ -122,7 +122,7 @@ struct ComposeInvocation {
   }
 
   /// Returns whether the boolean environment variable `name` is true.
-  func isEnvironmentFlagSet(_ name: String) -> Bool { ProjectEnvironment(host: session.host).isOn(name) }
+  func isEnvironmentFlagSet(_ name: String) -> Bool { ProjectEnvironment(host: session.host).isVariableTrue(name) }
 
   /// The value of `--timeout`, in seconds to wait for a container to stop, or nil if not given.
   var timeout: String? { flags.isSet("timeout") ? flags.stringValue("timeout") : nil }

@@ -35,7 +35,7 @@ public enum ComposeCommandLine {
 
   private static func run(_ arguments: [String], as form: InvocationStyle, in session: CLISession) -> Int32 {
     do throws(CLIError) {
-      try dispatchSubcommand(arguments, form, session)
+      try dispatchSubcommand(arguments, style: form, in: session)
       return 0
     } catch {
       if !error.message.isEmpty { session.warn(error.message) }
@@ -43,11 +43,11 @@ public enum ComposeCommandLine {
     }
   }
 
-  private static func dispatchSubcommand(_ words: [String], _ form: InvocationStyle, _ session: CLISession)
+  private static func dispatchSubcommand(_ commandLine: [String], style form: InvocationStyle, in session: CLISession)
     throws(CLIError)
   {
     let parser = CommandParser(options: ComposeCommandTree.globalOptions, endsAtArgument: true, host: session.host)
-    guard case .parsed(let flags, let rest) = try parseArguments(words, by: parser) else {
+    guard case .parsed(let flags, let rest) = try parseArguments(commandLine, using: parser) else {
       return session.write(ComposeCommandTree.helpText(in: session))
     }
     if flags.isOn("version") {
@@ -55,38 +55,38 @@ public enum ComposeCommandLine {
       return session.print("Docker Compose version v\(version)")
     }
     guard let first = rest.first else { return session.write(ComposeCommandTree.helpText(in: session)) }
-    let words = first == "help" ? rest.dropFirst() + ["--help"] : rest[...]
-    guard let name = words.first, name != "--help" else {
+    let commandLine = first == "help" ? rest.dropFirst() + ["--help"] : rest[...]
+    guard let name = commandLine.first, name != "--help" else {
       return session.write(ComposeCommandTree.helpText(in: session))
     }
     guard let command = ComposeCommandTree.commands.first(where: { $0.name == name }) else {
       session.write(ComposeCommandTree.helpText(in: session))
       throw CLIError("unknown docker command: \("compose \(name)".goQuoted)")
     }
-    try run(command, Array(words.dropFirst()), flags, form, session)
+    try runSubcommand(command, arguments: Array(commandLine.dropFirst()), globalFlags: flags, style: form, in: session)
   }
 
-  private static func run(
-    _ command: ComposeCommand, _ words: [String], _ globals: ParsedFlags, _ form: InvocationStyle, _ session: CLISession
+  private static func runSubcommand(
+    _ command: ComposeCommand, arguments commandLine: [String], globalFlags globals: ParsedFlags, style form: InvocationStyle, in session: CLISession
   ) throws(CLIError) {
     let options = command.allOptions(for: session)
     let parser = CommandParser(options: options, endsAtArgument: command.endsFlagsAtArgument, host: session.host)
-    guard case .parsed(let flags, let arguments) = try parseArguments(words, by: parser) else {
+    guard case .parsed(let flags, let arguments) = try parseArguments(commandLine, using: parser) else {
       return session.write(command.helpText(in: session))
     }
     if flags.isOn("dry-run") { throw CLIError("the built-in docker compose has no dry run") }
-    if arguments.count < command.minimum {
-      throw CLIError("requires at least \(command.minimum) arg(s), only received \(arguments.count)")
+    if arguments.count < command.minimumArgumentCount {
+      throw CLIError("requires at least \(command.minimumArgumentCount) arg(s), only received \(arguments.count)")
     }
     let call = try ComposeInvocation(command.name, session, globals, flags, arguments, form)
     if form == .standalone, let legacy = command.legacy { return try legacy(call) }
     try command.run(call)
   }
 
-  private static func parseArguments(_ words: [String], by parser: CommandParser) throws(CLIError)
+  private static func parseArguments(_ commandLine: [String], using parser: CommandParser) throws(CLIError)
     -> CommandParser.ParseResult
   {
-    do throws(FlagError) { return try parser.parse(words) } catch { throw error.failure }
+    do throws(FlagError) { return try parser.parse(commandLine) } catch { throw error.failure }
   }
 }
 
@@ -96,7 +96,7 @@ extension ComposeCommandLine {
     .Field]
   {
     let session = CLISession(host: host, globals: GlobalOptions())
-    let loader = try ProjectLoader(ProjectOptions(name: project, files: [file]), session, WarningPrinter(session))
+    let loader = try ProjectLoader(options: ProjectOptions(name: project, files: [file]), session: session, warningPrinter: WarningPrinter(session))
     let services = try loader.load().services
     return try (loader.loadMergedDocument()["services"].fields ?? []).compactMap { field in
       services[field.key].map { JSON.Field(field.key, $0.json) }

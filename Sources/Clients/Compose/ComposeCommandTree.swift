@@ -4,17 +4,17 @@ import SimBase
 /// The commands of `docker compose`.
 enum ComposeCommandTree {
   static let commands: [ComposeCommand] = [
-    DelegatedCommands.attach, ComposeBuildCommand.command, DelegatedCommands.commit, ComposeConfigCommand.command,
+    ComposeCommandsDelegatedToDocker.attach, ComposeBuildCommand.command, ComposeCommandsDelegatedToDocker.commit, ComposeConfigCommand.command,
     ComposeCopyCommand.command, ComposeCreateCommand.command,
     ComposeDownCommand.command,
-    ComposeEventsCommand.command, ComposeExecCommand.command, DelegatedCommands.export, ComposeImagesCommand.command,
+    ComposeEventsCommand.command, ComposeExecCommand.command, ComposeCommandsDelegatedToDocker.export, ComposeImagesCommand.command,
     ComposeKillCommand.command, ComposeLogsCommand.command,
     ComposeListCommand.command,
     ComposePauseCommand.pause, ComposePortCommand.command, ComposePsCommand.command, ComposePullCommand.command,
     ComposePushCommand.command, ComposeRestartCommand.command, ComposeRemoveCommand.command, ComposeRunCommand.command,
-    ComposeScaleCommand.command, ComposeStartCommand.command, DelegatedCommands.stats, ComposeStopCommand.command,
+    ComposeScaleCommand.command, ComposeStartCommand.command, ComposeCommandsDelegatedToDocker.stats, ComposeStopCommand.command,
     ComposeTopCommand.command, ComposePauseCommand.unpause, ComposeUpCommand.command,
-    ComposeVersionCommand.command, DelegatedCommands.volumes, ComposeWaitCommand.command,
+    ComposeVersionCommand.command, ComposeCommandsDelegatedToDocker.volumes, ComposeWaitCommand.command,
   ]
 
   /// The flags that precede the subcommand.
@@ -44,6 +44,6 @@ enum ComposeCommandTree {
     let root = CLICommand(
       use: "compose [OPTIONS] COMMAND", short: "Docker Compose",
       long: "Define and run multi-container applications with Docker", options: globalOptions, children: children)
-    return session.helpText(on: root, path: "docker compose")
+    return session.helpText(for: root, path: "docker compose")
   }
 }

@@ -17,15 +17,15 @@ public protocol CLIHost: AnyObject {
   /// Reads a file. Errors use the wording of Go's `os` package, such as `no such file or directory`.
   func readFile(_ path: String) throws(HostFileError) -> [UInt8]
   /// Writes a file as a shell's `>` does, creating its parent directories as needed.
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError)
+  func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError)
   /// Atomically replaces a file by a new one that only its owner can read, writing through symbolic links.
-  func replaceFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError)
+  func replaceFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError)
   /// Creates a directory and its parents. An existing directory is left unchanged.
   func makeFolder(_ path: String) throws(HostFileError)
   /// Returns the permission bits of a file or directory, or nil if it does not exist.
   func fileMode(_ path: String) -> UInt16?
   /// Sets a file's or folder's permission bits.
-  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError)
+  func setMode(of path: String, to mode: UInt16) throws(HostFileError)
   /// Returns whether a file or directory exists at `path`.
   func fileExists(_ path: String) -> Bool
   /// Returns whether `path` is a directory or a symbolic link to one.
@@ -49,7 +49,7 @@ public protocol CLIHost: AnyObject {
   /// Returns a TLS client for the engine at an address. The server's certificate is checked only if `verifying`.
   /// Throws if the credentials are invalid; does not connect yet.
   func makeEngineClient(
-    for host: String?, _ credentials: DockerCredentials, verifying: Bool
+    for host: String?, credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient
   /// Connects the terminal to a remote TTY until the stream closes, sending keystrokes and printing output.
   /// A host that cannot do both concurrently sends all of its input first.
@@ -63,11 +63,11 @@ public protocol CLIHost: AnyObject {
 extension CLIHost {
   /// Returns a client that ignores the TLS credentials, because a simulated network does not need TLS.
   public func makeEngineClient(
-    for host: String?, _ credentials: DockerCredentials, verifying: Bool
+    for host: String?, credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient { try makeEngineClient(for: host) }
 
   /// Writes the file in place, for hosts whose writes cannot fail halfway.
-  public func replaceFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) { try writeFile(path, bytes) }
+  public func replaceFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) { try writeFile(path, contents: bytes) }
 
   /// Returns `path` unchanged, for hosts whose writes follow symbolic links anyway.
   public func resolvingSymlinks(_ path: String) -> String { path }
@@ -77,8 +77,8 @@ extension CLIHost {
 
   /// Reads a file that the user named. Errors use the wording of Go's `os.ReadFile`.
   package func contents(of path: String) throws(CLIError) -> [UInt8] {
-    do throws(HostFileError) { return try readFile(absolute(path)) } catch {
-      throw CLIError("\(isFolder(absolute(path)) ? "read" : "open") \(path): \(error.reason)")
+    do throws(HostFileError) { return try readFile(absolutePath(path)) } catch {
+      throw CLIError("\(isFolder(absolutePath(path)) ? "read" : "open") \(path): \(error.reason)")
     }
   }
 
@@ -89,7 +89,7 @@ extension CLIHost {
     if isFolder(path) {
       for name in listDirectory(path) { try remove(path + "/" + name) }
     } else if fileExists(path) {
-      try writeFile(path, [])
+      try writeFile(path, contents: [])
     }
   }
 

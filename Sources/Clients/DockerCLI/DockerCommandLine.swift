@@ -16,7 +16,7 @@ public enum DockerCommandLine {
   /// `compose`.
   public static func run(_ arguments: [String], in host: any CLIHost, plugins: [DockerPlugin] = []) -> Int32 {
     do throws(CLIError) {
-      try parseAndRunCommand(arguments, in: host, plugins)
+      try parseAndRunCommand(arguments, in: host, plugins: plugins)
       return 0
     } catch {
       if !error.message.isEmpty { host.write(Array((error.message + "\n").utf8), to: .error) }
@@ -25,24 +25,24 @@ public enum DockerCommandLine {
   }
 
   private static func parseAndRunCommand(
-    _ words: [String], in host: any CLIHost, _ plugins: [DockerPlugin]
+    _ commandLine: [String], in host: any CLIHost, plugins: [DockerPlugin]
   ) throws(CLIError) {
     let root = DockerCommandTree.root
     let parser = CommandParser(
       options: DockerCommandTree.globalOptions(in: host), endsAtArgument: true, host: host)
     let outcome: CommandParser.ParseResult
     do throws(FlagError) {
-      outcome = try parser.parse(words)
+      outcome = try parser.parse(commandLine)
     } catch {
       throw CLIError(
-        "\(error.reason)\n\nUsage:  \(root.usageLine("docker"))\n\nRun 'docker --help' for more information",
+        "\(error.reason)\n\nUsage:  \(root.usageLine(path: "docker"))\n\nRun 'docker --help' for more information",
         status: 125)
     }
     guard case .parsed(let flags, let rest) = outcome else {
-      return try printRootHelp(outcome, host, plugins)
+      return try printRootHelp(outcome, host: host, plugins: plugins)
     }
     if flags.isOn("version"), rest.isEmpty {
-      return write("Docker version \(version), build ecc6942\n", to: .output, host)
+      return write("Docker version \(version), build ecc6942\n", to: .output, host: host)
     }
     let level = flags.stringValue("log-level")
     guard ["panic", "fatal", "error", "warn", "warning", "info", "debug", "trace"].contains(level) else {
@@ -60,10 +60,10 @@ public enum DockerCommandLine {
       isDebug: flags.isOn("debug"), tls: TLSOptions(flags, in: host))
     let session = CLISession(host: host, globals: globals, plugins: plugins)
     guard let first = rest.first else {
-      return write(DockerCommandTree.rootHelpText(in: session), to: .error, host)
+      return write(DockerCommandTree.rootHelpText(in: session), to: .error, host: host)
     }
-    if let notice = try DockerCommandTree.legacyBuilderWarning(rest, host) { session.warn(notice) }
-    if first == "help" { return try printHelp(on: Array(rest.dropFirst()), in: session) }
+    if let notice = try DockerCommandTree.legacyBuilderWarning(for: rest, host: host) { session.warn(notice) }
+    if first == "help" { return try printHelp(forCommandPath: Array(rest.dropFirst()), in: session) }
     let plugin = plugins.first { $0.name == first }
     guard let command = root.subcommand(first) ?? plugin.map({ CLICommand(use: $0.name, short: $0.summary) }) else {
       throw CLIError("docker: unknown command: docker \(first)\n\nRun 'docker --help' for more information")
@@ -76,44 +76,44 @@ public enum DockerCommandLine {
           + " \(path): no such file or directory")
     }
     if first != "context" { try session.checkEndpoint() }
-    if let plugin { return try runPlugin(plugin, Array(rest.dropFirst()), in: session) }
-    try runSubcommand(command, path: "docker \(command.name)", Array(rest.dropFirst()), in: session)
+    if let plugin { return try runPlugin(plugin, arguments: Array(rest.dropFirst()), in: session) }
+    try runSubcommand(command, path: "docker \(command.name)", arguments: Array(rest.dropFirst()), in: session)
   }
 
   /// Prints the top-level help for `docker --help`, or a subcommand's help for a call such as `docker --help ps`.
   private static func printRootHelp(
-    _ outcome: CommandParser.ParseResult, _ host: any CLIHost, _ plugins: [DockerPlugin]
+    _ parseResult: CommandParser.ParseResult, host: any CLIHost, plugins: [DockerPlugin]
   ) throws(CLIError) {
-    guard case .help(let isShort, let words) = outcome else { return }
+    guard case .help(let isShort, let words) = parseResult else { return }
     let session = CLISession(host: host, globals: GlobalOptions(), plugins: plugins)
     if let plugin = plugins.first(where: { $0.name == words.first }) {
-      return try runPlugin(plugin, words.dropFirst() + ["--help"], in: session)
+      return try runPlugin(plugin, arguments: words.dropFirst() + ["--help"], in: session)
     }
     if let first = words.first, let command = DockerCommandTree.root.subcommand(first) {
-      return try runSubcommand(command, path: "docker \(command.name)", words.dropFirst() + ["--help"], in: session)
+      return try runSubcommand(command, path: "docker \(command.name)", arguments: words.dropFirst() + ["--help"], in: session)
     }
     session.write(DockerCommandTree.rootHelpText(in: session))
-    if isShort { write("Flag shorthand -h has been deprecated, use --help\n", to: .error, host) }
+    if isShort { write("Flag shorthand -h has been deprecated, use --help\n", to: .error, host: host) }
   }
 
-  private static func runPlugin(_ plugin: DockerPlugin, _ words: [String], in session: CLISession) throws(CLIError) {
-    let status = plugin.run(words, session)
+  private static func runPlugin(_ plugin: DockerPlugin, arguments: [String], in session: CLISession) throws(CLIError) {
+    let status = plugin.run(arguments, session)
     if status != 0 { throw CLIError("", status: status) }
   }
 
   private static func runSubcommand(
-    _ command: CLICommand, path: String, _ words: [String], in session: CLISession
+    _ command: CLICommand, path: String, arguments commandLine: [String], in session: CLISession
   ) throws(CLIError) {
-    if command.needsExperimentalEngine { return try rejectExperimentalCommand(command, path: path, words, in: session) }
-    if let (child, rest) = command.subcommand(calledBy: words) {
-      return try runSubcommand(child, path: "\(path) \(child.name)", rest, in: session)
+    if command.needsExperimentalEngine { return try rejectExperimentalCommand(command, path: path, arguments: commandLine, in: session) }
+    if let (child, rest) = command.selectSubcommand(from: commandLine) {
+      return try runSubcommand(child, path: "\(path) \(child.name)", arguments: rest, in: session)
     }
-    let usage = "Usage:  \(command.usageLine(path))"
+    let usage = "Usage:  \(command.usageLine(path: path))"
     let parser = CommandParser(
       options: command.options, endsAtArgument: command.endsFlagsAtArgument, host: session.host)
     let outcome: CommandParser.ParseResult
     do throws(FlagError) {
-      outcome = try parser.parse(words)
+      outcome = try parser.parse(commandLine)
     } catch {
       throw CLIError("\(error.reason)\n\n\(usage)\n\nRun '\(path) --help' for more information", status: 125)
     }
@@ -121,7 +121,7 @@ public enum DockerCommandLine {
       if case .help(byShorthand: true, _) = outcome {
         session.print("Flag shorthand -h has been deprecated, use --help")
       }
-      return session.write(session.helpText(on: command, path: path))
+      return session.write(session.helpText(for: command, path: path))
     }
     for option in command.options {
       if let notice = option.deprecation, flags.isSet(option.name) { session.print(notice) }
@@ -133,7 +133,7 @@ public enum DockerCommandLine {
           "docker: unknown command: \(path) \(word)\n\nUsage:  \(path)\(options)\n\n"
             + "Run '\(path) --help' for more information")
       }
-      return write(session.helpText(on: command, path: path), to: .error, session.host)
+      return write(session.helpText(for: command, path: path), to: .error, host: session.host)
     }
     if let (complaint, hint) = command.arity.argumentCountError(arguments.count) {
       throw CLIError("docker: '\(path)' \(complaint)\n\n\(usage)\n\n\(hint) '\(path) --help' for more information")
@@ -143,37 +143,37 @@ public enum DockerCommandLine {
 
   /// Reports that a command requires an engine with experimental features, whatever its arguments.
   private static func rejectExperimentalCommand(
-    _ command: CLICommand, path: String, _ words: [String], in session: CLISession
+    _ command: CLICommand, path: String, arguments: [String], in session: CLISession
   ) throws(CLIError) {
-    let child = words.first { !$0.hasPrefix("-") }.flatMap { command.subcommand($0) }
+    let child = arguments.first { !$0.hasPrefix("-") }.flatMap { command.subcommand($0) }
     let name = child.map { "\(path) \($0.name)" } ?? path
     let text = "\(name) is only supported on a Docker daemon with experimental features enabled"
-    if words.contains("--help") { return session.print(text) }
+    if arguments.contains("--help") { return session.print(text) }
     throw CLIError(text)
   }
 
   /// Prints the help text that `docker help COMMAND...` asks for.
-  private static func printHelp(on words: [String], in session: CLISession) throws(CLIError) {
+  private static func printHelp(forCommandPath commandNames: [String], in session: CLISession) throws(CLIError) {
     var command = DockerCommandTree.root
     var path = "docker"
-    if words == ["help"] {
+    if commandNames == ["help"] {
       return session.write("Usage:  docker help [command]\n\nHelp about the command\n")
     }
-    if let plugin = session.plugins.first(where: { $0.name == words.first }) {
-      return try runPlugin(plugin, words.dropFirst() + ["--help"], in: session)
+    if let plugin = session.plugins.first(where: { $0.name == commandNames.first }) {
+      return try runPlugin(plugin, arguments: commandNames.dropFirst() + ["--help"], in: session)
     }
-    for (place, word) in words.enumerated() {
+    for (place, word) in commandNames.enumerated() {
       guard let child = command.subcommand(word) else {
-        throw CLIError("unknown help topic: \(words[place...].joined(separator: " "))")
+        throw CLIError("unknown help topic: \(commandNames[place...].joined(separator: " "))")
       }
       command = child
       path += " " + child.name
     }
     session.write(
-      words.isEmpty ? DockerCommandTree.rootHelpText(in: session) : session.helpText(on: command, path: path))
+      commandNames.isEmpty ? DockerCommandTree.rootHelpText(in: session) : session.helpText(for: command, path: path))
   }
 
-  private static func write(_ text: String, to stream: CLIStream, _ host: any CLIHost) {
+  private static func write(_ text: String, to stream: CLIStream, host: any CLIHost) {
     host.write(Array(text.utf8), to: stream)
   }
 }

@@ -18,11 +18,11 @@ enum DockerCommandTree {
     let certificates = nonEmptyVariable("DOCKER_CERT_PATH") ?? folder
     return globalOptions.map { option in
       var option = option
-      if option.initial.hasPrefix(settings) {
-        option.initial = (option.name == "config" ? folder : certificates) + option.initial.dropFirst(settings.count)
+      if option.defaultValue.hasPrefix(settings) {
+        option.defaultValue = (option.name == "config" ? folder : certificates) + option.defaultValue.dropFirst(settings.count)
       }
       let isOn = option.name == "tls" && nonEmptyVariable("DOCKER_TLS") != nil
-      if isOn || option.name == "tlsverify" && nonEmptyVariable("DOCKER_TLS_VERIFY") != nil { option.initial = "true" }
+      if isOn || option.name == "tlsverify" && nonEmptyVariable("DOCKER_TLS_VERIFY") != nil { option.defaultValue = "true" }
       return option
     }
   }
@@ -83,15 +83,15 @@ enum DockerCommandTree {
     let column = max(11, root.children.map { $0.name.count + 1 }.max() ?? 0)
     // An asterisk marks a plugin command.
     let plugins = session.plugins.map { CLICommand(use: $0.name + "*", short: $0.summary) }
-    func formatHelpSection(_ title: String, _ all: [CLICommand]) -> String {
-      let commands = all.filter { $0.isShownInHelp(to: standing) }
+    func formatHelpSection(title: String, commands all: [CLICommand]) -> String {
+      let commands = all.filter { $0.isShownInHelp(for: standing) }
       return commands.isEmpty
         ? "" : "\n\(title):\n" + commands.map { "  \($0.name.padded(to: column)) \($0.short)\n" }.joined()
     }
     return "Usage:  docker [OPTIONS] COMMAND\n\n\(root.short)\n"
-      + formatHelpSection("Common Commands", common)
-      + formatHelpSection("Management Commands", (management + plugins).sorted { $0.name < $1.name })
-      + formatHelpSection("Swarm Commands", swarmGroups) + formatHelpSection("Commands", others)
+      + formatHelpSection(title: "Common Commands", commands: common)
+      + formatHelpSection(title: "Management Commands", commands: (management + plugins).sorted { $0.name < $1.name })
+      + formatHelpSection(title: "Swarm Commands", commands: swarmGroups) + formatHelpSection(title: "Commands", commands: others)
       + "\nGlobal Options:\n"
       + HelpTextFormatter.formatOptionList(globalOptions(in: session.host), width: session.helpWidth) + "\n"
       + "\nRun 'docker COMMAND --help' for more information on a command.\n\n"

@@ -25,7 +25,7 @@ public enum MachineCommandLine {
     endpoint: @escaping (String) -> String? = { _ in nil }, in host: any CLIHost
   ) -> Int32 {
     do throws(CLIError) {
-      try parseAndRunCommand(arguments, program, engine, endpoint, host)
+      try parseAndRunCommand(arguments, programName: program, engineAddress: engine, endpoint: endpoint, host: host)
       return 0
     } catch {
       if !error.message.isEmpty { host.write(Array((error.message + "\n").utf8), to: .error) }
@@ -34,25 +34,25 @@ public enum MachineCommandLine {
   }
 
   private static func parseAndRunCommand(
-    _ words: [String], _ program: String, _ engine: String?, _ endpoint: @escaping (String) -> String?,
-    _ host: any CLIHost
+    _ commandLine: [String], programName program: String, engineAddress engine: String?, endpoint: @escaping (String) -> String?,
+    host: any CLIHost
   ) throws(CLIError) {
     let name = program.split(separator: "/").last.map(String.init) ?? program
     func write(_ text: String) { host.write(Array(text.utf8), to: .output) }
-    let help = MachineHelp.rootHelpText(program: name, in: host)
+    let help = MachineHelpFormatter.rootHelpText(program: name, in: host)
     let flags: MachineFlags
     let rest: [String]
     do throws(GoFlagParser.UsageError) {
       (flags, rest) = try GoFlagParser(
         flags: MachineSession.globalFlags(in: host), environment: host.environmentVariable
       ).parse(
-        words)
+        commandLine)
     } catch {
-      write((error.isTwice ? error.reason + "\n" : "Incorrect Usage.\n\n") + help)
+      write((error.isDuplicateFlag ? error.reason + "\n" : "Incorrect Usage.\n\n") + help)
       throw CLIError(error.reason, status: 0)
     }
     if flags.isOn("help") { return write(help) }
-    let version = "\(name) version \(MachineHelp.version)\n"
+    let version = "\(name) version \(MachineHelpFormatter.version)\n"
     if flags.isOn("version") { return write(version) }
     guard let verb = rest.first else { return write(help) }
     let unknown = { (word: String) in
@@ -61,34 +61,34 @@ public enum MachineCommandLine {
     if verb == "help" || verb == "h" {
       guard let topic = rest.dropFirst().first else { return write(help) }
       guard let command = MachineCommand.named(topic) else { throw unknown(topic) }
-      return write(MachineHelp.commandHelpText(of: command))
+      return write(MachineHelpFormatter.commandHelpText(of: command))
     }
     guard let command = MachineCommand.named(verb) else { throw unknown(verb) }
     let session = MachineSession(
-      host: host, engine: engine, endpoint: endpoint, line: [program] + words,
+      host: host, engine: engine, endpoint: endpoint, line: [program] + commandLine,
       storage: flags.stringValue("storage-path"))
-    try runSubcommand(command, Array(rest.dropFirst()), in: session)
+    try runSubcommand(command, arguments: Array(rest.dropFirst()), in: session)
   }
 
   /// Parses a command's flags and runs the command.
-  static func runSubcommand(_ command: MachineCommand, _ words: [String], in session: MachineSession) throws(CLIError) {
-    if command.takesWordsAsTheyAre {
+  static func runSubcommand(_ command: MachineCommand, arguments commandLine: [String], in session: MachineSession) throws(CLIError) {
+    if command.skipsFlagParsing {
       return try command.run(
-        MachineInvocation(session: session, command: command, flags: MachineFlags(), arguments: words))
+        MachineInvocation(session: session, command: command, flags: MachineFlags(), arguments: commandLine))
     }
     let flags: MachineFlags
     let arguments: [String]
     do throws(GoFlagParser.UsageError) {
       let reader = GoFlagParser(
         flags: command.flags + [MachineSession.help], environment: session.host.environmentVariable)
-      (flags, arguments) = try reader.parseInterspersed(words)
+      (flags, arguments) = try reader.parseInterspersed(commandLine)
     } catch {
       session.write(
-        (error.isTwice ? error.reason : "Incorrect Usage.") + "\n\n" + MachineHelp.commandHelpText(of: command))
+        (error.isDuplicateFlag ? error.reason : "Incorrect Usage.") + "\n\n" + MachineHelpFormatter.commandHelpText(of: command))
       // The real docker-machine exits with status 0 after a flag error.
       throw CLIError(error.reason, status: 0)
     }
-    if flags.isOn("help") { return session.write(MachineHelp.commandHelpText(of: command)) }
+    if flags.isOn("help") { return session.write(MachineHelpFormatter.commandHelpText(of: command)) }
     try command.run(MachineInvocation(session: session, command: command, flags: flags, arguments: arguments))
   }
 }

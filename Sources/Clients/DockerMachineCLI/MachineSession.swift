@@ -45,7 +45,7 @@ final class MachineSession {
     self.host = host
     self.address = address
     self.line = line
-    store = MachineStore(host: host, root: cleanPath(host.absolute(storage)))
+    store = MachineStore(host: host, root: cleanPath(host.absolutePath(storage)))
   }
 
   /// The lab's machines. The first access pings the engine.
@@ -62,7 +62,7 @@ final class MachineSession {
   /// Writes a progress message.
   func log(_ line: String) { host.write(Array((line + "\n").utf8), to: messages) }
   /// Writes a driver's progress messages, each prefixed with the machine's name.
-  func log(_ lines: [String], of machine: String) { for line in lines { log("(\(machine)) \(line)") } }
+  func log(_ lines: [String], ofMachine machine: String) { for line in lines { log("(\(machine)) \(line)") } }
   /// Writes a line to standard error.
   func writeError(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
 

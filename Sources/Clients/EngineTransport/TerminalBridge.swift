@@ -26,21 +26,21 @@ public enum TerminalBridge {
     guard let stop = try? ChildProcess.makePipe() else { return }
     let ended = BinarySemaphore()
     startThread {
-      forwardKeys(to: stream, until: stop.reading)
+      forwardKeystrokes(to: stream, stopDescriptor: stop.reading)
       ended.signal()
     }
-    while let bytes = stream.read(), Files.writeAll(1, bytes) {}
+    while let bytes = stream.read(), Files.writeAll(toDescriptor: 1, bytes: bytes) {}
     close(stop.writing)
     ended.wait()
     close(stop.reading)
   }
 
-  private static func forwardKeys(to stream: any EngineStream, until stop: Int32) {
+  private static func forwardKeystrokes(to stream: any EngineStream, stopDescriptor stop: Int32) {
     while true {
       var files = [0, stop].map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
       if poll(&files, 2, -1) < 0 && errno == EINTR { continue }
       if files[1].revents != 0 { return }
-      guard let keys = try? Files.readSome(0), !keys.isEmpty else { return stream.closeWriting() }
+      guard let keys = try? Files.readChunk(fromDescriptor: 0), !keys.isEmpty else { return stream.closeWriting() }
       stream.write(keys)
     }
   }

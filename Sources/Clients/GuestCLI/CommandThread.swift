@@ -16,7 +16,7 @@ final class CommandThread: @unchecked Sendable {
     self.handoff = handoff
     host.handoff = handoff
     startThread { [unowned host] in
-      handoff.await(.command)
+      handoff.waitForControl(as: .command)
       let status = body()
       host.status = status
       handoff.passControl(to: .world)
@@ -26,7 +26,7 @@ final class CommandThread: @unchecked Sendable {
   /// Runs the command until it exits or blocks on a request.
   func resume() {
     handoff.passControl(to: .command)
-    handoff.await(.world)
+    handoff.waitForControl(as: .world)
   }
 
   deinit {
@@ -38,7 +38,7 @@ final class CommandThread: @unchecked Sendable {
 
 /// Hands control back and forth between the simulation and a command's thread, so that only one runs at a time.
 final class ThreadHandoff: Sendable {
-  enum Side {
+  enum ControlOwner {
     case world
     case command
   }
@@ -46,6 +46,6 @@ final class ThreadHandoff: Sendable {
   private let world: BinarySemaphore = BinarySemaphore()
   private let command: BinarySemaphore = BinarySemaphore()
 
-  func passControl(to side: Side) { (side == .world ? world : command).signal() }
-  func await(_ side: Side) { (side == .world ? world : command).wait() }
+  func passControl(to side: ControlOwner) { (side == .world ? world : command).signal() }
+  func waitForControl(as side: ControlOwner) { (side == .world ? world : command).wait() }
 }

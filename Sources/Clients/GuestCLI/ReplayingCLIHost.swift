@@ -11,7 +11,7 @@ final class ReplayingCLIHost: CLIHost {
   /// All replies that the command has received, including the results of non-blocking lookups.
   var replies: [RecordedReply]
   /// The request that the command is blocked on; nil while it runs and after it exits.
-  private(set) var wanted: BlockingRequest?
+  private(set) var blockedRequest: BlockingRequest?
   /// The command's exit code, once it has exited.
   var status: Int32?
   /// Whether the command will receive no further replies.
@@ -24,7 +24,7 @@ final class ReplayingCLIHost: CLIHost {
   /// Bytes received on each socket that the command has not read yet.
   var streams: [Int: ReceiveBuffer]
   /// The command's view of its machine, such as its files.
-  var place: ProgramEnvironment
+  var programEnvironment: ProgramEnvironment
   var date: Timestamp
   var interruption: Int?
 
@@ -40,7 +40,7 @@ final class ReplayingCLIHost: CLIHost {
   ) {
     self.streams = streams
     self.command = command
-    self.place = context
+    self.programEnvironment = context
     self.replies = replies
     self.interruption = interruption
     self.hasTerminal = hasTerminal
@@ -50,12 +50,12 @@ final class ReplayingCLIHost: CLIHost {
   // MARK: Replies
 
   /// Returns the next reply, suspending the command until one arrives. Returns nil if the command is abandoned.
-  fileprivate func awaitReply(_ want: @autoclosure () -> BlockingRequest) -> RecordedReply? {
+  fileprivate func awaitReply(to request: @autoclosure () -> BlockingRequest) -> RecordedReply? {
     while replayPosition == replies.count && !isAbandoned {
-      wanted = want()
+      blockedRequest = request()
       handoff.passControl(to: .world)
-      handoff.await(.command)
-      wanted = nil
+      handoff.waitForControl(as: .command)
+      blockedRequest = nil
     }
     if isAbandoned { return nil }
     replayPosition += 1
@@ -63,9 +63,9 @@ final class ReplayingCLIHost: CLIHost {
   }
 
   /// Returns the result of a non-blocking lookup. The first result is recorded, so that replays see the same value.
-  fileprivate func recordedLookup(_ find: () -> RecordedReply) -> RecordedReply? {
+  fileprivate func recordedLookup(_ lookUp: () -> RecordedReply) -> RecordedReply? {
     if isAbandoned { return nil }
-    if replayPosition == replies.count { replies.append(find()) }
+    if replayPosition == replies.count { replies.append(lookUp()) }
     replayPosition += 1
     return replies[replayPosition - 1]
   }
@@ -90,7 +90,7 @@ final class ReplayingCLIHost: CLIHost {
     recordAction(.write(stream == .error ? .error : .output, bytes))
   }
 
-  func readInput() -> [UInt8]? { if case .bytes(let bytes)? = awaitReply(.input) { bytes } else { nil } }
+  func readInput() -> [UInt8]? { if case .bytes(let bytes)? = awaitReply(to: .input) { bytes } else { nil } }
 
   func isTerminal(_ stream: CLIStream) -> Bool { hasTerminal }
   var terminalSize: (columns: Int, rows: Int)? { hasTerminal ? (80, 24) : nil }
@@ -99,13 +99,13 @@ final class ReplayingCLIHost: CLIHost {
   func environmentVariable(_ name: String) -> String? { command.environment[name] }
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
-    guard case .bytes(let bytes?)? = recordedLookup({ .bytes(place.read(absolute(path))) }) else {
+    guard case .bytes(let bytes?)? = recordedLookup({ .bytes(programEnvironment.read(absolute(path))) }) else {
       throw HostFileError(reason: isFolder(path) ? "is a directory" : "no such file or directory")
     }
     return bytes
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
+  func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
     recordAction(.save(path: absolute(path), bytes))
   }
   func makeFolder(_ path: String) throws(HostFileError) {}
@@ -113,11 +113,11 @@ final class ReplayingCLIHost: CLIHost {
     if isFolder(path) { return 0o755 }
     return fileExists(path) ? 0o644 : nil
   }
-  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) {}
+  func setMode(of path: String, to mode: UInt16) throws(HostFileError) {}
 
   func fileExists(_ path: String) -> Bool {
     if isFolder(path) { return true }
-    if case .bytes(_?)? = recordedLookup({ .bytes(place.read(absolute(path))) }) { return true }
+    if case .bytes(_?)? = recordedLookup({ .bytes(programEnvironment.read(absolute(path))) }) { return true }
     return false
   }
 
@@ -125,7 +125,7 @@ final class ReplayingCLIHost: CLIHost {
   func listDirectory(_ folder: String) -> [String] { directoryEntries(in: folder) ?? [] }
 
   private func directoryEntries(in folder: String) -> [String]? {
-    if case .names(let names)? = recordedLookup({ .names(place.list(absolute(folder))) }) { names } else { nil }
+    if case .names(let names)? = recordedLookup({ .names(programEnvironment.list(absolute(folder))) }) { names } else { nil }
   }
 
   private func absolute(_ path: String) -> String { FileTree.absolutePath(path, from: command.directory) }
@@ -134,14 +134,14 @@ final class ReplayingCLIHost: CLIHost {
     if let host, !host.hasPrefix("unix://"), !host.includes("127.0.0.1"), !host.includes("localhost") {
       throw EngineUnreachableError(reason: "dial tcp: only this machine's Docker engine is reachable, not \(host)")
     }
-    return ReplayingClient(self)
+    return ReplayingEngineClient(self)
   }
 
   fileprivate var now: Timestamp { if case .date(let date)? = recordedLookup({ .date(date) }) { date } else { date } }
 }
 
 /// The Engine API client through which a command on a simulated machine reaches that machine's Docker engine.
-private final class ReplayingClient: EngineClient {
+private final class ReplayingEngineClient: EngineClient {
   private let host: ReplayingCLIHost
   private static let unreachableReason = "dial unix /var/run/docker.sock: connect: no such file or directory"
 
@@ -149,25 +149,25 @@ private final class ReplayingClient: EngineClient {
 
   func send(_ request: EngineRequest) throws(EngineUnreachableError) -> EngineResponse {
     let socket = host.allocateSocketNumber()
-    guard case .response(let response?)? = host.awaitReply(.answer(request, socket)) else {
-      throw EngineUnreachableError(reason: ReplayingClient.unreachableReason)
+    guard case .response(let response?)? = host.awaitReply(to: .answer(request, socket)) else {
+      throw EngineUnreachableError(reason: ReplayingEngineClient.unreachableReason)
     }
     return response
   }
 
   func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineStream {
     let socket = host.allocateSocketNumber()
-    guard case .response(let head?)? = host.awaitReply(.head(request, socket)) else {
-      throw EngineUnreachableError(reason: ReplayingClient.unreachableReason)
+    guard case .response(let head?)? = host.awaitReply(to: .head(request, socket)) else {
+      throw EngineUnreachableError(reason: ReplayingEngineClient.unreachableReason)
     }
-    return ReplayingStream(host, socket, head)
+    return ReplayingEngineStream(host, socket, head)
   }
 
-  func sleep(_ duration: Duration) { _ = host.awaitReply(.time(duration)) }
+  func sleep(_ duration: Duration) { _ = host.awaitReply(to: .time(duration)) }
   var now: Timestamp { host.now }
 }
 
-private final class ReplayingStream: EngineStream {
+private final class ReplayingEngineStream: EngineStream {
   private let host: ReplayingCLIHost
   private let socket: Int
   let head: EngineResponse
@@ -178,9 +178,9 @@ private final class ReplayingStream: EngineStream {
     self.head = head
   }
 
-  func read() -> [UInt8]? { if case .bytes(let bytes)? = host.awaitReply(.bytes(socket)) { bytes } else { nil } }
-  func readNow() -> [UInt8]? { host.availableBytes(on: socket) }
-  func write(_ bytes: [UInt8]) { host.recordAction(.send(.own(socket), bytes)) }
-  func closeWriting() { host.recordAction(.finish(.own(socket))) }
-  func close() { host.recordAction(.close(.own(socket))) }
+  func read() -> [UInt8]? { if case .bytes(let bytes)? = host.awaitReply(to: .bytes(socket)) { bytes } else { nil } }
+  func readWithoutBlocking() -> [UInt8]? { host.availableBytes(on: socket) }
+  func write(_ bytes: [UInt8]) { host.recordAction(.send(.outgoing(socket), bytes)) }
+  func closeWriting() { host.recordAction(.finish(.outgoing(socket))) }
+  func close() { host.recordAction(.close(.outgoing(socket))) }
 }

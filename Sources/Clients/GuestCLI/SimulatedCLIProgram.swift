@@ -12,15 +12,15 @@ import SimSockets
 /// has advanced the command, a suspended thread avoids replaying from the start (`CommandThread`).
 struct SimulatedCLIProgram: NetProgram {
   /// Runs a command with its arguments and host, and returns its exit code.
-  typealias Body = @Sendable ([String], any CLIHost) -> Int32
+  typealias CommandImplementation = @Sendable ([String], any CLIHost) -> Int32
 
-  private let body: Body
+  private let body: CommandImplementation
   private let command: ExternalCommand
   private let hasTerminal: Bool
   /// The replies that the command has received so far, in the order of its requests.
   private var replies: [RecordedReply] = []
   /// The request that the command is blocked on.
-  private var wanted: BlockingRequest?
+  private var blockedRequest: BlockingRequest?
   /// The number of the command's actions that have already been posted to the simulation's outbox.
   private var postedActionCount = 0
   /// Bytes received on each socket that the command has not read yet.
@@ -28,13 +28,13 @@ struct SimulatedCLIProgram: NetProgram {
   private var input = ReceiveBuffer()
   private var isReadingInput = false
   /// The number of replies that the command had received when ^C was pressed.
-  private var interruption: Int?
+  private var replyCountAtInterrupt: Int?
   /// The time at which the command's current sleep ends.
   private(set) var nextDeadline: Instant?
   /// The suspended thread that runs the command. Copies of the simulation may share it and may have advanced it.
   private var thread: CommandThread?
 
-  init(_ command: ExternalCommand, hasTerminal: Bool, _ body: @escaping Body) {
+  init(_ command: ExternalCommand, hasTerminal: Bool, _ body: @escaping CommandImplementation) {
     self.command = command
     self.hasTerminal = hasTerminal
     self.body = body
@@ -46,10 +46,10 @@ struct SimulatedCLIProgram: NetProgram {
     switch event {
     case .started: return runAndPostActions(in: context, at: now, into: &out)
     case .due:
-      guard case .time? = wanted, let due = nextDeadline, due <= now else { return }
+      guard case .time? = blockedRequest, let due = nextDeadline, due <= now else { return }
       replies.append(.nothing)
     case .answered(_, let response):
-      switch wanted {
+      switch blockedRequest {
       case .answer?, .head?: replies.append(.response(response))
       default: return
       }
@@ -58,19 +58,19 @@ struct SimulatedCLIProgram: NetProgram {
     case .input(let bytes): input.append(bytes)
     case .inputEnded: input.hasEnded = true
     case .signal:
-      interruption = interruption ?? replies.count
+      replyCountAtInterrupt = replyCountAtInterrupt ?? replies.count
       // A signal ends a pending read or sleep.
-      switch wanted {
+      switch blockedRequest {
       case .bytes?, .input?: replies.append(.bytes(nil))
       case .time?: replies.append(.nothing)
       default: return
       }
     case .resolved, .connected, .failed, .accepted, .echoed: return
     }
-    if case .bytes(let stream)? = wanted, replies.count == replyCountWhenBlocked {
+    if case .bytes(let stream)? = blockedRequest, replies.count == replyCountWhenBlocked {
       guard let more = streams[stream]?.nextReply() else { return }
       replies.append(more)
-    } else if case .input? = wanted, replies.count == replyCountWhenBlocked {
+    } else if case .input? = blockedRequest, replies.count == replyCountWhenBlocked {
       guard let more = input.nextReply() else { return }
       replies.append(more)
     }
@@ -87,14 +87,14 @@ struct SimulatedCLIProgram: NetProgram {
     if let thread, thread.host.replies.count == replyCountWhenBlocked {
       thread.host.replies = replies
       thread.host.streams = streams
-      thread.host.interruption = interruption
-      thread.host.place = context
+      thread.host.interruption = replyCountAtInterrupt
+      thread.host.programEnvironment = context
       thread.host.date = date
       thread.resume()
       return thread.host
     }
     let host = ReplayingCLIHost(
-      command, context, replies: replies, interruption: interruption, hasTerminal: hasTerminal, date: date,
+      command, context, replies: replies, interruption: replyCountAtInterrupt, hasTerminal: hasTerminal, date: date,
       streams: streams)
     let words = Array(command.arguments.dropFirst())
     let body = body
@@ -114,14 +114,14 @@ struct SimulatedCLIProgram: NetProgram {
       streams = host.streams
       for order in host.actions.dropFirst(postedActionCount) { out.post(order) }
       postedActionCount = max(postedActionCount, host.actions.count)
-      wanted = host.wanted
+      blockedRequest = host.blockedRequest
       replyCountWhenBlocked = replies.count
-      switch host.wanted {
+      switch host.blockedRequest {
       case nil:
         thread = nil
         return out.post(.exit(host.status ?? 1))
-      case .answer(let request, let socket): return out.post(.ask(.own(socket), request, streams: false))
-      case .head(let request, let socket): return out.post(.ask(.own(socket), request, streams: true))
+      case .answer(let request, let socket): return out.post(.ask(.outgoing(socket), request, streams: false))
+      case .head(let request, let socket): return out.post(.ask(.outgoing(socket), request, streams: true))
       case .time(let duration):
         nextDeadline = now + duration
         return
@@ -141,7 +141,7 @@ struct SimulatedCLIProgram: NetProgram {
 extension SocketNumber {
   fileprivate var number: Int {
     switch self {
-    case .own(let number), .accepted(let number): number
+    case .outgoing(let number), .accepted(let number): number
     }
   }
 }

@@ -13,7 +13,7 @@ public struct BuildArguments: Sendable {
   private var used: Set<String> = []
 
   /// Creates the arguments from the client's `--build-arg` values.
-  public init(_ given: SortedMap<String, String>) { self.given = given }
+  public init(clientValues given: SortedMap<String, String>) { self.given = given }
 
   /// The proxy variables, which need no `ARG` declaration.
   private static let predeclared: Set<String> = Set(
@@ -23,13 +23,13 @@ public struct BuildArguments: Sendable {
   public mutating func beginStage() { local = [:] }
 
   /// Declares an `ARG` variable, globally or in the current stage, with its default value if it has one.
-  public mutating func declareArgument(_ name: String, _ value: String?, isGlobal: Bool) {
+  public mutating func declareArgument(_ name: String, defaultValue value: String?, isGlobal: Bool) {
     used.insert(name)
     if isGlobal { global[name] = .some(value) } else { local[name] = .some(value ?? global[name] ?? nil) }
   }
 
   /// The values of the arguments declared before the first stage.
-  public var globals: [DockerfileInstruction.NameValuePair] { resolveValues(global) }
+  public var globals: [DockerfileInstruction.NameValuePair] { resolveValues(ofDeclarations: global) }
 
   /// The values of the arguments that the current stage can use.
   public var locals: [DockerfileInstruction.NameValuePair] {
@@ -37,7 +37,7 @@ public struct BuildArguments: Sendable {
     for (name, _) in given where BuildArguments.predeclared.contains(name) && table[name] == nil {
       table[name] = .some(nil)
     }
-    return resolveValues(table)
+    return resolveValues(ofDeclarations: table)
   }
 
   /// Returns the arguments that affect the build cache. Proxy variables do so only if they are declared.
@@ -52,7 +52,7 @@ public struct BuildArguments: Sendable {
     given.keys.filter { !used.contains($0) && !BuildArguments.predeclared.contains($0) }
   }
 
-  private func resolveValues(_ table: SortedMap<String, String?>) -> [DockerfileInstruction.NameValuePair] {
+  private func resolveValues(ofDeclarations table: SortedMap<String, String?>) -> [DockerfileInstruction.NameValuePair] {
     table.compactMap { name, value in
       guard let value = given[name] ?? value else { return nil }
       return DockerfileInstruction.NameValuePair(name: name, value: value)

@@ -43,9 +43,9 @@ public struct BuildFileCopier: Sendable {
   /// Copies the files that match `patterns` to `target`, which may be relative to the working directory. Returns a
   /// digest of the copied content for the build cache, such as `file:…` or `dir:…`.
   public func copyMatchingFiles(
-    _ patterns: [String], to target: String, in directory: String, into tree: inout FileTree, at now: Instant
+    _ patterns: [String], to target: String, workingDirectory directory: String, into tree: inout FileTree, at now: Instant
   ) throws(CopyError) -> String {
-    let paths = try resolveSources(patterns)
+    let paths = try resolveSourcePaths(matching: patterns)
     if paths.isEmpty { throw CopyError("\(name) failed: no source files were specified") }
     let saysDirectory = target.hasSuffix("/") || target.hasSuffix("/.") || target == "."
     if paths.count > 1 && !saysDirectory {
@@ -62,7 +62,7 @@ public struct BuildFileCopier: Sendable {
       }
       do throws(FileError) {
         try copyEntry(
-          path, unpacking: archive, at: place, isDirectory: saysDirectory || tree.isDirectory(place), into: &tree, now)
+          path, unpacking: archive, to: place, isDirectory: saysDirectory || tree.isDirectory(place), into: &tree, at: now)
       } catch {
         throw CopyError("\(name) failed: \(error.message.lowercased())")
       }
@@ -84,8 +84,8 @@ public struct BuildFileCopier: Sendable {
     }
     do throws(FileError) {
       try copyEntry(
-        path, unpacking: archive, at: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree,
-        now)
+        path, unpacking: archive, to: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree,
+        at: now)
     } catch {
       throw BuildKitError("cannot write \(place): \(error.message.lowercased())")
     }
@@ -98,7 +98,7 @@ public struct BuildFileCopier: Sendable {
     return PathPattern.isPattern(pattern) ? source.allPaths.filter(PathPattern(path).matches) : [path]
   }
 
-  private func resolveSources(_ patterns: [String]) throws(CopyError) -> [String] {
+  private func resolveSourcePaths(matching patterns: [String]) throws(CopyError) -> [String] {
     var paths: [String] = []
     for pattern in patterns {
       if BuildFileCopier.escapesRoot(pattern), isFromContext {
@@ -128,35 +128,35 @@ public struct BuildFileCopier: Sendable {
   }
 
   private func copyEntry(
-    _ path: String, unpacking archive: TarArchive?, at place: String, isDirectory: Bool, into tree: inout FileTree,
-    _ now: Instant
+    _ path: String, unpacking archive: TarArchive?, to destination: String, isDirectory: Bool, into tree: inout FileTree,
+    at now: Instant
   ) throws(FileError) {
     let real = source.realPath(path) ?? path
     guard let entry = source.entryWithoutFollowingLink(real) else { return }
     switch entry.content {
     case .directory:
       // The directory's contents are copied, not the directory itself.
-      if !tree.isDirectory(place) { try makeDirectories(place, &tree, now) }
+      if !tree.isDirectory(destination) { try makeDirectories(destination, in: &tree, at: now) }
       for below in source.allPaths where below.hasPrefix(real == "/" ? "/" : real + "/") {
         let rest = real == "/" ? below : String(below.dropFirst(real.count))
         if excluded.excludes(rest) { continue }
-        try writeEntry(source.entryWithoutFollowingLink(below), at: FileTree.normalizedPath(place + rest), &tree, now)
+        try writeEntry(source.entryWithoutFollowingLink(below), to: FileTree.normalizedPath(destination + rest), in: &tree, at: now)
       }
     case .file:
       if let archive {
-        if !tree.isDirectory(place) { try makeDirectories(place, &tree, now) }
+        if !tree.isDirectory(destination) { try makeDirectories(destination, in: &tree, at: now) }
         var unpacking = self
         unpacking.keepsOwners = true
         for item in archive.items {
-          let target = FileTree.normalizedPath(place + item.path)
-          if target != "/" { try unpacking.writeEntry(FileEntry(item, under: place, in: tree), at: target, &tree, now) }
+          let target = FileTree.normalizedPath(destination + item.path)
+          if target != "/" { try unpacking.writeEntry(FileEntry(item, under: destination, in: tree), to: target, in: &tree, at: now) }
         }
         return
       }
       let last = path.split(separator: "/").last.map(String.init) ?? ""
       if excluded.excludes(last) { return }
-      let target = isDirectory ? FileTree.normalizedPath(place + "/" + last) : place
-      try writeEntry(entry, at: target, &tree, now)
+      let target = isDirectory ? FileTree.normalizedPath(destination + "/" + last) : destination
+      try writeEntry(entry, to: target, in: &tree, at: now)
     case .link: break
     }
   }
@@ -168,42 +168,42 @@ public struct BuildFileCopier: Sendable {
   }
 
   /// Creates a directory and any missing parents. The new directories get the same owner as the copied files.
-  private func makeDirectories(_ path: String, _ tree: inout FileTree, _ now: Instant) throws(FileError) {
+  private func makeDirectories(_ path: String, in tree: inout FileTree, at now: Instant) throws(FileError) {
     var above = ""
     for part in path.split(separator: "/") {
       above += "/" + part
       if tree.exists(above) { continue }
       try tree.makeDirectory(above, at: now)
-      try applyOwner(above, &tree)
+      try setOwner(ofPath: above, in: &tree)
     }
   }
 
   private func writeEntry(
-    _ entry: FileEntry?, at path: String, _ tree: inout FileTree, _ now: Instant
+    _ entry: FileEntry?, to path: String, in tree: inout FileTree, at now: Instant
   ) throws(FileError) {
     guard var entry else { return }
     if let mode { entry.mode = FileEntry.parseChmodMode(mode, from: entry.mode) ?? entry.mode }
     let parent = "/" + path.split(separator: "/").dropLast().joined(separator: "/")
-    if !tree.isDirectory(parent) { try makeDirectories(parent, &tree, now) }
+    if !tree.isDirectory(parent) { try makeDirectories(parent, in: &tree, at: now) }
     switch entry.content {
     case .directory:
       if !tree.isDirectory(path) { try tree.makeDirectory(path, at: entry.modified) }
-      try tree.setMode(path, entry.mode)
+      try tree.setMode(of: path, to: entry.mode)
     case .file(let bytes):
       if tree.entryWithoutFollowingLink(path)?.isLink ?? false { try tree.remove(path) }
-      try tree.write(path, bytes, mode: entry.mode, at: entry.modified)
+      try tree.write(path, contents: bytes, mode: entry.mode, at: entry.modified)
     case .link(let goal):
       if tree.entryWithoutFollowingLink(path) != nil { try tree.remove(path, recursive: true) }
       try tree.createSymlink(path, to: goal, at: entry.modified)
     }
-    if keepsOwners, owner == nil { return try tree.setOwner(path, user: entry.user, group: entry.group) }
-    try applyOwner(path, &tree)
+    if keepsOwners, owner == nil { return try tree.setOwner(of: path, user: entry.user, group: entry.group) }
+    try setOwner(ofPath: path, in: &tree)
   }
 
-  private func applyOwner(_ path: String, _ tree: inout FileTree) throws(FileError) {
+  private func setOwner(ofPath path: String, in tree: inout FileTree) throws(FileError) {
     let user = owner?.userID ?? 0
     let group = owner?.groupID ?? 0
-    try tree.setOwner(path, user: UInt32(clamping: user), group: UInt32(clamping: group))
+    try tree.setOwner(of: path, user: UInt32(clamping: user), group: UInt32(clamping: group))
   }
 
   /// Returns a digest of a path's content. Timestamps are excluded, because copying a context changes them.
@@ -232,14 +232,14 @@ extension FileTree {
   /// All paths in the tree except the root, depth first.
   fileprivate var allPaths: [String] {
     var found: [String] = []
-    func collectPaths(_ directory: String) {
+    func collectPaths(under directory: String) {
       for name in (try? listDirectory(directory)) ?? [] {
         let path = directory == "/" ? "/" + name : directory + "/" + name
         found.append(path)
-        if entryWithoutFollowingLink(path)?.isDirectory ?? false { collectPaths(path) }
+        if entryWithoutFollowingLink(path)?.isDirectory ?? false { collectPaths(under: path) }
       }
     }
-    collectPaths("/")
+    collectPaths(under: "/")
     return found
   }
 }
@@ -254,7 +254,7 @@ extension FileEntry {
       case .link(let target): .link(target)
       case .hardLink(let target): try tree.contentOfHardLink(to: FileTree.normalizedPath(root + target))
       }
-    let date = Timestamp(unixNanoseconds: Duration.seconds(item.seconds).nanoseconds)
+    let date = Timestamp(unixNanoseconds: Duration.seconds(item.modificationSeconds).nanoseconds)
     self.init(content, mode: item.mode, modified: Epoch.fixed.instant(date))
     (user, group) = (item.user, item.group)
   }

@@ -39,12 +39,12 @@ public struct ClassicBuildPlan: Sendable {
     if text.isEmpty { throw PlanError(message: "the Dockerfile (\(file)) cannot be empty") }
     let dockerfile: Dockerfile
     do throws(DockerfileError) { dockerfile = try Dockerfile(text) } catch {
-      throw PlanError(message: error.fullMessage(of: file))
+      throw PlanError(message: error.fullMessage(fileName: file))
     }
     // Only an external frontend that BuildKit downloads supports this flag.
     if let place = dockerfile.instructions.firstIndex(where: { !$0.flagValues(of: "parents").isEmpty }) {
       let parseError = DockerfileError("unknown flag: --parents", line: dockerfile.lines[place].number)
-      throw PlanError(message: parseError.fullMessage(of: file))
+      throw PlanError(message: parseError.fullMessage(fileName: file))
     }
     warnings = dockerfile.warnings
     var steps = zip(dockerfile.instructions, dockerfile.lines).map { Step(instruction: $0, text: $1.text) }
@@ -60,7 +60,7 @@ public struct ClassicBuildPlan: Sendable {
     }
     for (key, value) in labels.sorted(by: { $0.key < $1.key }) {
       let text = "LABEL \(key)=\(value)"
-      steps.append(Step(instruction: DockerfileInstruction(label: key, value, text), text: text, isLiteral: true))
+      steps.append(Step(instruction: DockerfileInstruction(label: key, value: value, instructionText: text), text: text, isLiteral: true))
     }
     self.steps = steps
   }

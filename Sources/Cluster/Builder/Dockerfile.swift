@@ -44,7 +44,7 @@ public struct Dockerfile: Sendable {
       throw DockerfileError("it has zero bytes, as text in UTF-16 has, and Docker reads UTF-8: save the file as UTF-8")
     }
     var directives = DockerfileDirectives()
-    let words = try tokenize(text, &directives)
+    let words = try tokenize(text, directives: &directives)
     syntax = directives.syntax
     for (line, words) in zip(lines, words) {
       do throws(DockerfileError) { instructions.append(try DockerfileInstruction(words)) } catch {
@@ -55,26 +55,26 @@ public struct Dockerfile: Sendable {
 
   /// Splits the file into tokenised instructions. The whole file is tokenised before any instruction is validated.
   private mutating func tokenize(
-    _ text: String, _ directives: inout DockerfileDirectives
+    _ text: String, directives: inout DockerfileDirectives
   ) throws(DockerfileError) -> [TokenizedInstruction] {
     var found: [TokenizedInstruction] = []
     var rest = DecodedTextFile.lines(of: text)[...]
     let count = rest.count
     var isTooLong = false
-    func nextLine() -> String? {
+    func readNextLine() -> String? {
       guard let line = rest.popFirst() else { return nil }
       isTooLong = line.utf8.count >= Dockerfile.lineLimit
       if isTooLong { rest = [] }
       return isTooLong ? nil : line
     }
-    while let first = nextLine() {
+    while let first = readNextLine() {
       let number = count - rest.count
       let bare = String(first.drop(while: \.isWhitespace))
       try directives.parseLine(bare)
       if bare.isEmpty || bare.hasPrefix("#") { continue }
       var (whole, isContinued) = directives.splitContinuation(bare)
       var hasEmptyContinuation = false
-      while isContinued, let line = nextLine() {
+      while isContinued, let line = readNextLine() {
         let bare = line.drop(while: \.isWhitespace)
         if bare.hasPrefix("#") { continue }
         if bare.isEmpty {
@@ -91,7 +91,7 @@ public struct Dockerfile: Sendable {
       var words = try TokenizedInstruction(whole, escape: directives.escape)
       for var document in words.announcedDocuments {
         var isOpen = true
-        while isOpen, let line = nextLine() { isOpen = document.appendLine(line) }
+        while isOpen, let line = readNextLine() { isOpen = document.appendLine(line) }
         if isOpen { throw DockerfileError("unterminated heredoc") }
         words.documents.append(document)
       }

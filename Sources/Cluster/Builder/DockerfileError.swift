@@ -14,7 +14,7 @@ public struct DockerfileError: Error, Hashable, Sendable {
   }
 
   /// Returns the full error message for a Dockerfile with this name.
-  public func fullMessage(of file: String) -> String {
+  public func fullMessage(fileName file: String) -> String {
     if let line { return "dockerfile parse error on line \(line): \(reason)" }
     return "failed to parse \(file): \(reason)"
   }

@@ -17,9 +17,9 @@ public struct DockerfileInstruction: Sendable, Hashable {
   /// The command of a `RUN`, `CMD` or `ENTRYPOINT`.
   public struct Command: Sendable, Hashable {
     /// The arguments; in shell form, a single string.
-    public var words: [String]
+    public var arguments: [String]
     /// Whether the command is in shell form.
-    public var isForShell: Bool
+    public var isShellForm: Bool
   }
 
   /// The type of an instruction, with its arguments.
@@ -87,7 +87,7 @@ public struct DockerfileInstruction: Sendable, Hashable {
   public init(_ text: String) throws(DockerfileError) { try self.init(TokenizedInstruction(text, escape: "\\")) }
 
   /// Creates the `LABEL` instruction for a label passed with `--label`.
-  init(label name: String, _ value: String, _ text: String) {
+  init(label name: String, value: String, instructionText text: String) {
     self.text = text
     escape = "\\"
     kind = .label([NameValuePair(name: name, value: value)])
@@ -104,82 +104,82 @@ public struct DockerfileInstruction: Sendable, Hashable {
     buildKitOnlyFlag = flags.buildKitOnly
     self.flags = flags.all
     documents = words.documents
-    kind = try DockerfileInstruction.parseKind(words, flags)
+    kind = try DockerfileInstruction.parseInstruction(words, flags: flags)
   }
 
-  private static func parseKind(_ line: TokenizedInstruction, _ flags: InstructionFlags) throws(DockerfileError) -> Kind
+  private static func parseInstruction(_ line: TokenizedInstruction, flags: InstructionFlags) throws(DockerfileError) -> Kind
   {
     let name = line.name
-    let words = line.words
+    let words = line.arguments
     switch name {
-    case "FROM": return try parseFrom(words, flags.platform)
+    case "FROM": return try parseFromInstruction(arguments: words, platform: flags.platform)
     case "ADD", "COPY":
       if words.isEmpty { throw DockerfileError("\(name) requires at least two arguments, but none were provided") }
       guard words.count > 1 else {
         throw DockerfileError(
           "\(name) requires at least two arguments, but only one was provided. Destination could not be determined")
       }
-      if HereDocument(words[words.count - 1]) != nil {
+      if HereDocument(marker: words[words.count - 1]) != nil {
         throw DockerfileError("\(name) cannot accept a heredoc as a destination")
       }
       // The classic builder does not treat a here-document as a source.
-      let sources = words.dropLast().filter { HereDocument($0) == nil }
+      let sources = words.dropLast().filter { HereDocument(marker: $0) == nil }
       return .copy(
         sources: sources, target: words[words.count - 1], from: flags.from, owner: flags.owner,
         isAddition: name == "ADD")
-    case "RUN": return .run(parseCommand(line) ?? Command(words: [], isForShell: true))
+    case "RUN": return .run(parseCommand(line) ?? Command(arguments: [], isShellForm: true))
     case "CMD": return .cmd(parseCommand(line))
     case "ENTRYPOINT": return .entrypoint(parseCommand(line))
     case "ENV": return .env(try parseNameValuePairs(line))
     case "LABEL": return .label(try parseNameValuePairs(line))
     case "ARG":
-      try requireArguments(words, name)
+      try requireArguments(words, instructionName: name)
       let pairs = words.map { word in
         let key = String(word.prefix { $0 != "=" })
         return NameValuePair(name: key, value: key.count == word.count ? nil : String(word.dropFirst(key.count + 1)))
       }
-      return .arg(try requireNonEmptyNames(pairs, name))
+      return .arg(try requireNonEmptyNames(pairs, instructionName: name))
     case "EXPOSE":
-      try requireArguments(words, name)
+      try requireArguments(words, instructionName: name)
       return .expose(words)
     case "VOLUME":
-      try requireArguments(words, name)
+      try requireArguments(words, instructionName: name)
       if words.contains(where: { $0.trimmed().isEmpty }) {
         throw DockerfileError("VOLUME specified can not be an empty string")
       }
       return .volume(words)
-    case "WORKDIR": return .workdir(try singleArgument(words, name))
-    case "USER": return .user(try singleArgument(words, name))
-    case "STOPSIGNAL": return .stopSignal(try singleArgument(words, name))
-    case "MAINTAINER": return .maintainer(try singleArgument(words, name))
+    case "WORKDIR": return .workdir(try requireSingleArgument(words, instructionName: name))
+    case "USER": return .user(try requireSingleArgument(words, instructionName: name))
+    case "STOPSIGNAL": return .stopSignal(try requireSingleArgument(words, instructionName: name))
+    case "MAINTAINER": return .maintainer(try requireSingleArgument(words, instructionName: name))
     case "SHELL":
       if words.isEmpty { throw DockerfileError("SHELL requires at least one argument") }
       if !line.isList { throw DockerfileError("SHELL requires the arguments to be in JSON form") }
       return .shell(words)
-    case "ONBUILD": return try parseOnBuild(words, escape: line.escape)
-    default: return .healthcheck(try parseHealthcheck(line, flags))
+    case "ONBUILD": return try parseOnBuildInstruction(arguments: words, escape: line.escape)
+    default: return .healthcheck(try parseHealthcheck(line, flags: flags))
     }
   }
 
-  private static func requireArguments(_ words: [String], _ name: String) throws(DockerfileError) {
-    if words.isEmpty { throw DockerfileError("\(name) requires at least one argument") }
+  private static func requireArguments(_ arguments: [String], instructionName name: String) throws(DockerfileError) {
+    if arguments.isEmpty { throw DockerfileError("\(name) requires at least one argument") }
   }
 
-  private static func singleArgument(_ words: [String], _ name: String) throws(DockerfileError) -> String {
-    guard words.count == 1, let word = words.first else {
+  private static func requireSingleArgument(_ arguments: [String], instructionName name: String) throws(DockerfileError) -> String {
+    guard arguments.count == 1, let word = arguments.first else {
       throw DockerfileError("\(name) requires exactly one argument")
     }
     return word
   }
 
   private static func parseNameValuePairs(_ line: TokenizedInstruction) throws(DockerfileError) -> [NameValuePair] {
-    try requireArguments(line.words, line.name)
-    let places = stride(from: 0, to: line.words.count, by: 2)
+    try requireArguments(line.arguments, instructionName: line.name)
+    let places = stride(from: 0, to: line.arguments.count, by: 2)
     return try requireNonEmptyNames(
-      places.map { NameValuePair(name: line.words[$0], value: line.words[$0 + 1]) }, line.name)
+      places.map { NameValuePair(name: line.arguments[$0], value: line.arguments[$0 + 1]) }, instructionName: line.name)
   }
 
-  private static func requireNonEmptyNames(_ pairs: [NameValuePair], _ name: String) throws(DockerfileError)
+  private static func requireNonEmptyNames(_ pairs: [NameValuePair], instructionName name: String) throws(DockerfileError)
     -> [NameValuePair]
   {
     if pairs.contains(where: \.name.isEmpty) { throw DockerfileError("\(name) names can not be blank") }
@@ -187,26 +187,26 @@ public struct DockerfileInstruction: Sendable, Hashable {
   }
 
   private static func parseCommand(_ line: TokenizedInstruction) -> Command? {
-    line.words.isEmpty ? nil : Command(words: line.words, isForShell: !line.isList)
+    line.arguments.isEmpty ? nil : Command(arguments: line.arguments, isShellForm: !line.isList)
   }
 
-  private static func parseFrom(_ words: [String], _ platform: String?) throws(DockerfileError) -> Kind {
-    if words.count == 1 { return .from(image: words[0], stage: nil, platform: platform) }
-    guard words.count == 3, words[1].lowercased() == "as" else {
+  private static func parseFromInstruction(arguments: [String], platform: String?) throws(DockerfileError) -> Kind {
+    if arguments.count == 1 { return .from(image: arguments[0], stage: nil, platform: platform) }
+    guard arguments.count == 3, arguments[1].lowercased() == "as" else {
       throw DockerfileError("FROM requires either one or three arguments")
     }
-    let name = words[2].lowercased()
+    let name = arguments[2].lowercased()
     let isFine = name.first.map { $0.isASCII && $0.isLetter } ?? false
     guard isFine, name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }) else {
       throw DockerfileError(
-        "invalid name for build stage: \(words[2].goQuoted), name can't start with a number or contain symbols")
+        "invalid name for build stage: \(arguments[2].goQuoted), name can't start with a number or contain symbols")
     }
-    return .from(image: words[0], stage: name, platform: platform)
+    return .from(image: arguments[0], stage: name, platform: platform)
   }
 
-  private static func parseOnBuild(_ words: [String], escape: Character) throws(DockerfileError) -> Kind {
-    try requireArguments(words, "ONBUILD")
-    let inner = words[0]
+  private static func parseOnBuildInstruction(arguments: [String], escape: Character) throws(DockerfileError) -> Kind {
+    try requireArguments(arguments, instructionName: "ONBUILD")
+    let inner = arguments[0]
     switch inner.prefix(while: { $0 != " " && $0 != "\t" }).uppercased() {
     case "ONBUILD": throw DockerfileError("Chaining ONBUILD via `ONBUILD ONBUILD` isn't allowed")
     case let name where name == "MAINTAINER" || name == "FROM":
@@ -216,10 +216,10 @@ public struct DockerfileInstruction: Sendable, Hashable {
   }
 
   private static func parseHealthcheck(
-    _ line: TokenizedInstruction, _ flags: InstructionFlags
+    _ line: TokenizedInstruction, flags: InstructionFlags
   ) throws(DockerfileError) -> HealthCheck {
-    guard let kind = line.words.first else { throw DockerfileError("HEALTHCHECK requires at least one argument") }
-    let command = Array(line.words.dropFirst())
+    guard let kind = line.arguments.first else { throw DockerfileError("HEALTHCHECK requires at least one argument") }
+    let command = Array(line.arguments.dropFirst())
     switch kind.uppercased() {
     case "NONE":
       if !command.isEmpty { throw DockerfileError("HEALTHCHECK NONE takes no arguments") }

@@ -33,14 +33,14 @@ struct DockerfileWordExpander {
     private(set) var words: [String] = []
     private var word = String.UnicodeScalarView()
 
-    mutating func append(_ scalar: Unicode.Scalar, isLiteral: Bool) {
+    mutating func appendScalar(_ scalar: Unicode.Scalar, isLiteral: Bool) {
       text.append(scalar)
       if isLiteral || !scalar.properties.isWhitespace { return word.append(scalar) }
       endWord()
     }
 
-    mutating func append(_ more: String, isLiteral: Bool) {
-      for scalar in more.unicodeScalars { append(scalar, isLiteral: isLiteral) }
+    mutating func appendText(_ more: String, isLiteral: Bool) {
+      for scalar in more.unicodeScalars { appendScalar(scalar, isLiteral: isLiteral) }
     }
 
     mutating func endWord() {
@@ -66,20 +66,20 @@ struct DockerfileWordExpander {
 
   /// Expands the variables, quotes and escapes in a Dockerfile word, and returns the result as a single string.
   static func expandToString(
-    _ word: String, _ variables: SortedMap<String, String>, escape: Character, behavior: Options = Options()
+    _ word: String, variables: SortedMap<String, String>, escape: Character, options behavior: Options = Options()
   ) throws(ExpansionError) -> String {
-    String(try expand(word, variables, escape, behavior).text)
+    String(try expandWord(word, variables: variables, escape: escape, options: behavior).text)
   }
 
   /// Expands a Dockerfile word and splits the result at whitespace, including whitespace from variable values.
   static func expandToWords(
-    _ word: String, _ variables: SortedMap<String, String>, escape: Character, behavior: Options = Options()
+    _ word: String, variables: SortedMap<String, String>, escape: Character, options behavior: Options = Options()
   ) throws(ExpansionError) -> [String] {
-    try expand(word, variables, escape, behavior).words
+    try expandWord(word, variables: variables, escape: escape, options: behavior).words
   }
 
-  private static func expand(
-    _ word: String, _ variables: SortedMap<String, String>, _ escape: Character, _ behavior: Options
+  private static func expandWord(
+    _ word: String, variables: SortedMap<String, String>, escape: Character, options behavior: Options
   ) throws(ExpansionError) -> ExpandedText {
     var expansion = DockerfileWordExpander(word, variables, escape, behavior)
     do throws(ExpansionError) {
@@ -99,19 +99,19 @@ struct DockerfileWordExpander {
         return reading
       }
       switch next {
-      case "'" where !behavior.ignoresQuotes: reading.append(try readSingleQuoted(), isLiteral: true)
-      case "\"" where !behavior.ignoresQuotes: reading.append(try readDoubleQuoted(keepsEscapes), isLiteral: true)
-      case "$": reading.append(try readVariable(), isLiteral: false)
+      case "'" where !behavior.ignoresQuotes: reading.appendText(try readSingleQuoted(), isLiteral: true)
+      case "\"" where !behavior.ignoresQuotes: reading.appendText(try readDoubleQuoted(keepsEscapes: keepsEscapes), isLiteral: true)
+      case "$": reading.appendText(try readVariable(), isLiteral: false)
       case "<" where rest.first == "<":
         // Whitespace may separate `<<` from the here-document's delimiter.
         rest = rest.dropFirst()
         let blanks = rest.prefix { $0 == " " || $0 == "\t" || $0 == "\r" }
         rest = rest.dropFirst(blanks.count)
-        reading.append("<<" + String(String.UnicodeScalarView(blanks)), isLiteral: true)
+        reading.appendText("<<" + String(String.UnicodeScalarView(blanks)), isLiteral: true)
       case escape:
-        if keepsEscapes { reading.append(next, isLiteral: true) }
-        if let following = rest.popFirst() { reading.append(following, isLiteral: true) }
-      default: reading.append(next, isLiteral: false)
+        if keepsEscapes { reading.appendScalar(next, isLiteral: true) }
+        if let following = rest.popFirst() { reading.appendScalar(following, isLiteral: true) }
+      default: reading.appendScalar(next, isLiteral: false)
       }
     }
     if let end { throw ExpansionError(reason: "unexpected end of statement while looking for matching \(end)") }
@@ -129,7 +129,7 @@ struct DockerfileWordExpander {
     return behavior.keepsQuotes ? "'\(text)'" : text
   }
 
-  private mutating func readDoubleQuoted(_ keepsEscapes: Bool) throws(ExpansionError) -> String {
+  private mutating func readDoubleQuoted(keepsEscapes: Bool) throws(ExpansionError) -> String {
     var text = String.UnicodeScalarView()
     while let next = rest.popFirst() {
       switch next {
@@ -164,31 +164,31 @@ struct DockerfileWordExpander {
 
   private mutating func readSubstitution() throws(ExpansionError) -> String {
     guard rest.first == "{" else {
-      let name = readName()
+      let name = readVariableName()
       if name.isEmpty { return "$" }
       return variables[name] ?? (behavior.keepsUnset ? "$" + name : "")
     }
     rest = rest.dropFirst()
     guard let first = rest.first else { throw ExpansionError(reason: "syntax error: missing '}'") }
     if first == "{" || first == "}" || first == ":" { throw ExpansionError(reason: "syntax error: bad substitution") }
-    let name = readName()
+    let name = readVariableName()
     let modifier = rest.popFirst() ?? "\u{FFFD}"
     switch modifier {
     case "}": return variables[name] ?? (behavior.keepsUnset ? "${\(name)}" : "")
     case ":":
       let second = rest.popFirst() ?? "\u{FFFD}"
       if second == "#" || second == "%" { throw ExpansionError(modifier: ":\(second)") }
-      return try expandConditional(name, second, emptyIsUnset: true)
-    case "-", "+", "?": return try expandConditional(name, modifier, emptyIsUnset: false)
-    case "#", "%": return try expandTrimModifier(name, modifier)
-    case "/": return try expandReplacement(name)
+      return try expandConditional(variable: name, modifier: second, emptyIsUnset: true)
+    case "-", "+", "?": return try expandConditional(variable: name, modifier: modifier, emptyIsUnset: false)
+    case "#", "%": return try expandTrimModifier(variable: name, modifier: modifier)
+    case "/": return try expandReplacement(variable: name)
     default: throw ExpansionError(modifier: "\(modifier)")
     }
   }
 
   /// Reads the text inside `${…}` up to the delimiter `end`. Throws a syntax error if the delimiter is missing.
   private mutating func readUntilDelimiter(
-    until end: Unicode.Scalar, keepsEscapes: Bool, _ missing: String = "missing '}'"
+    _ end: Unicode.Scalar, keepsEscapes: Bool, errorIfMissing missing: String = "missing '}'"
   ) throws(ExpansionError) -> String {
     do throws(ExpansionError) { return String(try readAndExpand(until: end, keepsEscapes: keepsEscapes).text) } catch {
       throw rest.isEmpty ? ExpansionError(reason: "syntax error: \(missing)") : error
@@ -197,9 +197,9 @@ struct DockerfileWordExpander {
 
   /// Expands the `-`, `+` and `?` modifiers, whose result depends on whether the variable is set.
   private mutating func expandConditional(
-    _ name: String, _ modifier: Unicode.Scalar, emptyIsUnset: Bool
+    variable name: String, modifier: Unicode.Scalar, emptyIsUnset: Bool
   ) throws(ExpansionError) -> String {
-    let other = try readUntilDelimiter(until: "}", keepsEscapes: false)
+    let other = try readUntilDelimiter("}", keepsEscapes: false)
     let value = variables[name]
     if value == nil, behavior.keepsUnset { return "${\(name)\(emptyIsUnset ? ":" : "")\(modifier)\(other)}" }
     let counted = emptyIsUnset && value == "" ? nil : value
@@ -215,9 +215,9 @@ struct DockerfileWordExpander {
   }
 
   /// Expands the `#` and `%` modifiers, which remove a prefix or suffix. A doubled modifier removes the longest match.
-  private mutating func expandTrimModifier(_ name: String, _ modifier: Unicode.Scalar) throws(ExpansionError) -> String
+  private mutating func expandTrimModifier(variable name: String, modifier: Unicode.Scalar) throws(ExpansionError) -> String
   {
-    var pattern = try readUntilDelimiter(until: "}", keepsEscapes: true)
+    var pattern = try readUntilDelimiter("}", keepsEscapes: true)
     if variables[name] == nil, behavior.keepsUnset { return "${\(name)\(modifier)\(pattern)}" }
     let isLongest = pattern.unicodeScalars.first == modifier
     if isLongest { pattern.unicodeScalars.removeFirst() }
@@ -229,11 +229,11 @@ struct DockerfileWordExpander {
   }
 
   /// Expands the `/` modifier, which replaces the first match of a pattern; `//` replaces all matches.
-  private mutating func expandReplacement(_ name: String) throws(ExpansionError) -> String {
+  private mutating func expandReplacement(variable name: String) throws(ExpansionError) -> String {
     let everywhere = rest.first == "/"
     if everywhere { rest = rest.dropFirst() }
-    let pattern = try readUntilDelimiter(until: "/", keepsEscapes: true, "missing '/' in ${}")
-    let other = try readUntilDelimiter(until: "}", keepsEscapes: true)
+    let pattern = try readUntilDelimiter("/", keepsEscapes: true, errorIfMissing: "missing '/' in ${}")
+    let other = try readUntilDelimiter("}", keepsEscapes: true)
     if variables[name] == nil, behavior.keepsUnset { return "${\(name)/\(pattern)/\(other)}" }
     return try self.compilePattern(pattern).replaceMatches(
       in: variables[name] ?? "", with: other, everywhere: everywhere)
@@ -245,7 +245,7 @@ struct DockerfileWordExpander {
     }
   }
 
-  private mutating func readName() -> String {
+  private mutating func readVariableName() -> String {
     guard let first = rest.first else { return "" }
     // A name that starts with a digit is all digits, and a special shell parameter is a single character.
     let length =

@@ -16,7 +16,7 @@ public struct HereDocument: Sendable, Hashable {
   private let isIndented: Bool
 
   /// Parses a here-document marker such as `<<EOF`; nil for any other word.
-  init?(_ word: String) {
+  init?(marker word: String) {
     var rest = word.drop { $0.isASCII && $0.isNumber }
     guard rest.hasPrefix("<<") else { return nil }
     rest = rest.dropFirst(2)
@@ -24,7 +24,7 @@ public struct HereDocument: Sendable, Hashable {
     if isIndented { rest = rest.dropFirst() }
     let name = rest.trimmed()
     guard !name.isEmpty, !name.contains("<"),
-      let words = try? DockerfileWordExpander.expandToWords(name, [:], escape: "\\", behavior: .init(keepsUnset: true)),
+      let words = try? DockerfileWordExpander.expandToWords(name, variables: [:], escape: "\\", options: .init(keepsUnset: true)),
       words.count == 1
     else { return nil }
     self.name = words[0]
@@ -45,7 +45,7 @@ extension TokenizedInstruction {
     if name == "ONBUILD" { return (try? TokenizedInstruction(rest, escape: escape))?.announcedDocuments ?? [] }
     guard ["RUN", "COPY", "ADD"].contains(name), !isList, text.includes("<<") else { return [] }
     let behavior = DockerfileWordExpander.Options(keepsQuotes: true, keepsEscapes: true, keepsUnset: true)
-    let words = (try? DockerfileWordExpander.expandToWords(text, [:], escape: "\\", behavior: behavior)) ?? []
+    let words = (try? DockerfileWordExpander.expandToWords(text, variables: [:], escape: "\\", options: behavior)) ?? []
     return words.compactMap(HereDocument.init)
   }
 }

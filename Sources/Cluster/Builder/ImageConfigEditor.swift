@@ -46,22 +46,22 @@ public struct ImageConfigEditor: Sendable {
     do throws(DockerfileWordExpander.ExpansionError) {
       switch instruction.kind {
       case .from, .run, .copy, .arg: return nil
-      case .env(let pairs): return "ENV " + joinWithSpaces(try setEnvironment(pairs, instruction))
-      case .label(let pairs): return "LABEL " + joinWithSpaces(try setLabels(pairs, instruction))
-      case .expose(let words): return try exposePorts(words, instruction)
+      case .env(let pairs): return "ENV " + joinWithSpaces(try setEnvironment(pairs, from: instruction))
+      case .label(let pairs): return "LABEL " + joinWithSpaces(try setLabels(pairs, from: instruction))
+      case .expose(let words): return try exposePorts(words, from: instruction)
       case .workdir(let path):
-        config.workingDirectory = absolutePath(try expandWord(path, instruction))
+        config.workingDirectory = absolutePath(try expandArgument(path, of: instruction))
         return "WORKDIR \(config.workingDirectory)"
       case .user(let name):
-        config.user = try expandWord(name, instruction)
+        config.user = try expandArgument(name, of: instruction)
         return "USER \(config.user)"
       case .volume(let paths):
-        let paths = try expandWords(paths, instruction)
+        let paths = try expandArguments(paths, of: instruction)
         for path in paths where !config.volumes.contains(path) { config.volumes.append(path) }
         return "VOLUME [\(paths.joined(separator: " "))]"
       case .stopSignal(let name):
-        let name = try expandWord(name, instruction)
-        if Signal(name) == nil { throw expansionError("invalid signal: \(name)") }
+        let name = try expandArgument(name, of: instruction)
+        if Signal(name) == nil { throw makeExpansionError(reason: "invalid signal: \(name)") }
         config.stopSignal = name
         return "STOPSIGNAL \(name)"
       case .cmd(let command):
@@ -91,7 +91,7 @@ public struct ImageConfigEditor: Sendable {
 
   /// Returns the argument list that runs a command, with the shell prepended for the shell form.
   public func commandArguments(of command: DockerfileInstruction.Command) -> [String] {
-    command.isForShell ? shell + [command.words.joined(separator: " ")] : command.words
+    command.isShellForm ? shell + [command.arguments.joined(separator: " ")] : command.arguments
   }
 
   /// Resolves a path against the working directory.
@@ -113,44 +113,44 @@ public struct ImageConfigEditor: Sendable {
   /// Applies a `LABEL` instruction without variable expansion, for labels that the client passes with `--label`.
   public mutating func applyWithoutExpansion(_ instruction: DockerfileInstruction) -> String? {
     guard case .label(let pairs) = instruction.kind else { return nil }
-    return "LABEL " + joinWithSpaces(pairs.map { setLabel($0.name, $0.value ?? "") })
+    return "LABEL " + joinWithSpaces(pairs.map { setLabel($0.name, to: $0.value ?? "") })
   }
 
   /// Expands the variables in one argument of a Dockerfile instruction.
-  public func expandVariables(of word: String, _ instruction: DockerfileInstruction) throws(InstructionError) -> String
+  public func expandVariables(in argument: String, of instruction: DockerfileInstruction) throws(InstructionError) -> String
   {
-    do throws(DockerfileWordExpander.ExpansionError) { return try expandWord(word, instruction) } catch {
+    do throws(DockerfileWordExpander.ExpansionError) { return try expandArgument(argument, of: instruction) } catch {
       throw InstructionError(message: error.message)
     }
   }
 
   /// Expands the variables in one argument of an instruction. Throws the expander's own `ExpansionError` on failure.
-  func expandWord(_ word: String, _ instruction: DockerfileInstruction) throws(DockerfileWordExpander.ExpansionError)
+  func expandArgument(_ argument: String, of instruction: DockerfileInstruction) throws(DockerfileWordExpander.ExpansionError)
     -> String
   {
-    try DockerfileWordExpander.expandToString(word, variables, escape: instruction.escape)
+    try DockerfileWordExpander.expandToString(argument, variables: variables, escape: instruction.escape)
   }
 
   /// Expands the variables in each of the given arguments of an instruction.
-  func expandWords(_ words: [String], _ instruction: DockerfileInstruction) throws(DockerfileWordExpander
+  func expandArguments(_ words: [String], of instruction: DockerfileInstruction) throws(DockerfileWordExpander
     .ExpansionError) -> [String]
   {
     var texts: [String] = []
-    for word in words { texts.append(try expandWord(word, instruction)) }
+    for word in words { texts.append(try expandArgument(word, of: instruction)) }
     return texts
   }
 
-  private func expansionError(_ reason: String) -> DockerfileWordExpander.ExpansionError {
+  private func makeExpansionError(reason: String) -> DockerfileWordExpander.ExpansionError {
     DockerfileWordExpander.ExpansionError(reason: reason)
   }
 
   private mutating func setEnvironment(
-    _ pairs: [DockerfileInstruction.NameValuePair], _ instruction: DockerfileInstruction
+    _ pairs: [DockerfileInstruction.NameValuePair], from instruction: DockerfileInstruction
   ) throws(DockerfileWordExpander.ExpansionError) -> [String] {
     var set: [String] = []
     // All values of one instruction see the variables as they were before it.
     for pair in pairs {
-      set.append("\(try expandWord(pair.name, instruction))=\(try expandWord(pair.value ?? "", instruction))")
+      set.append("\(try expandArgument(pair.name, of: instruction))=\(try expandArgument(pair.value ?? "", of: instruction))")
     }
     for entry in set {
       let name = entry.prefix { $0 != "=" }
@@ -164,17 +164,17 @@ public struct ImageConfigEditor: Sendable {
   }
 
   private mutating func setLabels(
-    _ pairs: [DockerfileInstruction.NameValuePair], _ instruction: DockerfileInstruction
+    _ pairs: [DockerfileInstruction.NameValuePair], from instruction: DockerfileInstruction
   ) throws(DockerfileWordExpander.ExpansionError) -> [String] {
     var set: [String] = []
     for pair in pairs {
-      set.append(setLabel(try expandWord(pair.name, instruction), try expandWord(pair.value ?? "", instruction)))
+      set.append(setLabel(try expandArgument(pair.name, of: instruction), to: try expandArgument(pair.value ?? "", of: instruction)))
     }
     return set
   }
 
   /// Sets a label and returns its `key=value` text for the image's history.
-  public mutating func setLabel(_ key: String, _ value: String) -> String {
+  public mutating func setLabel(_ key: String, to value: String) -> String {
     config.labels.removeAll { $0.key == key }
     config.labels.append(ImageConfig.Label(key, value))
     config.labels.sort { $0.key < $1.key }
@@ -182,19 +182,19 @@ public struct ImageConfigEditor: Sendable {
   }
 
   private mutating func exposePorts(
-    _ words: [String], _ instruction: DockerfileInstruction
+    _ portSpecs: [String], from instruction: DockerfileInstruction
   ) throws(DockerfileWordExpander.ExpansionError) -> String {
     var named: [String] = []
-    for word in words { named += try DockerfileWordExpander.expandToWords(word, variables, escape: instruction.escape) }
+    for word in portSpecs { named += try DockerfileWordExpander.expandToWords(word, variables: variables, escape: instruction.escape) }
     var exposed = Set(config.exposedPorts)
     for text in Set(named).sorted() {
       let numbers = text.prefix { $0 != "/" }.split(separator: "-", omittingEmptySubsequences: false)
       let transport = String(text.dropFirst(text.prefix { $0 != "/" }.count + 1))
       guard let low = numbers.first.flatMap({ UInt16($0) }), let high = numbers.last.flatMap({ UInt16($0) }),
         numbers.count <= 2, low <= high
-      else { throw expansionError("Invalid containerPort: \(text.prefix { $0 != "/" })") }
+      else { throw makeExpansionError(reason: "Invalid containerPort: \(text.prefix { $0 != "/" })") }
       guard let kind = transport.isEmpty ? .tcp : ContainerPort.Transport(name: transport) else {
-        throw expansionError("Invalid proto: \(transport)")
+        throw makeExpansionError(reason: "Invalid proto: \(transport)")
       }
       for number in low...high { exposed.insert(ContainerPort(number, kind)) }
     }
@@ -209,9 +209,9 @@ public struct ImageConfigEditor: Sendable {
     return "HEALTHCHECK &{[\(check.test.joined(separator: " "))] \(figures) \(check.retries)}"
   }
 
-  private func joinWithSpaces(_ words: [String]) -> String { words.joined(separator: " ") }
+  private func joinWithSpaces(_ strings: [String]) -> String { strings.joined(separator: " ") }
 
-  private func formatQuotedList(_ words: [String]) -> String {
-    "[" + words.map(\.goQuoted).joined(separator: " ") + "]"
+  private func formatQuotedList(_ strings: [String]) -> String {
+    "[" + strings.map(\.goQuoted).joined(separator: " ") + "]"
   }
 }

@@ -23,7 +23,7 @@ struct InstructionFlags {
   init(_ line: TokenizedInstruction) throws(DockerfileError) {
     // These instructions ignore their flags.
     if ["ARG", "STOPSIGNAL"].contains(line.name) { return }
-    if line.name == "HEALTHCHECK", line.words.first?.uppercased() == "NONE" { return }
+    if line.name == "HEALTHCHECK", line.arguments.first?.uppercased() == "NONE" { return }
     let known = InstructionFlags.known[line.name] ?? [:]
     var used: Set<String> = []
     for flag in line.flags {
@@ -44,21 +44,21 @@ struct InstructionFlags {
         throw DockerfileError("expecting boolean value for flag \(written), not: \(value)")
       }
       all.append(DockerfileInstruction.NameValuePair(name: name, value: value ?? "true"))
-      try applyFlag(name, value ?? "true", of: line)
+      try addFlag(named: name, value: value ?? "true", of: line)
     }
   }
 
-  private mutating func applyFlag(_ name: String, _ value: String, of line: TokenizedInstruction)
+  private mutating func addFlag(named name: String, value: String, of line: TokenizedInstruction)
     throws(DockerfileError)
   {
     switch name {
     case "from": from = value
     case "chown": owner = value
     case "platform": platform = value
-    case "interval": health.interval = try parseDuration(value, name)
-    case "timeout": health.timeout = try parseDuration(value, name)
-    case "start-period": health.startPeriod = try parseDuration(value, name)
-    case "start-interval": health.startInterval = try parseDuration(value, name)
+    case "interval": health.interval = try parseDuration(value, flagName: name)
+    case "timeout": health.timeout = try parseDuration(value, flagName: name)
+    case "start-period": health.startPeriod = try parseDuration(value, flagName: name)
+    case "start-interval": health.startInterval = try parseDuration(value, flagName: name)
     case "retries":
       if value.isEmpty { return }
       guard let count = Int(value) else {
@@ -73,7 +73,7 @@ struct InstructionFlags {
     }
   }
 
-  private func parseDuration(_ text: String, _ name: String) throws(DockerfileError) -> Duration {
+  private func parseDuration(_ text: String, flagName name: String) throws(DockerfileError) -> Duration {
     if text.isEmpty { return .zero }
     guard let duration = Duration(go: text) else { throw DockerfileError(Duration.goParseErrorMessage(of: text)) }
     if duration != .zero, duration < .milliseconds(1) {

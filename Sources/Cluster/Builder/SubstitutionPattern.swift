@@ -41,7 +41,7 @@ struct SubstitutionPattern {
   }
 
   /// Returns, for each start index in `value`, the index at which the match ends; nil where nothing matches.
-  private func matchEnds(in value: [Unicode.Scalar], isLongest: Bool) -> [Int?] {
+  private func matchEndIndices(in value: [Unicode.Scalar], isLongest: Bool) -> [Int?] {
     var ends: [Int?] = Array(0...value.count)
     for piece in pieces.reversed() {
       var before: [Int?] = Array(repeating: nil, count: ends.count)
@@ -65,7 +65,7 @@ struct SubstitutionPattern {
   /// Removes the matching prefix, for `${value#pattern}`.
   func removeMatchingPrefix(of value: String, isLongest: Bool) -> String {
     let scalars = Array(value.unicodeScalars)
-    guard let end = matchEnds(in: scalars, isLongest: isLongest)[0] else { return value }
+    guard let end = matchEndIndices(in: scalars, isLongest: isLongest)[0] else { return value }
     return String(String.UnicodeScalarView(scalars[end...]))
   }
 
@@ -75,14 +75,14 @@ struct SubstitutionPattern {
     var mirror = self
     mirror.pieces.reverse()
     let scalars = Array(value.unicodeScalars.reversed())
-    guard let end = mirror.matchEnds(in: scalars, isLongest: isLongest)[0] else { return value }
+    guard let end = mirror.matchEndIndices(in: scalars, isLongest: isLongest)[0] else { return value }
     return String(String.UnicodeScalarView(scalars[end...].reversed()))
   }
 
   /// Replaces the first match or all matches, for `${value/pattern/other}`.
   func replaceMatches(in value: String, with other: String, everywhere: Bool) -> String {
     let scalars = Array(value.unicodeScalars)
-    let ends = matchEnds(in: scalars, isLongest: true)
+    let ends = matchEndIndices(in: scalars, isLongest: true)
     var result = String.UnicodeScalarView()
     var place = 0
     var lastEnd = 0

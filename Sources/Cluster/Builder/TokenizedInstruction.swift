@@ -14,7 +14,7 @@ struct TokenizedInstruction: Hashable {
   /// The text after the flags, as written.
   private(set) var rest: String
   /// The arguments; a shell-form command is a single argument.
-  private(set) var words: [String] = []
+  private(set) var arguments: [String] = []
   /// Whether the arguments were given as a JSON array.
   private(set) var isList = false
   /// The here-documents that follow the instruction.
@@ -32,25 +32,25 @@ struct TokenizedInstruction: Hashable {
     rest = text.dropFirst(writtenName.count).trimmed()
     parseFlags()
     switch name {
-    case "ENV", "LABEL": words = try parseNameValuePairs()
-    case "ARG": words = splitIntoWords(rest)
-    case "USER", "WORKDIR", "STOPSIGNAL", "MAINTAINER": words = rest.isEmpty ? [] : [rest]
+    case "ENV", "LABEL": arguments = try parseNameValuePairs()
+    case "ARG": arguments = splitIntoWords(rest)
+    case "USER", "WORKDIR", "STOPSIGNAL", "MAINTAINER": arguments = rest.isEmpty ? [] : [rest]
     case "RUN", "CMD", "ENTRYPOINT", "SHELL":
-      if try !parseJSONArray() { words = rest.isEmpty ? [] : [rest] }
-    case "COPY", "ADD", "VOLUME": if try !parseJSONArray() { words = plainWords }
+      if try !parseJSONArray() { arguments = rest.isEmpty ? [] : [rest] }
+    case "COPY", "ADD", "VOLUME": if try !parseJSONArray() { arguments = plainWords }
     case "HEALTHCHECK":
       let kind = String(rest.prefix { !$0.isWhitespace })
       rest = rest.dropFirst(kind.count).trimmed()
-      if try !parseJSONArray() { words = rest.isEmpty ? [] : [rest] }
-      if !kind.isEmpty { words.insert(kind, at: 0) }
+      if try !parseJSONArray() { arguments = rest.isEmpty ? [] : [rest] }
+      if !kind.isEmpty { arguments.insert(kind, at: 0) }
     case "ONBUILD":
-      words = rest.isEmpty ? [] : [rest]
+      arguments = rest.isEmpty ? [] : [rest]
       // The trigger is tokenised now to report syntax errors; the build that runs it validates the rest.
       if plainWords.prefix(while: { $0.uppercased() == "ONBUILD" || $0.hasPrefix("--") }).count > InputLimits.nesting {
         throw DockerfileError("ONBUILD is \(InputLimits.tooDeep)")
       }
       if !rest.isEmpty { _ = try TokenizedInstruction(rest, escape: escape) }
-    default: words = plainWords
+    default: arguments = plainWords
     }
   }
 
@@ -90,7 +90,7 @@ struct TokenizedInstruction: Hashable {
     if texts.count != elements.count {
       throw DockerfileError("when using JSON array syntax, arrays must be comprised of strings only")
     }
-    words = texts
+    arguments = texts
     isList = true
     return true
   }

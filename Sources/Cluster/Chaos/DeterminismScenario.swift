@@ -14,14 +14,14 @@ public enum DeterminismScenario {
     seed: UInt64, checker: InvariantChecker? = nil, recorder: TraceRecorder? = nil
   ) throws(SwarmSetupError) -> Simulation {
     var lab = try Simulation.makeSwarm(managers: 3, workers: 2, seed: seed, checker: checker, recorder: recorder)
-    sendIgnoringErrors("POST", "/services/create", webServiceSpec(replicas: 4), of: &lab)
+    sendRequestIgnoringErrors(method: "POST", path: "/services/create", body: webServiceSpec(replicas: 4), in: &lab)
     lab.advance(by: .seconds(10))
     let first = lab.leader ?? HostID(0)
     lab.applyFault(.kill(first))
     lab.advance(by: .seconds(60))
     lab.applyFault(.restart(first))
     lab.advance(by: .seconds(20))
-    scaleWebService(to: 7, of: &lab)
+    scaleWebService(to: 7, in: &lab)
     lab.advance(by: .seconds(60))
     return lab
   }
@@ -33,15 +33,15 @@ public enum DeterminismScenario {
     ]
   }
 
-  private static func scaleWebService(to replicas: Int64, of lab: inout Simulation) {
-    let found = sendIgnoringErrors("GET", "/services/web", nil, of: &lab)
+  private static func scaleWebService(to replicas: Int64, in lab: inout Simulation) {
+    let found = sendRequestIgnoringErrors(method: "GET", path: "/services/web", body: nil, in: &lab)
     let version = found["Version"]["Index"].int ?? 0
-    sendIgnoringErrors("POST", "/services/web/update?version=\(version)", webServiceSpec(replicas: replicas), of: &lab)
+    sendRequestIgnoringErrors(method: "POST", path: "/services/web/update?version=\(version)", body: webServiceSpec(replicas: replicas), in: &lab)
   }
 
   /// Sends an API request to the leader. Errors are ignored, because a failed request must be deterministic too.
   @discardableResult
-  private static func sendIgnoringErrors(_ method: String, _ path: String, _ body: JSON?, of lab: inout Simulation)
+  private static func sendRequestIgnoringErrors(method: String, path: String, body: JSON?, in lab: inout Simulation)
     -> JSON
   {
     (try? lab.sendJSONRequest(method, path, body, at: lab.leader ?? HostID(0)))?.json ?? .null

@@ -14,8 +14,8 @@ extension Storm {
     clientRequests.removeAll(where: lab.hasEnded)
     let up = lab.world.hosts.filter { lab.world[$0].isUp }
     guard let host = rng.pick(up) else { return }
-    if rng.chance(1, in: 2) {
-      clientRequests.append(lab.startCommand(Storm.curlCommand(lab.world[host].ip, 8080), at: .outside))
+    if rng.isTrue(withOdds: 1, in: 2) {
+      clientRequests.append(lab.startCommand(Storm.makeCurlCommand(ip: lab.world[host].ip, port: 8080), at: .outside))
       return
     }
     let containers = lab.world[host].engine.containers.filter { $0.task != nil && $0.state.isRunning }
@@ -29,7 +29,7 @@ extension Storm {
   mutating func probePublishedPort() -> [String] {
     var lost: [String] = []
     for host in lab.world.hosts where lab.world[host].isUp && lab.isPortServed(8080, at: host) {
-      let report = lab.runCommand(Storm.curlCommand(lab.world[host].ip, 8080), at: .outside)
+      let report = lab.runCommand(Storm.makeCurlCommand(ip: lab.world[host].ip, port: 8080), at: .outside)
       if report.status != 0 {
         lost.append("\(lab.world[host].hostname):8080 is not answered: curl ends with \(report.status ?? -1)")
       }
@@ -37,7 +37,7 @@ extension Storm {
     return lost
   }
 
-  private static func curlCommand(_ ip: String, _ port: Int) -> [String] {
+  private static func makeCurlCommand(ip: String, port: Int) -> [String] {
     ["curl", "-s", "-m", "5", "-o", "/dev/null", "http://\(ip):\(port)/"]
   }
 }

@@ -23,9 +23,9 @@ public struct Storm: Sendable {
     case down(HostID)
     case cut(HostID)
     /// The two groups of nodes are partitioned from each other.
-    case apart([HostID], [HostID])
+    case partitioned([HostID], [HostID])
     /// Any other active fault, which is healed by its ID.
-    case lasting(Fault)
+    case persistent(Fault)
   }
 
   /// The storm's parameters.
@@ -50,38 +50,38 @@ public struct Storm: Sendable {
     report = StormReport(plan)
     users.startsFirst = plan.startsFirst
     users.isWide = plan.isWide
-    users.createInitialObjects(&lab)
+    users.createInitialObjects(in: &lab)
   }
 
   /// Runs all steps, heals all faults and waits for the swarm to recover. `afterEachStep` lets a test inspect or damage
   /// the cluster while the storm runs.
-  public mutating func run(between: (inout Storm) -> Void = { _ in }) -> StormReport {
-    while step() { between(&self) }
+  public mutating func run(afterEachStep between: (inout Storm) -> Void = { _ in }) -> StormReport {
+    while runNextStep() { between(&self) }
     healAllFaults()
-    awaitRecovery(between: between)
+    awaitRecovery(afterEachStep: between)
     return report
   }
 
   /// Lets some virtual time pass, then takes one random step: a user request, a fault or a repair. Returns false once
   /// all steps have been taken or an invariant is violated.
-  public mutating func step() -> Bool {
+  public mutating func runNextStep() -> Bool {
     if stepsDone >= plan.lastStep || lab.checker?.violations.isEmpty == false { return false }
     stepsDone += 1
     var rng = SeededRNG(seed: plan.seed, label: "storm/step/\(stepsDone)")
     lab.advance(by: rng.duration(in: .milliseconds(10)..<plan.longestPause))
     if plan.includesStep(stepsDone) { performRandomAction(&rng) }
     sendClientRequest(&rng)
-    users.collectResponses(&lab)
+    users.collectResponses(in: &lab)
     return true
   }
 
   private mutating func performRandomAction(_ rng: inout SeededRNG) {
     let entryCount = log.count
     let reasonIfSkipped: String
-    if rng.chance(plan.requestShare, in: 100) {
-      if let note = users.sendRandomRequest(&lab, rng: &rng) { appendToLog(note) }
+    if rng.isTrue(withOdds: plan.requestShare, in: 100) {
+      if let note = users.sendRandomRequest(in: &lab, rng: &rng) { appendToLog(note) }
       reasonIfSkipped = "the drawn request has no target, or no manager is up"
-    } else if rng.chance(plan.healShare, in: 100) {
+    } else if rng.isTrue(withOdds: plan.healShare, in: 100) {
       healRandomFault(&rng)
       reasonIfSkipped = "there is no fault to heal"
     } else {
@@ -103,18 +103,18 @@ public struct Storm: Sendable {
   }
 
   /// Waits until the swarm has converged to its desired state or the timeout expires, then completes the report.
-  public mutating func awaitRecovery(between: (inout Storm) -> Void = { _ in }) {
+  public mutating func awaitRecovery(afterEachStep between: (inout Storm) -> Void = { _ in }) {
     let end = lab.now + StormTimeouts.recoveryTimeout(nodeCount: lab.world.hosts.count)
     let start = lab.now
     var unmet = ["no request was sent to the swarm"]
     while lab.now < end, !unmet.isEmpty, lab.checker?.violations.isEmpty != false {
       lab.advance(by: .seconds(1))
       between(&self)
-      users.collectResponses(&lab)
-      users.performManualRecovery(&lab)
-      users.sendRepairRequests(&lab)
-      recordRescues()
-      unmet = users.unmetExpectations(lab)
+      users.collectResponses(in: &lab)
+      users.performManualRecovery(in: &lab)
+      users.sendRepairRequests(in: &lab)
+      recordManualInterventions()
+      unmet = users.unmetExpectations(in: lab)
       if unmet.isEmpty { unmet = ConvergenceChecker.unmetConditions(in: lab.world) }
       if unmet.isEmpty { unmet = probePublishedPort() }
     }
@@ -123,10 +123,10 @@ public struct Storm: Sendable {
       for fact in ConvergenceChecker.unmetConditions(in: lab.world) where !unmet.contains(fact) { unmet.append(fact) }
     }
     lab.checkAllInvariants()
-    report.finish(lab, unmet: unmet, acknowledged: users.acknowledged, recovery: lab.now - start, diary: log)
+    report.recordFinalResults(from: lab, unmetConditions: unmet, acknowledgedRequests: users.acknowledged, recoveryDuration: lab.now - start, stepLog: log)
   }
 
-  private mutating func recordRescues() {
+  private mutating func recordManualInterventions() {
     for action in users.rescues { appendToLog("by hand: \(action)") }
     report.rescues += users.rescues
     users.rescues = []
@@ -137,30 +137,30 @@ public struct Storm: Sendable {
   private mutating func injectRandomFault(_ rng: inout SeededRNG) {
     let hosts = lab.world.hosts
     let up = hosts.filter { lab.world[$0].isUp }
-    if plan.isWide && rng.chance(2, in: 5) { return injectWideFault(hosts, &rng) }
+    if plan.isWide && rng.isTrue(withOdds: 2, in: 5) { return injectExtendedFault(among: hosts, rng: &rng) }
     switch rng.nextBelow(8) {
     case 0, 1:
       guard let host = rng.pick(up) else { return }
-      let losesPower = rng.chance(1, in: 2)
-      killNode(host, losesPower ? .powerCut(host) : .kill(host), (losesPower ? FaultVerb.powerCut : .kill).word)
+      let losesPower = rng.isTrue(withOdds: 1, in: 2)
+      killNode(host, with: losesPower ? .powerCut(host) : .kill(host), logVerb: (losesPower ? FaultVerb.powerCut : .kill).word)
     case 2:
       guard let leader = lab.leader else { return }
-      killNode(leader, .kill(leader), "kill leader")
+      killNode(leader, with: .kill(leader), logVerb: "kill leader")
     case 3:
       guard let host = rng.pick(hosts.filter { !broken.contains(.cut($0)) }) else { return }
       lab.applyFault(.cut(host))
       broken.append(.cut(host))
       report.cuts += 1
-      appendToLog("cut \(hostname(host))")
+      appendToLog("cut \(hostname(of: host))")
     case 4:
       guard let a = rng.pick(hosts), let b = rng.pick(hosts.filter { $0 != a }) else { return }
-      partition([a], [b])
+      partitionHosts([a], from: [b])
     case 5:
       if hosts.count < 2 { return }
       var sides = hosts
       rng.shuffle(&sides)
       let border = rng.int(in: 1..<sides.count)
-      partition(Array(sides[..<border]), Array(sides[border...]))
+      partitionHosts(Array(sides[..<border]), from: Array(sides[border...]))
     case 6:
       // A restart so quick that the swarm hardly notices it.
       guard let host = rng.pick(up) else { return }
@@ -168,13 +168,13 @@ public struct Storm: Sendable {
       lab.advance(by: rng.duration(in: .milliseconds(1)..<Duration.seconds(2)))
       lab.applyFault(.restart(host))
       report.kills += 1
-      appendToLog("kill and restart \(hostname(host))")
-    default: users.disruptContainer(&lab, rng: &rng).map { appendToLog($0) }
+      appendToLog("kill and restart \(hostname(of: host))")
+    default: users.disruptRandomContainer(in: &lab, rng: &rng).map { appendToLog($0) }
     }
   }
 
   /// Injects a random fault of a type that only storms with `StormPlan.isWide` use, such as packet loss or a lost disk.
-  private mutating func injectWideFault(_ hosts: [HostID], _ rng: inout SeededRNG) {
+  private mutating func injectExtendedFault(among hosts: [HostID], rng: inout SeededRNG) {
     guard let host = rng.pick(hosts) else { return }
     switch rng.nextBelow(8) {
     case 0...1: if lab.world[host].isUp { injectPersistentFault(.freeze(host)) }
@@ -187,12 +187,12 @@ public struct Storm: Sendable {
       if broken.contains(.cut(host)) { return }
       lab.applyFault(.cut(host), for: duration)
       report.cuts += 1
-      appendToLog("cut \(hostname(host)) for \(duration)")
+      appendToLog("cut \(hostname(of: host)) for \(duration)")
     case 6:
       let duration = rng.duration(in: .seconds(20)..<Duration.seconds(200))
       appendToLog("let \(duration) pass")
       lab.advance(by: duration)
-    default: if canWipe(host) { killNode(host, .wipe(host), FaultVerb.wipe.word) }
+    default: if canWipe(host) { killNode(host, with: .wipe(host), logVerb: FaultVerb.wipe.word) }
     }
   }
 
@@ -209,35 +209,35 @@ public struct Storm: Sendable {
   }
 
   private mutating func injectPersistentFault(_ fault: Fault) {
-    if broken.contains(.lasting(fault)) { return }
+    if broken.contains(.persistent(fault)) { return }
     lab.applyFault(fault)
-    broken.append(.lasting(fault))
+    broken.append(.persistent(fault))
     report.cuts += 1
     appendToLog(FaultParser.commandText(for: fault, in: lab.world))
   }
 
-  private mutating func killNode(_ host: HostID, _ fault: Fault, _ word: String) {
+  private mutating func killNode(_ host: HostID, with fault: Fault, logVerb: String) {
     lab.applyFault(fault)
     broken.append(.down(host))
     report.kills += 1
-    appendToLog("\(word) \(hostname(host))")
+    appendToLog("\(logVerb) \(hostname(of: host))")
   }
 
-  private mutating func partition(_ some: [HostID], _ others: [HostID]) {
+  private mutating func partitionHosts(_ firstGroup: [HostID], from secondGroup: [HostID]) {
     // The world has one block per pair of nodes, so healing one of two overlapping partitions would affect the other.
     let isNew = !broken.contains {
-      if case .apart(let a, let b) = $0 { partitionsOverlap(a, b, some, others) } else { false }
+      if case .partitioned(let a, let b) = $0 { partitionsOverlap(a, b, firstGroup, secondGroup) } else { false }
     }
     if !isNew { return }
-    for a in some { for b in others { lab.applyFault(.block(a, b)) } }
-    broken.append(.apart(some, others))
+    for a in firstGroup { for b in secondGroup { lab.applyFault(.block(a, b)) } }
+    broken.append(.partitioned(firstGroup, secondGroup))
     report.cuts += 1
-    appendToLog("partition \(some.map(hostname)) | \(others.map(hostname))")
+    appendToLog("partition \(firstGroup.map(hostname)) | \(secondGroup.map(hostname))")
   }
 
-  private func partitionsOverlap(_ a: [HostID], _ b: [HostID], _ some: [HostID], _ others: [HostID]) -> Bool {
-    some.contains { one in
-      others.contains { other in a.contains(one) && b.contains(other) || a.contains(other) && b.contains(one) }
+  private func partitionsOverlap(_ firstSideA: [HostID], _ firstSideB: [HostID], _ secondSideA: [HostID], _ secondSideB: [HostID]) -> Bool {
+    secondSideA.contains { one in
+      secondSideB.contains { other in firstSideA.contains(one) && firstSideB.contains(other) || firstSideA.contains(other) && firstSideB.contains(one) }
     }
   }
 
@@ -247,24 +247,24 @@ public struct Storm: Sendable {
     healFault(broken.remove(at: index))
   }
 
-  private mutating func healFault(_ what: InjectedFault) {
-    switch what {
+  private mutating func healFault(_ injectedFault: InjectedFault) {
+    switch injectedFault {
     case .down(let host):
       lab.applyFault(.restart(host))
       report.restarts += 1
-      appendToLog("restart \(hostname(host))")
+      appendToLog("restart \(hostname(of: host))")
     case .cut(let host):
       lab.applyFault(.heal(host))
-      appendToLog("heal \(hostname(host))")
-    case .apart(let some, let others):
+      appendToLog("heal \(hostname(of: host))")
+    case .partitioned(let some, let others):
       for a in some { for b in others { lab.applyFault(.unblock(a, b)) } }
       appendToLog("join \(some.map(hostname)) | \(others.map(hostname))")
-    case .lasting(let fault):
+    case .persistent(let fault):
       for active in lab.world.faults.active where active.fault == fault { lab.applyFault(.healFault(active.id)) }
       appendToLog("heal \(FaultParser.commandText(for: fault, in: lab.world))")
     }
   }
 
-  private func hostname(_ host: HostID) -> String { lab.world[host].hostname }
-  private mutating func appendToLog(_ note: String) { log.append("\(lab.now)  step \(stepsDone): \(note)") }
+  private func hostname(of host: HostID) -> String { lab.world[host].hostname }
+  private mutating func appendToLog(_ message: String) { log.append("\(lab.now)  step \(stepsDone): \(message)") }
 }

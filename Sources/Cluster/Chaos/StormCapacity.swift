@@ -34,8 +34,8 @@ struct StormCapacity {
   }
 
   /// Returns a copy of the service that is scaled down until the cluster has the capacity to run and update it.
-  func reducedToFit(_ wanted: StormService) -> StormService {
-    var service = wanted
+  func reducedToFit(_ requestedService: StormService) -> StormService {
+    var service = requestedService
     if service.constraint == Self.workerConstraint, !hasWorker { service.constraint = "" }
     guard case .replicated(let replicas) = service.mode else { return service }
     let tasksPerNode = service.hostPort > 0 ? 1 : service.maxReplicas
@@ -44,22 +44,22 @@ struct StormCapacity {
       // A start-first update needs room for one more task.
       service.startsFirst = false
     }
-    if !hasRoom(for: (replicas + 1) * service.nanoCPUs, besides: service.name) { service.nanoCPUs = 0 }
+    if !hasCapacity(forNanoCPUs: (replicas + 1) * service.nanoCPUs, excludingService: service.name) { service.nanoCPUs = 0 }
     return service
   }
 
   /// Returns the reason why a service exceeds the cluster's capacity, or nil if it fits. A node promotion, a rollback
   /// or concurrent requests can make a service exceed it.
-  func capacityProblem(to spec: ServiceSpec) -> String? {
+  func capacityProblem(of spec: ServiceSpec) -> String? {
     if !hasWorker, spec.task.placement?.constraints.contains(Self.workerConstraint) == true {
       return "it needs a worker, and all nodes are managers"
     }
     let each = spec.task.resources?.reservations?.nanoCPUs ?? 0
     let needed = (reservedNanoCPUs[spec.name] ?? 0) + each
-    return each == 0 || hasRoom(for: needed, besides: spec.name) ? nil : "the nodes lack the CPUs that it reserves"
+    return each == 0 || hasCapacity(forNanoCPUs: needed, excludingService: spec.name) ? nil : "the nodes lack the CPUs that it reserves"
   }
 
-  private func hasRoom(for needed: Int64, besides name: String) -> Bool {
+  private func hasCapacity(forNanoCPUs needed: Int64, excludingService name: String) -> Bool {
     let others = reservedNanoCPUs.values.reduce(0, +) - (reservedNanoCPUs[name] ?? 0)
     return others + needed <= nanoCPUs
   }

@@ -31,13 +31,13 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
     longestPause = .milliseconds(Int64(rng.nextBelow(8) + 1) * 1_500)
     requestShare = 20 + rng.nextBelow(50)
     healShare = 35 + rng.nextBelow(30)
-    startsFirst = rng.chance(1, in: 2)
-    isWide = StormPlan.isWideByDefault(seed)
+    startsFirst = rng.isTrue(withOdds: 1, in: 2)
+    isWide = StormPlan.usesAllFaultTypesByDefault(seed: seed)
   }
 
-  private static func isWideByDefault(_ seed: UInt64) -> Bool {
+  private static func usesAllFaultTypesByDefault(seed: UInt64) -> Bool {
     var rng = SeededRNG(seed: seed, label: "storm/breadth")
-    return rng.chance(1, in: 2)
+    return rng.isTrue(withOdds: 1, in: 2)
   }
 
   /// The number of the last step to take.
@@ -51,7 +51,7 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
     var words = ["swarmlab", "chaos", "storm", "--seed", "\(seed)"]
     if managers != 3 { words += ["--managers", "\(managers)"] }
     if workers != 3 { words += ["--workers", "\(workers)"] }
-    if isWide != StormPlan.isWideByDefault(seed) { words.append(isWide ? "--wide" : "--narrow") }
+    if isWide != StormPlan.usesAllFaultTypesByDefault(seed: seed) { words.append(isWide ? "--wide" : "--narrow") }
     if let only { words += ["--only", only.map(String.init).joined(separator: ",")] }
     return words.joined(separator: " ")
   }

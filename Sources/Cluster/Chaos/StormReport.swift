@@ -78,14 +78,14 @@ public struct StormReport: Sendable, CustomStringConvertible {
       + "recovered in \(recovery), trace \(traceHex) seed \(plan.seed)"
   }
 
-  mutating func finish(_ lab: Simulation, unmet: [String], acknowledged: Int, recovery: Duration, diary: [String]) {
+  mutating func recordFinalResults(from lab: Simulation, unmetConditions unmet: [String], acknowledgedRequests acknowledged: Int, recoveryDuration recovery: Duration, stepLog: [String]) {
     violations = lab.checker?.violations ?? []
     checkCounts = lab.checker?.counts ?? InvariantCheckCounts()
     // A violation ends the storm early, so unmet conditions are meaningless then.
     self.unmet = violations.isEmpty ? unmet : []
     self.acknowledged = acknowledged
     self.recovery = recovery
-    self.log = diary
+    self.log = stepLog
     events = lab.world.handledEvents
     end = lab.now
     traceHex = lab.world.traceHex

@@ -11,7 +11,7 @@ struct StormService: Sendable {
   }
 
   /// How the service's containers behave.
-  enum Behaviour: Sendable, Equatable {
+  enum ContainerBehaviour: Sendable, Equatable {
     case runs
     /// The container exits with an error one second after it starts.
     case crashes
@@ -23,7 +23,7 @@ struct StormService: Sendable {
   /// The `ForceUpdate` counter. Each increment reruns a job, or replaces the tasks of any other service.
   var forced: Int64 = 0
   var mode: Mode
-  var behaviour = Behaviour.runs
+  var behaviour = ContainerBehaviour.runs
   /// A counter that changes with each update, so that the update replaces the service's tasks.
   var edit: Int64 = 0
   var startsFirst = false

@@ -10,63 +10,63 @@ import World
 /// The extra user requests of a storm with `StormPlan.isWide`: changes to a service's dependencies, to cluster settings
 /// and to swarm membership.
 extension StormUsers {
-  mutating func sendWideRequest(_ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG)
+  mutating func sendRandomExtendedRequest(store: Store, at host: HostID, in lab: inout Simulation, rng: inout SeededRNG)
     -> String?
   {
     switch rng.nextBelow(16) {
-    case 0...1: forceUpdate(at: host, &lab, rng: &rng)
-    case 2...6: replaceDependency(at: host, &lab, rng: &rng)
-    case 7: createGlobalJob(at: host, &lab, rng: &rng)
-    case 8...11: changeCluster(store, at: host, &lab, rng: &rng)
-    case 12: makeRandomWorkerLeave(&lab, rng: &rng)
-    default: unlockAndRejoin(store, at: host, &lab)
+    case 0...1: forceUpdateRandomService(at: host, in: &lab, rng: &rng)
+    case 2...6: replaceServiceDependency(at: host, in: &lab, rng: &rng)
+    case 7: createGlobalJob(at: host, in: &lab, rng: &rng)
+    case 8...11: changeRandomClusterSetting(store: store, at: host, in: &lab, rng: &rng)
+    case 12: makeRandomWorkerLeave(in: &lab, rng: &rng)
+    default: unlockManagersAndRejoinNodes(store: store, at: host, in: &lab)
     }
   }
 
   // MARK: Services
 
-  private mutating func forceUpdate(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func forceUpdateRandomService(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {
     guard var service = rng.pick(services.values) else { return nil }
     service.forced += 1
-    return requestServiceUpdate(service, at: host, &lab).map { "force an update of \($0.name)" }
+    return requestServiceUpdate(service, at: host, in: &lab).map { "force an update of \($0.name)" }
   }
 
   /// Replaces or removes a secret, config, network or constraint of a random service.
-  private mutating func replaceDependency(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func replaceServiceDependency(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {
     guard var service = rng.pick(services.values.filter { !$0.isJob }) else { return nil }
     let what: String
     switch rng.nextBelow(4) {
     case 0:
-      service.secret = rng.chance(1, in: 4) ? nil : rng.pick(secrets)
+      service.secret = rng.isTrue(withOdds: 1, in: 4) ? nil : rng.pick(secrets)
       what = "secret \(service.secret?.name ?? "none")"
     case 1:
-      service.config = rng.chance(1, in: 4) ? nil : rng.pick(configs)
+      service.config = rng.isTrue(withOdds: 1, in: 4) ? nil : rng.pick(configs)
       what = "config \(service.config?.name ?? "none")"
     case 2:
-      service.network = rng.chance(1, in: 4) ? "" : rng.pick(networks)?.id ?? ""
+      service.network = rng.isTrue(withOdds: 1, in: 4) ? "" : rng.pick(networks)?.id ?? ""
       what = "network \(networks.first { $0.id == service.network }?.name ?? "none")"
     default:
       // Skip services with capacity limits, which a constraint could make unschedulable.
       if service.hostPort > 0 || service.maxReplicas > 0 || service.nanoCPUs > 0 { return nil }
       service.constraint =
         rng.pick(["node.labels.zone==a", "node.labels.zone!=b", StormCapacity.workerConstraint, ""]) ?? ""
-      what = "constraint \(clusterCapacity(lab).reducedToFit(service).constraint)"
+      what = "constraint \(clusterCapacity(in: lab).reducedToFit(service).constraint)"
     }
-    return requestServiceUpdate(service, at: host, &lab).map { "give \($0.name) \(what)" }
+    return requestServiceUpdate(service, at: host, in: &lab).map { "give \($0.name) \(what)" }
   }
 
-  private mutating func createGlobalJob(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func createGlobalJob(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {
     lastNumber += 1
     var job = StormService("everywhere\(lastNumber)", .globalJob)
-    if rng.chance(1, in: 2) { job.constraint = StormCapacity.workerConstraint }
-    let asked = requestServiceCreation(job, at: host, &lab)
+    if rng.isTrue(withOdds: 1, in: 2) { job.constraint = StormCapacity.workerConstraint }
+    let asked = requestServiceCreation(job, at: host, in: &lab)
     return "create \(asked.name), a global job \(asked.constraint)"
   }
 
   // MARK: The cluster
 
-  private mutating func changeCluster(
-    _ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG
+  private mutating func changeRandomClusterSetting(
+    store: Store, at host: HostID, in lab: inout Simulation, rng: inout SeededRNG
   ) -> String? {
     guard let cluster = store.cluster?.value else { return nil }
     var isLocking = cluster.spec.autoLockManagers
@@ -97,26 +97,26 @@ extension StormUsers {
       "Name": "default", "Orchestration": ["TaskHistoryRetentionLimit": .int(limit)],
       "EncryptionConfig": ["AutoLockManagers": .bool(isLocking)], "CAConfig": authority,
     ]
-    sendRequest("POST", "/swarm/update?version=\(cluster.meta.version)\(rotation)", spec, at: host, &lab)
+    sendRequest(method: "POST", path: "/swarm/update?version=\(cluster.meta.version)\(rotation)", body: spec, at: host, in: &lab)
     return what
   }
 
   // MARK: Membership
 
   /// Makes a random worker leave the swarm.
-  private mutating func makeRandomWorkerLeave(_ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func makeRandomWorkerLeave(in lab: inout Simulation, rng: inout SeededRNG) -> String? {
     let workers = lab.world.hosts.filter {
       lab.world[$0].isUp && lab.world[$0].certificateRole == .worker && !lab.world[$0].isManager
     }
     guard let worker = rng.pick(workers) else { return nil }
-    sendRequest("POST", "/swarm/leave", nil, at: worker, &lab)
+    sendRequest(method: "POST", path: "/swarm/leave", body: nil, at: worker, in: &lab)
     return "\(lab.world[worker].hostname) leaves; the request"
   }
 
   /// Unlocks locked managers, and rejoins the nodes that are no longer in the swarm.
-  private mutating func unlockAndRejoin(_ store: Store, at host: HostID, _ lab: inout Simulation) -> String? {
-    let isLocked = unlockManagers(&lab)
-    rejoinStrayNodes(store, host, &lab)
+  private mutating func unlockManagersAndRejoinNodes(store: Store, at host: HostID, in lab: inout Simulation) -> String? {
+    let isLocked = unlockManagers(in: &lab)
+    rejoinUnlistedNodes(store: store, leader: host, in: &lab)
     return isLocked ? "unlock locked managers, rejoin nodes that left" : "rejoin nodes that left"
   }
 }

@@ -11,32 +11,32 @@ import World
 /// Repairs after a storm: users revert the requests that the swarm cannot fulfil, and wait for the rest.
 extension StormUsers {
   /// Sends one round of repair requests. Does nothing while earlier requests are open or there is no leader.
-  mutating func sendRepairRequests(_ lab: inout Simulation) {
-    guard isIdle, let leader = lab.leader, let store = committedStore(lab) else { return }
-    recreateRemovedServices(store, at: leader, &lab)
-    for box in store.nodes.values { repairNode(box.value, at: leader, &lab) }
-    rejoinStrayNodes(store, leader, &lab)
+  mutating func sendRepairRequests(in lab: inout Simulation) {
+    guard isIdle, let leader = lab.leader, let store = committedStore(in: lab) else { return }
+    recreateRemovedServices(store: store, at: leader, in: &lab)
+    for box in store.nodes.values { repairNode(box.value, at: leader, in: &lab) }
+    rejoinUnlistedNodes(store: store, leader: leader, in: &lab)
     if !store.nodes.values.contains(where: { $0.value.spec.annotations.labels["zone"] == "a" }),
       let node = store.nodes.values.first?.value
     {
-      requestNodeUpdate(node, at: leader, &lab) { $0.annotations.labels["zone"] = "a" }
+      requestNodeUpdate(node, at: leader, in: &lab) { $0.annotations.labels["zone"] = "a" }
     }
-    for box in store.services.values { repairService(box.value, store, at: leader, &lab) }
+    for box in store.services.values { repairService(box.value, store: store, at: leader, in: &lab) }
   }
 
   /// Returns one message for each service that was created successfully but no longer exists, and one for each repair
   /// that is still unfinished.
-  func unmetExpectations(_ lab: Simulation) -> [String] {
-    guard let store = committedStore(lab) else { return ["nothing is committed"] }
+  func unmetExpectations(in lab: Simulation) -> [String] {
+    guard let store = committedStore(in: lab) else { return ["nothing is committed"] }
     var missing: [String] = isIdle ? [] : ["users wait for answers"]
     for service in servicesToRecreate { missing.append("service \(service.name) must be recreated") }
     for box in store.nodes.values where box.value.spec.availability != .active {
-      missing.append("\(box.value.hostname) is on \(box.value.spec.availability.word)")
+      missing.append("\(box.value.hostname) is on \(box.value.spec.availability.apiName)")
     }
-    for host in lab.world.hosts where isOutsideSwarm(host, store, lab) {
+    for host in lab.world.hosts where isOutsideSwarm(host, store: store, in: lab) {
       missing.append("\(lab.world[host].hostname) is not in the swarm")
     }
-    for name in promised.keys where store.service(named: name) == nil {
+    for name in acknowledgedServices.keys where store.service(named: name) == nil {
       missing.append("service \(name) was acknowledged and is gone")
     }
     for box in store.services.values {
@@ -50,37 +50,37 @@ extension StormUsers {
   // MARK: Nodes
 
   /// Sets a node's availability back to active, or removes the node if its machine has left the swarm.
-  private mutating func repairNode(_ node: Node, at leader: HostID, _ lab: inout Simulation) {
+  private mutating func repairNode(_ node: Node, at leader: HostID, in lab: inout Simulation) {
     let isThere = lab.world.hosts.contains { lab.world[$0].nodeID == node.id }
     if node.spec.availability != .active {
-      requestNodeUpdate(node, at: leader, &lab) { $0.availability = .active }
+      requestNodeUpdate(node, at: leader, in: &lab) { $0.availability = .active }
     } else if !isThere && node.spec.desiredRole == .manager
       && lab.world[leader].raftMembers.contains(where: { $0.node == node.id })
     {
       // Demote only Raft members. A manager that never joined Raft cannot be demoted, but can be removed.
-      requestNodeUpdate(node, at: leader, &lab) { $0.desiredRole = .worker }
+      requestNodeUpdate(node, at: leader, in: &lab) { $0.desiredRole = .worker }
     } else if !isThere {
-      sendRequest("DELETE", "/nodes/\(node.id)?force=1", nil, at: leader, &lab)
+      sendRequest(method: "DELETE", path: "/nodes/\(node.id)?force=1", body: nil, at: leader, in: &lab)
     }
   }
 
-  private func isOutsideSwarm(_ host: HostID, _ store: Store, _ lab: Simulation) -> Bool {
+  private func isOutsideSwarm(_ host: HostID, store: Store, in lab: Simulation) -> Bool {
     guard let node = lab.world[host].nodeID else { return true }
     return !store.nodes.contains(node)
   }
 
   /// Makes machines that are not in the swarm's node list leave and join again.
-  mutating func rejoinStrayNodes(_ store: Store, _ leader: HostID, _ lab: inout Simulation) {
+  mutating func rejoinUnlistedNodes(store: Store, leader: HostID, in lab: inout Simulation) {
     guard let token = store.cluster?.value.joinTokens.worker else { return }
-    for host in lab.world.hosts where lab.world[host].isUp && isOutsideSwarm(host, store, lab) {
+    for host in lab.world.hosts where lab.world[host].isUp && isOutsideSwarm(host, store: store, in: lab) {
       if lab.world[host].localState != .inactive {
-        sendRequest("POST", "/swarm/leave?force=1", nil, at: host, &lab)
+        sendRequest(method: "POST", path: "/swarm/leave?force=1", body: nil, at: host, in: &lab)
       } else {
         let body: JSON = [
           "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(lab.world[host].ip),
           "RemoteAddrs": [.string("\(lab.world[leader].ip):2377")], "JoinToken": .string(token),
         ]
-        sendRequest("POST", "/swarm/join", body, at: host, &lab)
+        sendRequest(method: "POST", path: "/swarm/join", body: body, at: host, in: &lab)
       }
     }
   }
@@ -102,35 +102,35 @@ extension StormUsers {
       }
     case .unknown?, .completed?, .rollbackCompleted?, nil: break
     }
-    if let obstacle = clusterCapacity(lab).capacityProblem(to: spec) { return obstacle }
+    if let obstacle = clusterCapacity(in: lab).capacityProblem(of: spec) { return obstacle }
     let image = spec.task.container?.image ?? ""
     if !image.hasPrefix("nginx") { return "its image is \(image)" }
     let condition = spec.task.restart?.condition ?? .any
     return condition == .any ? nil : "it restarts on \(condition)"
   }
 
-  private mutating func repairService(_ service: Service, _ store: Store, at leader: HostID, _ lab: inout Simulation) {
-    let isShort = !ConvergenceChecker.unmetConditions(service, in: store).isEmpty
-    let duration = trackCondition("service \(service.name) is short", isSo: isShort, lab.now)
+  private mutating func repairService(_ service: Service, store: Store, at leader: HostID, in lab: inout Simulation) {
+    let isShort = !ConvergenceChecker.unmetConditions(of: service, in: store).isEmpty
+    let duration = trackCondition(named: "service \(service.name) is short", isTrue: isShort, at: lab.now)
     let timeout = StormTimeouts.updateTimeout(of: service.spec.value, nodeCount: lab.world.hosts.count)
     let isStuck = duration.map { $0 > timeout } ?? false
-    if isStuck && hasPhantomSlot(service, in: store), let wanted = services[service.name] {
-      return removeForRecreation(runnableVersion(wanted, store), at: leader, &lab)
+    if isStuck && hasFilledSlotWithoutRunnableTask(service, in: store), let wanted = services[service.name] {
+      return removeForRecreation(runnableVersion(of: wanted, store: store), at: leader, in: &lab)
     }
-    let isDoubled = isStuck && hasDoubledSlot(service, in: store)
+    let isDoubled = isStuck && hasSlotWithTwoRunningTasks(service, in: store)
     if isDoubled {
       rescues.append("update \(service.name), of which two tasks run in one slot")
       since["service \(service.name) is short"] = nil
     }
     if !isDoubled && convergenceProblem(of: service, in: lab) == nil { return }
-    guard var wanted = services[service.name] else { return remove(service: service.name, at: leader, &lab) }
-    wanted = runnableVersion(wanted, store)
+    guard var wanted = services[service.name] else { return requestServiceRemoval(named: service.name, at: leader, in: &lab) }
+    wanted = runnableVersion(of: wanted, store: store)
     if case .replicated(let replicas) = service.spec.value.mode { wanted.mode = .replicated(Int64(replicas)) }
-    requestServiceUpdate(wanted, at: leader, &lab)
+    requestServiceUpdate(wanted, at: leader, in: &lab)
   }
 
   /// Returns a version of the service that can run, without references to deleted secrets, configs or networks.
-  private mutating func runnableVersion(_ service: StormService, _ store: Store) -> StormService {
+  private mutating func runnableVersion(of service: StormService, store: Store) -> StormService {
     lastNumber += 1
     var wanted = service
     if let secret = wanted.secret, SecretID(secret.id).map(store.secrets.contains) != true { wanted.secret = nil }

@@ -33,39 +33,39 @@ extension StormUsers {
   private static let rescueDelay = Duration.seconds(45)
 
   /// Performs the manual interventions that are due.
-  mutating func performManualRecovery(_ lab: inout Simulation) {
+  mutating func performManualRecovery(in lab: inout Simulation) {
     guard isIdle else { return }
-    if unlockManagers(&lab) { return }
+    if unlockManagers(in: &lab) { return }
     if let leader = lab.leader {
-      evictLostNodes(leader, &lab)
+      evictUnrecoverableNodes(leader: leader, in: &lab)
     } else {
-      forceNewCluster(&lab)
+      forceNewCluster(in: &lab)
     }
   }
 
   // MARK: Managers
 
   /// Tries all known unlock keys on the locked managers. Returns whether any manager was locked.
-  mutating func unlockManagers(_ lab: inout Simulation) -> Bool {
+  mutating func unlockManagers(in lab: inout Simulation) -> Bool {
     let locked = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].localState == .locked }
     for host in locked {
-      for key in unlockKeys { sendRequest("POST", "/swarm/unlock", ["UnlockKey": .string(key)], at: host, &lab) }
+      for key in unlockKeys { sendRequest(method: "POST", path: "/swarm/unlock", body: ["UnlockKey": .string(key)], at: host, in: &lab) }
     }
     return !locked.isEmpty
   }
 
   /// Forces a new cluster on the manager with the longest log, once the quorum has been lost for `rescueDelay`.
-  private mutating func forceNewCluster(_ lab: inout Simulation) {
+  private mutating func forceNewCluster(in lab: inout Simulation) {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
     let best = managers.max { a, b in lastLogPosition(of: a, in: lab.world) < lastLogPosition(of: b, in: lab.world) }
     guard let best else { return }
-    guard exceedsRescueDelay(trackCondition("the quorum is lost", isSo: isQuorumLost(at: best, in: lab.world), lab.now))
+    guard exceedsRescueDelay(trackCondition(named: "the quorum is lost", isTrue: isQuorumLost(at: best, in: lab.world), at: lab.now))
     else { return }
     // The other managers must leave first, or they would rejoin and might be demoted a moment later.
     let others = lab.world.hosts.filter {
       $0 != best && lab.world[$0].isUp && lab.world[$0].certificateRole == .manager
     }
-    for host in others { sendRequest("POST", "/swarm/leave?force=1", nil, at: host, &lab) }
+    for host in others { sendRequest(method: "POST", path: "/swarm/leave?force=1", body: nil, at: host, in: &lab) }
     if !others.isEmpty { return }
     let name = lab.world[best].hostname
     rescues.append("force a new cluster at \(name), where a majority of the members is gone")
@@ -74,7 +74,7 @@ extension StormUsers {
     let body: JSON = [
       "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(lab.world[best].ip), "ForceNewCluster": true,
     ]
-    sendRequest("POST", "/swarm/init", body, at: best, &lab)
+    sendRequest(method: "POST", path: "/swarm/init", body: body, at: best, in: &lab)
   }
 
   /// Returns the term and index of a manager's last Raft log entry. The manager with the highest position is the best
@@ -96,7 +96,7 @@ extension StormUsers {
   // MARK: Nodes
 
   /// Makes nodes that know no current manager, and workers that are still Raft members, leave so that they can rejoin.
-  private mutating func evictLostNodes(_ leader: HostID, _ lab: inout Simulation) {
+  private mutating func evictUnrecoverableNodes(leader: HostID, in lab: inout Simulation) {
     let members = lab.world[leader].raftMembers
     let nodes = lab.world[leader].store?.nodes ?? [:]
     for host in lab.world.hosts where lab.world[host].isUp {
@@ -105,14 +105,14 @@ extension StormUsers {
       let isLost = node.status.state != .ready && !members.contains { known.contains($0.addr) }
       let isLeftOver = node.role == .worker && !lab.world[host].isManager && members.contains { $0.node == node.id }
       let name = lab.world[host].hostname
-      if exceedsRescueDelay(trackCondition("\(name) is lost", isSo: isLost, lab.now)) {
+      if exceedsRescueDelay(trackCondition(named: "\(name) is lost", isTrue: isLost, at: lab.now)) {
         rescues.append("\(name), which no longer knows a manager, leaves and joins again")
-      } else if exceedsRescueDelay(trackCondition("\(name) is left over", isSo: isLeftOver, lab.now)) {
+      } else if exceedsRescueDelay(trackCondition(named: "\(name) is left over", isTrue: isLeftOver, at: lab.now)) {
         rescues.append("\(name), a worker that is a member of Raft, leaves and joins again")
       } else {
         continue
       }
-      sendRequest("POST", "/swarm/leave?force=1", nil, at: host, &lab)
+      sendRequest(method: "POST", path: "/swarm/leave?force=1", body: nil, at: host, in: &lab)
     }
   }
 
@@ -126,7 +126,7 @@ extension StormUsers {
   /// fewer.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go` (`UpdatableTasksInSlot`).
-  func hasPhantomSlot(_ service: Service, in store: Store) -> Bool {
+  func hasFilledSlotWithoutRunnableTask(_ service: Service, in store: Store) -> Bool {
     var slots = SortedMap<UInt64, [SwarmTask]>()
     for task in store.tasks(of: service.id) { slots[task.value.slot, default: []].append(task.value) }
     return slots.values.contains { slot in
@@ -144,7 +144,7 @@ extension StormUsers {
   ///
   /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`updateTask`), which removes the tasks that it saw
   /// when it began.
-  func hasDoubledSlot(_ service: Service, in store: Store) -> Bool {
+  func hasSlotWithTwoRunningTasks(_ service: Service, in store: Store) -> Bool {
     guard case .replicated = service.spec.value.mode else { return false }
     let running = store.tasks(of: service.id).map(\.value).filter {
       $0.desiredState == .running && $0.status.state == .running
@@ -153,29 +153,29 @@ extension StormUsers {
   }
 
   /// Removes a service and queues it for recreation.
-  mutating func removeForRecreation(_ service: StormService, at leader: HostID, _ lab: inout Simulation) {
+  mutating func removeForRecreation(_ service: StormService, at leader: HostID, in lab: inout Simulation) {
     rescues.append("remove and recreate \(service.name), which has a slot that is counted but not running")
-    remove(service: service.name, at: leader, &lab)
+    requestServiceRemoval(named: service.name, at: leader, in: &lab)
     servicesToRecreate.append(service)
   }
 
   /// Recreates the queued services whose removal has completed.
-  mutating func recreateRemovedServices(_ store: Store, at leader: HostID, _ lab: inout Simulation) {
+  mutating func recreateRemovedServices(store: Store, at leader: HostID, in lab: inout Simulation) {
     let gone = servicesToRecreate.filter { store.service(named: $0.name) == nil }
     servicesToRecreate.removeAll { service in gone.contains { $0.name == service.name } }
-    for service in gone { requestServiceCreation(service, at: leader, &lab) }
+    for service in gone { requestServiceCreation(service, at: leader, in: &lab) }
   }
 
   // MARK: Timing
 
   /// Records whether the named condition is true now, and returns how long it has been true; nil if it is false.
-  mutating func trackCondition(_ what: String, isSo: Bool, _ now: Instant) -> Duration? {
-    if !isSo {
-      since[what] = nil
+  mutating func trackCondition(named conditionName: String, isTrue: Bool, at now: Instant) -> Duration? {
+    if !isTrue {
+      since[conditionName] = nil
       return nil
     }
-    if let first = since[what] { return now - first }
-    since[what] = now
+    if let first = since[conditionName] { return now - first }
+    since[conditionName] = now
     return .zero
   }
 

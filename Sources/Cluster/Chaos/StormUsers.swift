@@ -18,12 +18,12 @@ struct StormUsers: Sendable {
   private struct PendingRequest: Sendable {
     var request: RequestID
     /// The HTTP method and path.
-    var what: String
-    var intent: Intent
+    var methodAndPath: String
+    var intent: RequestPurpose
   }
 
   /// The purpose of a request, which determines what the simulated users record when the request succeeds.
-  enum Intent: Sendable {
+  enum RequestPurpose: Sendable {
     case createService(StormService)
     case removeService(String)
     case createNetwork(String)
@@ -43,7 +43,7 @@ struct StormUsers: Sendable {
   /// The last requested spec of each service that was, or may have been, created.
   var services = SortedMap<String, StormService>()
   /// The services whose creation was acknowledged and whose removal has not been requested.
-  private(set) var promised = SortedMap<String, Bool>()
+  private(set) var acknowledgedServices = SortedMap<String, Bool>()
   var networks: [(id: String, name: String)] = []
   var secrets: [(id: String, name: String)] = []
   var configs: [(id: String, name: String)] = []
@@ -65,15 +65,15 @@ struct StormUsers: Sendable {
   var isIdle: Bool { pending.isEmpty }
 
   /// Creates the initial objects: a network, a secret, a config and three services.
-  mutating func createInitialObjects(_ lab: inout Simulation) {
+  mutating func createInitialObjects(in lab: inout Simulation) {
     let first = HostID(0)
     sendRequest(
-      "POST", "/networks/create", ["Name": "net", "Driver": "overlay"], .createNetwork("net"), at: first, &lab)
-    sendRequest("POST", "/secrets/create", ["Name": "key", "Data": "c2VjcmV0"], .createSecret("key"), at: first, &lab)
+      method: "POST", path: "/networks/create", body: ["Name": "net", "Driver": "overlay"], purpose: .createNetwork("net"), at: first, in: &lab)
+    sendRequest(method: "POST", path: "/secrets/create", body: ["Name": "key", "Data": "c2VjcmV0"], purpose: .createSecret("key"), at: first, in: &lab)
     sendRequest(
-      "POST", "/configs/create", ["Name": "conf", "Data": "Y29uZg=="], .createConfig("conf"), at: first, &lab)
+      method: "POST", path: "/configs/create", body: ["Name": "conf", "Data": "Y29uZg=="], purpose: .createConfig("conf"), at: first, in: &lab)
     lab.advance(by: .seconds(1))
-    collectResponses(&lab)
+    collectResponses(in: &lab)
     var web = StormService("web", .replicated(3))
     web.meshPort = 8080
     web.secret = secrets.first
@@ -84,13 +84,13 @@ struct StormUsers: Sendable {
     api.startsFirst = startsFirst
     var everywhere = StormService("agent", .global)
     everywhere.hostPort = 9000
-    for service in [web, api, everywhere] { requestServiceCreation(service, at: first, &lab) }
+    for service in [web, api, everywhere] { requestServiceCreation(service, at: first, in: &lab) }
     lab.advance(by: .seconds(3))
-    collectResponses(&lab)
+    collectResponses(in: &lab)
   }
 
   /// Collects the responses that have arrived for pending requests, and records each success or error.
-  mutating func collectResponses(_ lab: inout Simulation) {
+  mutating func collectResponses(in lab: inout Simulation) {
     var waiting: [PendingRequest] = []
     for one in pending {
       if !lab.hasEnded(one.request) {
@@ -102,86 +102,86 @@ struct StormUsers: Sendable {
       lab.closeRequest(one.request)
       let json = (try? JSON.parse(body)) ?? .null
       if let status = head?.status, status < 300 {
-        recordSuccess(one.intent, json)
+        recordSuccess(of: one.intent, responseBody: json)
       } else {
-        lastRefusal = "\(one.what): \(json["message"].string ?? "no answer")"
+        lastRefusal = "\(one.methodAndPath): \(json["message"].string ?? "no answer")"
       }
     }
     pending = waiting
-    if isWide, let key = committedStore(lab)?.cluster?.value.unlockKey, !key.isEmpty, !unlockKeys.contains(key) {
+    if isWide, let key = committedStore(in: lab)?.cluster?.value.unlockKey, !key.isEmpty, !unlockKeys.contains(key) {
       unlockKeys.append(key)
     }
   }
 
   /// Returns the swarm's committed state; nil before the first commit.
-  func committedStore(_ lab: Simulation) -> Store? {
+  func committedStore(in lab: Simulation) -> Store? {
     guard let cluster = lab.world.hosts.lazy.compactMap({ lab.world[$0].clusterID }).first else { return nil }
     return lab.checker?.committedStore(of: cluster)
   }
 
-  func clusterCapacity(_ lab: Simulation) -> StormCapacity { StormCapacity(of: lab.world, committedStore(lab)) }
+  func clusterCapacity(in lab: Simulation) -> StormCapacity { StormCapacity(of: lab.world, committedStore(in: lab)) }
 
   // MARK: Sending requests
 
   /// Sends an API request and tracks it until its response arrives.
   mutating func sendRequest(
-    _ method: String, _ path: String, _ body: JSON?, _ intent: Intent = .other, at host: HostID, _ lab: inout Simulation
+    method: String, path: String, body: JSON?, purpose intent: RequestPurpose = .other, at host: HostID, in lab: inout Simulation
   ) {
     let request = lab.openRequest(Simulation.makeRequest(method, path, body), at: host)
-    pending.append(PendingRequest(request: request, what: "\(method) \(path)", intent: intent))
+    pending.append(PendingRequest(request: request, methodAndPath: "\(method) \(path)", intent: intent))
   }
 
   /// Requests a new service and returns it. Replicas and constraints that the cluster cannot satisfy are dropped first.
   @discardableResult
-  mutating func requestServiceCreation(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService
+  mutating func requestServiceCreation(_ requestedService: StormService, at host: HostID, in lab: inout Simulation) -> StormService
   {
-    let service = clusterCapacity(lab).reducedToFit(wanted)
-    sendRequest("POST", "/services/create", service.json, .createService(service), at: host, &lab)
+    let service = clusterCapacity(in: lab).reducedToFit(requestedService)
+    sendRequest(method: "POST", path: "/services/create", body: service.json, purpose: .createService(service), at: host, in: &lab)
     return service
   }
 
   /// Requests a service update, after reducing the spec to fit the cluster's capacity. Returns the spec that was sent,
   /// or nil if the service no longer exists.
   @discardableResult
-  mutating func requestServiceUpdate(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService?
+  mutating func requestServiceUpdate(_ requestedService: StormService, at host: HostID, in lab: inout Simulation) -> StormService?
   {
-    guard let known = committedStore(lab)?.service(named: wanted.name)?.value else { return nil }
-    let service = clusterCapacity(lab).reducedToFit(wanted)
+    guard let known = committedStore(in: lab)?.service(named: requestedService.name)?.value else { return nil }
+    let service = clusterCapacity(in: lab).reducedToFit(requestedService)
     services[service.name] = service
-    sendRequest("POST", "/services/\(service.name)/update?version=\(known.meta.version)", service.json, at: host, &lab)
+    sendRequest(method: "POST", path: "/services/\(service.name)/update?version=\(known.meta.version)", body: service.json, at: host, in: &lab)
     return service
   }
 
   /// Requests the removal of a service.
-  mutating func remove(service name: String, at host: HostID, _ lab: inout Simulation) {
-    promised[name] = nil
-    sendRequest("DELETE", "/services/\(name)", nil, .removeService(name), at: host, &lab)
+  mutating func requestServiceRemoval(named name: String, at host: HostID, in lab: inout Simulation) {
+    acknowledgedServices[name] = nil
+    sendRequest(method: "DELETE", path: "/services/\(name)", body: nil, purpose: .removeService(name), at: host, in: &lab)
   }
 
   /// Forgets which services were created successfully, so that the final check no longer requires them to exist.
-  mutating func forgetAcknowledgedServices() { promised.removeAll() }
+  mutating func forgetAcknowledgedServices() { acknowledgedServices.removeAll() }
 
   /// Requests a change to a node's spec.
   mutating func requestNodeUpdate(
-    _ node: Node, at host: HostID, _ lab: inout Simulation, _ change: (inout NodeSpec) -> Void
+    _ node: Node, at host: HostID, in lab: inout Simulation, changingSpec change: (inout NodeSpec) -> Void
   ) {
     var spec = node.spec
     change(&spec)
     let labels = spec.annotations.labels.map { JSON.Field($0.key, .string($0.value)) }
     let body: JSON = [
       "Role": .string(spec.desiredRole == .manager ? "manager" : "worker"),
-      "Availability": .string(spec.availability.word), "Labels": .object(labels),
+      "Availability": .string(spec.availability.apiName), "Labels": .object(labels),
     ]
-    sendRequest("POST", "/nodes/\(node.id)/update?version=\(node.meta.version)", body, at: host, &lab)
+    sendRequest(method: "POST", path: "/nodes/\(node.id)/update?version=\(node.meta.version)", body: body, at: host, in: &lab)
   }
 
-  private mutating func recordSuccess(_ intent: Intent, _ json: JSON) {
+  private mutating func recordSuccess(of intent: RequestPurpose, responseBody json: JSON) {
     acknowledged += 1
     let id = json["ID"].string ?? json["Id"].string ?? ""
     switch intent {
     case .createService(let service):
       services[service.name] = service
-      promised[service.name] = true
+      acknowledgedServices[service.name] = true
     case .removeService(let name): services[name] = nil
     case .createNetwork(let name): networks.append((id, name))
     case .createSecret(let name): secrets.append((id, name))

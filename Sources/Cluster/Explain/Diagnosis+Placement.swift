@@ -7,7 +7,7 @@ import World
 
 /// Diagnoses tasks that cannot be scheduled on any node.
 extension Diagnosis {
-  mutating func diagnosePlacement(of service: Service, _ tally: TaskTally, in swarm: SwarmRowBuilder) {
+  mutating func diagnosePlacement(of service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmRowBuilder) {
     var stuck = tally.wanted.first(where: \.isStuck)
     // A global service gets no task at all on an unsuitable node, so a sample task is checked instead.
     if tally.wanted.isEmpty, service.spec.value.mode.isGlobal {
@@ -17,7 +17,7 @@ extension Diagnosis {
       stuck = sample
     }
     guard let stuck else { return }
-    let obstacles = swarm.placementObstacles(to: [stuck])[0].sorted { $0.filter.rawValue < $1.filter.rawValue }
+    let obstacles = swarm.placementObstacles(for: [stuck])[0].sorted { $0.filter.rawValue < $1.filter.rawValue }
     for obstacle in obstacles { addCause(obstacle.message) }
     let placement = stuck.spec.placement
     for obstacle in obstacles {
@@ -27,7 +27,7 @@ extension Diagnosis {
         let fitting = nodes.filter(Constraint.parseAll(placement).allow)
         diagnoseMachines(fitting.compactMap { swarm.host(of: $0.id) }.filter(world.isPresent))
         for node in fitting.filter({ $0.spec.availability != .active }).prefix(2) {
-          suggestUpdate(of: node, "--availability", "active", in: swarm)
+          suggestUpdate(of: node, flags: "--availability", "active", in: swarm)
         }
       case .constraint:
         for text in placement?.constraints ?? [] {
@@ -35,17 +35,17 @@ extension Diagnosis {
           let prefix = "node.labels."
           if constraint.key.hasPrefix(prefix), constraint.op == .equal {
             let label = "\(constraint.key.dropFirst(prefix.count))=\(constraint.value)"
-            suggestUpdate(of: nodes[0], "--label-add", label, in: swarm)
+            suggestUpdate(of: nodes[0], flags: "--label-add", label, in: swarm)
           }
-          suggestUpdate(of: service, "--constraint-rm", text)
+          suggestUpdate(of: service, flags: "--constraint-rm", text)
         }
-      case .resource: suggestSmallerReservation(for: service, tally, in: swarm)
+      case .resource: suggestSmallerReservation(for: service, tasks: tally, in: swarm)
       case .maxReplicas:
-        suggestUpdate(of: service, "--replicas-max-per-node", String((tally.desired + nodes.count - 1) / nodes.count))
+        suggestUpdate(of: service, flags: "--replicas-max-per-node", String((tally.desired + nodes.count - 1) / nodes.count))
       case .plugin:
-        if stuck.spec.logDriver != nil { suggestUpdate(of: service, "--log-driver", "json-file") }
+        if stuck.spec.logDriver != nil { suggestUpdate(of: service, flags: "--log-driver", "json-file") }
         for mount in stuck.spec.container?.mounts ?? [] where mount.volumeOptions?.driver != nil {
-          suggestUpdate(of: service, "--mount-rm", mount.target)
+          suggestUpdate(of: service, flags: "--mount-rm", mount.target)
         }
       case .hostPort, .platform, .volumes: break
       }
@@ -53,13 +53,13 @@ extension Diagnosis {
   }
 
   /// Suggests a smaller resource reservation for the service, found by halving the reservation until all tasks fit.
-  private mutating func suggestSmallerReservation(for service: Service, _ tally: TaskTally, in swarm: SwarmRowBuilder) {
+  private mutating func suggestSmallerReservation(for service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmRowBuilder) {
     let task = service.spec.value.task
     guard let reserved = task.resources?.reservations else { return }
     let free = swarm.store.nodes.values.map(\.value)
-      .filter { !$0.isInvalid && $0.spec.availability == .active && Constraint.parseAll(task.placement).allow($0) }
-      .map { swarm.unreservedResources(on: $0, besides: service.id) }
-    func largestFittingAmount(_ field: KeyPath<Resources, Int64>, least: Int64) -> Int64? {
+      .filter { !$0.isDownOrDrained && $0.spec.availability == .active && Constraint.parseAll(task.placement).allow($0) }
+      .map { swarm.unreservedResources(on: $0, excludingService: service.id) }
+    func largestFittingReservation(of field: KeyPath<Resources, Int64>, minimum least: Int64) -> Int64? {
       var amount = reserved[keyPath: field]
       while amount >= least, free.reduce(0, { $0 + min(1 << 30, max(0, $1[keyPath: field]) / amount) }) < tally.desired
       {
@@ -69,13 +69,13 @@ extension Diagnosis {
       return amount < least ? 0 : amount
     }
     var flags: [String] = []
-    if let memory = largestFittingAmount(\.memoryBytes, least: 8 << 20) {
+    if let memory = largestFittingReservation(of: \.memoryBytes, minimum: 8 << 20) {
       let most = (free.map(\.memoryBytes).max() ?? 0) >> 20
       addCause(
         "Its tasks reserve \(reserved.memoryBytes >> 20) MiB each; other services leave \(most) MiB on a node at most.")
       flags += ["--reserve-memory", "\(memory >> 20)M"]
     }
-    if let cpus = largestFittingAmount(\.nanoCPUs, least: 10_000_000) {
+    if let cpus = largestFittingReservation(of: \.nanoCPUs, minimum: 10_000_000) {
       let each = Double(reserved.nanoCPUs) / 1e9
       let most = Double(free.map(\.nanoCPUs).max() ?? 0) / 1e9
       addCause("Its tasks reserve \(each) CPUs each; other services leave \(most) on a node at most.")

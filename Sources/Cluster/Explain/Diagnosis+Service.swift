@@ -12,31 +12,31 @@ import World
 /// Diagnoses services whose tasks fail, wait or are being replaced.
 extension Diagnosis {
   mutating func diagnoseService(_ service: Service, task: SwarmTask?, in swarm: SwarmRowBuilder) {
-    let tally = TaskTally(of: service, in: swarm.store)
+    let tally = ServiceTaskSummary(of: service, in: swarm.store)
     let verb = service.spec.value.mode.isJob ? "completed" : "running"
     kind = "service"
     name = service.name
-    state = "Service \(name) has \(tally.good.count) of \(tally.desired) tasks \(verb)."
+    state = "Service \(name) has \(tally.successful.count) of \(tally.desired) tasks \(verb)."
     if let task {
       let node = task.nodeID.map(swarm.nodeName)
       kind = "task"
-      name = task.label(on: node)
+      name = task.shortName(onNode: node)
       let error = task.status.error.isEmpty ? "" : ": \(task.status.error)"
       state =
-        "Task \(name) is \(task.status.state.word)\(node.map { " on \($0)" } ?? ""), and its desired state is "
-        + "\(task.desiredState.word)\(error). \(state)"
+        "Task \(name) is \(task.status.state.apiName)\(node.map { " on \($0)" } ?? ""), and its desired state is "
+        + "\(task.desiredState.apiName)\(error). \(state)"
     }
     if tally.desired == 0 { addCause("It is scaled to 0 replicas.") }
     let hosts = Set(tally.wanted.compactMap { $0.nodeID.flatMap(swarm.host) }).filter(world.isPresent).sorted()
     let isShort = !tally.isFull || service.isUpdating
     diagnoseMachines(hosts.filter { isShort || !world[$0].isUp })
-    diagnoseUpdate(of: service, tally)
-    if !tally.isFull { diagnosePlacement(of: service, tally, in: swarm) }
-    diagnoseFailedTasks(of: service, tally, in: swarm)
-    if !tally.isFull { diagnoseWaitingTasks(of: service, tally) }
+    diagnoseUpdate(of: service, tasks: tally)
+    if !tally.isFull { diagnosePlacement(of: service, tasks: tally, in: swarm) }
+    diagnoseFailedTasks(of: service, tasks: tally, in: swarm)
+    if !tally.isFull { diagnoseWaitingTasks(of: service, tasks: tally) }
   }
 
-  mutating func suggestUpdate(of service: Service, _ flags: String...) {
+  mutating func suggestUpdate(of service: Service, flags: String...) {
     suggestDockerCommand(["service", "update", "--detach"] + flags + [service.name])
   }
 
@@ -44,24 +44,24 @@ extension Diagnosis {
     if service.previousSpec != nil { suggestDockerCommand(["service", "rollback", "--detach", service.name]) }
   }
 
-  private mutating func diagnoseUpdate(of service: Service, _ tally: TaskTally) {
+  private mutating func diagnoseUpdate(of service: Service, tasks tally: ServiceTaskSummary) {
     guard service.isUpdating, let status = service.updateStatus else { return }
     let spec = service.spec.value
     let isRollback = status.state == .rollbackStarted || status.state == .rollbackPaused
     let word = isRollback ? "rollback" : "update"
     let config = (isRollback ? spec.rollback : spec.update) ?? UpdateConfig()
-    let done = tally.good.count { $0.spec == spec.task }
+    let done = tally.successful.count { $0.spec == spec.task }
     let progress = "\(done) of \(tally.desired) tasks are new"
     if status.state == .paused || status.state == .rollbackPaused {
       addCause("Its \(word) is paused, and goes on only with another update; \(progress): \(status.message).")
     } else if let next = tally.wanted.first(where: { $0.spec == spec.task && $0.status.state < .running }) {
-      addCause("Its \(word) waits for a new task to run, which is \(next.status.state.word); \(progress).")
+      addCause("Its \(word) waits for a new task to run, which is \(next.status.state.apiName); \(progress).")
     } else if config.delay > .zero, done < tally.desired {
       addCause("Its \(word) waits \(config.delay) after every \(config.parallelism) of its tasks; \(progress).")
-      suggestUpdate(of: service, "--update-delay", "0s")
+      suggestUpdate(of: service, flags: "--update-delay", "0s")
     } else {
       addCause("Its \(word) watches the new tasks for \(config.monitor ?? .seconds(5)); \(progress).")
-      suggestUpdate(of: service, "--update-monitor", "5s")
+      suggestUpdate(of: service, flags: "--update-monitor", "5s")
     }
     diagnoseActiveFaults { if case .registry = $0 { true } else { false } }
     suggestRollback(of: service)
@@ -69,7 +69,7 @@ extension Diagnosis {
 
   /// Diagnoses the tasks of the service's current spec that failed or exited. If the service has its desired number of
   /// tasks, only failures from the last minute are considered.
-  private mutating func diagnoseFailedTasks(of service: Service, _ tally: TaskTally, in swarm: SwarmRowBuilder) {
+  private mutating func diagnoseFailedTasks(of service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmRowBuilder) {
     let spec = service.spec.value
     let ended = tally.all.filter { task in
       let state = task.status.state
@@ -88,8 +88,8 @@ extension Diagnosis {
     if ended.isEmpty || tally.wanted.count(where: { !$0.status.state.isTerminal }) >= tally.desired { return }
     if let policy = spec.task.restart, policy.condition != .any || policy.maxAttempts ?? 0 > 0 {
       let limit = policy.maxAttempts.flatMap { $0 > 0 ? ", at most \($0) attempts" : nil } ?? ""
-      addCause("Its restart policy (\(policy.condition.word)\(limit)) makes no new task.")
-      suggestUpdate(of: service, "--force")
+      addCause("Its restart policy (\(policy.condition.apiName)\(limit)) makes no new task.")
+      suggestUpdate(of: service, flags: "--force")
     }
   }
 
@@ -116,8 +116,8 @@ extension Diagnosis {
     suggestRollback(of: service)
     for cause in errorCauses {
       switch cause {
-      case .unhealthy: suggestUpdate(of: service, "--no-healthcheck")
-      case .loggingDriver: suggestUpdate(of: service, "--log-driver", "json-file")
+      case .unhealthy: suggestUpdate(of: service, flags: "--no-healthcheck")
+      case .loggingDriver: suggestUpdate(of: service, flags: "--log-driver", "json-file")
       case .killed: diagnoseMemoryLimit(of: service)
       default: break
       }
@@ -129,19 +129,19 @@ extension Diagnosis {
     let task = service.spec.value.task
     let paths = (task.container?.mounts ?? []).filter { $0.kind == .bind && error.includes($0.source) }
     let nodes = swarm.store.nodes.values.map(\.value)
-      .filter { !$0.isInvalid && Constraint.parseAll(task.placement).allow($0) }.map { swarm.nodeName($0.id) }
+      .filter { !$0.isDownOrDrained && Constraint.parseAll(task.placement).allow($0) }.map { swarm.nodeName(of: $0.id) }
       .sorted()
     if nodes.count <= 10 { suggestRemedy(nodes.map { .command(on: $0, ["mkdir", "-p"] + paths.map(\.source)) }) }
-    for mount in paths { suggestUpdate(of: service, "--mount-rm", mount.target) }
+    for mount in paths { suggestUpdate(of: service, flags: "--mount-rm", mount.target) }
   }
 
   private mutating func diagnoseMemoryLimit(of service: Service) {
     guard let limit = service.spec.value.task.resources?.limits?.memoryBytes, limit > 0 else { return }
     addCause("Its memory is limited to \(limit >> 20) MiB; a program that needs more is killed with exit code 137.")
-    suggestUpdate(of: service, "--limit-memory", "0")
+    suggestUpdate(of: service, flags: "--limit-memory", "0")
   }
 
-  private mutating func diagnoseWaitingTasks(of service: Service, _ tally: TaskTally) {
+  private mutating func diagnoseWaitingTasks(of service: Service, tasks tally: ServiceTaskSummary) {
     let waits: [(TaskState, String)] = [
       (.new, "for an address: one of its networks has none left"), (.preparing, "for the image, volumes and networks"),
       (.ready, "for the restart delay, or for the task that it replaces to stop"),
@@ -153,13 +153,13 @@ extension Diagnosis {
     }
     if tally.wanted.contains(where: { $0.status.state == .ready }), service.spec.value.task.restartDelay > .minutes(1) {
       addCause("Its restart delay is \(service.spec.value.task.restartDelay).")
-      suggestUpdate(of: service, "--restart-delay", "5s")
+      suggestUpdate(of: service, flags: "--restart-delay", "5s")
     }
-    if tally.wanted.contains(where: { $0.status.state == .starting }) { suggestUpdate(of: service, "--no-healthcheck") }
+    if tally.wanted.contains(where: { $0.status.state == .starting }) { suggestUpdate(of: service, flags: "--no-healthcheck") }
     let hasNoRoom = tally.wanted.contains { $0.isStuck || $0.status.state == .new }
     if !hasNoRoom || service.spec.value.mode.isGlobal { return }
     // Tasks may hold the addresses that their nodes need, so that none of them runs.
-    for count in [tally.good.count, tally.wanted.count { $0.status.state > .pending } / 2] where count > 0 {
+    for count in [tally.successful.count, tally.wanted.count { $0.status.state > .pending } / 2] where count > 0 {
       suggestDockerCommand(["service", "scale", "--detach", "\(service.name)=\(count)"])
     }
   }

@@ -21,7 +21,7 @@ struct Diagnosis {
 
   init(of subject: ExplanationSubject, in world: World) {
     self.world = world
-    let swarms = TimelineRecorder(world).swarms(in: world)
+    let swarms = TimelineRecorder(world).swarmRowBuilders(in: world)
     switch subject {
     case .service(let id, let task):
       guard let swarm = swarms.first(where: { $0.store.services.contains(id) }),
@@ -30,7 +30,7 @@ struct Diagnosis {
       diagnoseQuorum(of: swarm)
       diagnoseService(service, task: task.flatMap { swarm.store.tasks[$0]?.value }, in: swarm)
     case .node(let host):
-      diagnoseNode(host, in: swarms.first { Self.swarmNode(host, in: $0) != nil } ?? swarms.first)
+      diagnoseNode(host, in: swarms.first { Self.swarmNode(of: host, in: $0) != nil } ?? swarms.first)
     }
   }
 
@@ -38,11 +38,11 @@ struct Diagnosis {
   mutating func suggestRemedy(_ steps: [RemedyStep]) { if !remedies.contains(steps) { remedies.append(steps) } }
 
   /// Adds a remedy that runs `docker` with these arguments on the leader. Does nothing if there is no leader.
-  mutating func suggestDockerCommand(_ words: [String]) {
-    if let manager { suggestRemedy([.command(on: manager, ["docker"] + words)]) }
+  mutating func suggestDockerCommand(_ arguments: [String]) {
+    if let manager { suggestRemedy([.command(on: manager, ["docker"] + arguments)]) }
   }
 
-  mutating func suggestUpdate(of node: Node, _ flags: String..., in swarm: SwarmRowBuilder) {
+  mutating func suggestUpdate(of node: Node, flags: String..., in swarm: SwarmRowBuilder) {
     let isUnique = swarm.store.nodes.values.count { $0.value.hostname == node.hostname } == 1
     suggestDockerCommand(["node", "update"] + flags + [isUnique ? node.hostname : node.id.description])
   }
@@ -50,7 +50,7 @@ struct Diagnosis {
   // MARK: Nodes
 
   /// Returns the swarm node object of a machine. If the machine has joined more than once, returns its newest node.
-  private static func swarmNode(_ host: HostID, in swarm: SwarmRowBuilder) -> Node? {
+  private static func swarmNode(of host: HostID, in swarm: SwarmRowBuilder) -> Node? {
     let own = swarm.world[host].nodeID.flatMap { swarm.store.nodes[$0]?.value }
     let hostname = swarm.world[host].hostname
     return own
@@ -64,21 +64,21 @@ struct Diagnosis {
     state = "Node \(name) is in no swarm."
     diagnoseMachines([host])
     if let swarm { diagnoseQuorum(of: swarm) }
-    if world[host].isUp, world[host].localState == .inactive { suggestJoining(host, swarm) }
-    guard let swarm, let node = Self.swarmNode(host, in: swarm) else { return }
-    state = "Node \(name) is a \(node.role.word): \(node.status.state.word), \(node.spec.availability.word)."
+    if world[host].isUp, world[host].localState == .inactive { suggestJoiningSwarm(host, swarm: swarm) }
+    guard let swarm, let node = Self.swarmNode(of: host, in: swarm) else { return }
+    state = "Node \(name) is a \(node.role.apiName): \(node.status.state.apiName), \(node.spec.availability.apiName)."
     if node.status.state != .ready {
-      addCause("The leader has it as \(node.status.state.word): \(node.status.message).")
+      addCause("The leader has it as \(node.status.state.apiName): \(node.status.message).")
       // The cause of the missing heartbeats may be on the managers' side.
       diagnoseMachines(managerHosts(of: swarm))
     }
     if node.spec.availability != .active {
-      addCause("Its availability is \(node.spec.availability.word), so it gets no new tasks.")
-      suggestUpdate(of: node, "--availability", "active", in: swarm)
+      addCause("Its availability is \(node.spec.availability.apiName), so it gets no new tasks.")
+      suggestUpdate(of: node, flags: "--availability", "active", in: swarm)
     }
   }
 
-  private mutating func suggestJoining(_ host: HostID, _ swarm: SwarmRowBuilder?) {
+  private mutating func suggestJoiningSwarm(_ host: HostID, swarm: SwarmRowBuilder?) {
     addCause("Its engine is not part of a swarm: it has left, was never joined, or has lost its disk.")
     let leader = manager.flatMap(world.host(named:))
     guard let leader, let token = swarm?.store.cluster?.value.joinTokens.worker else {

@@ -12,7 +12,7 @@ public struct Explanation {
   private var steps: [RemedyStep] = []
 
   /// Explains the service, task or node with this name or ID. The simulation is not changed.
-  public init(of name: String, in simulation: Simulation) throws(UnknownSubjectError) {
+  public init(of name: String, in simulation: Simulation) throws(UnknownExplanationSubjectError) {
     let subject = try ExplanationSubject(name, in: simulation.world)
     diagnosis = Diagnosis(of: subject, in: simulation.world)
     outlook = "No command was tried: real containers do not run in a copy of the lab."
@@ -22,7 +22,7 @@ public struct Explanation {
     if let wait = trials.tryRemedy([]).recovery {
       isHealthy = wait == .zero
       outlook = isHealthy ? "Nothing needs doing." : "It needs no help: left alone, \(goal) after \(wait.seconds) s."
-    } else if let (found, wait) = trials.findWorkingRemedy(diagnosis.remedies) {
+    } else if let (found, wait) = trials.findWorkingRemedy(among: diagnosis.remedies) {
       steps = found
       outlook = "This helps. In a copy of the lab, \(goal) \(wait.seconds) s later:"
     } else if trials.isExhausted {

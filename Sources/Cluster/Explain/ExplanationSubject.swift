@@ -8,7 +8,7 @@ import Timeline
 import World
 
 /// The error for a name given to `swarmlab explain` that matches no service, task or node, or matches several.
-public struct UnknownSubjectError: Error {
+public struct UnknownExplanationSubjectError: Error {
   /// The error message, which lists the existing services and nodes.
   public let message: String
 }
@@ -20,21 +20,21 @@ enum ExplanationSubject {
   case node(HostID)
 
   /// Finds the service, task or node with this name or, if there is none, with this ID prefix.
-  init(_ name: String, in world: World) throws(UnknownSubjectError) {
-    let swarms = TimelineRecorder(world).swarms(in: world)
+  init(_ name: String, in world: World) throws(UnknownExplanationSubjectError) {
+    let swarms = TimelineRecorder(world).swarmRowBuilders(in: world)
     let services = swarms.flatMap { $0.store.services.values.map(\.value) }
     // Within a slot, prefer the task that is desired to run, and then the newest.
     let tasks = swarms.flatMap { swarm in
-      swarm.store.tasks.values.map { (task: $0.value, label: $0.value.label(on: $0.value.nodeID.map(swarm.nodeName))) }
+      swarm.store.tasks.values.map { (task: $0.value, label: $0.value.shortName(onNode: $0.value.nodeID.map(swarm.nodeName))) }
     }.sorted { ($0.task.isWanted ? 1 : 0, $0.task.meta.createdAt) > ($1.task.isWanted ? 1 : 0, $1.task.meta.createdAt) }
-    func subject(_ task: SwarmTask) -> ExplanationSubject? { task.serviceID.map { .service($0, task: task.id) } }
+    func makeSubject(for task: SwarmTask) -> ExplanationSubject? { task.serviceID.map { .service($0, task: task.id) } }
     let named =
       services.first { $0.name == name }.map { ExplanationSubject.service($0.id) }
       ?? world.machines.first { world.name(of: $0) == name || world[$0].hostname == name }.map(ExplanationSubject.node)
-      ?? tasks.first { $0.label == name || $0.task.name == name }.flatMap { subject($0.task) }
+      ?? tasks.first { $0.label == name || $0.task.name == name }.flatMap { makeSubject(for: $0.task) }
     let byID: [ExplanationSubject] =
       services.filter { $0.id.description.hasPrefix(name) }.map { .service($0.id) }
-      + tasks.filter { $0.task.id.description.hasPrefix(name) }.compactMap { subject($0.task) }
+      + tasks.filter { $0.task.id.description.hasPrefix(name) }.compactMap { makeSubject(for: $0.task) }
       + swarms.flatMap { swarm in
         swarm.store.nodes.keys.filter { $0.description.hasPrefix(name) }.compactMap(swarm.host).map(
           ExplanationSubject.node)
@@ -42,7 +42,7 @@ enum ExplanationSubject {
     guard let found = named ?? (byID.count == 1 && name.count >= 3 ? byID[0] : nil) else {
       let known = services.isEmpty ? "There is no service" : "Services: \(services.map(\.name).sorted().englishList)"
       let nodes = world.machines.map(world.name)
-      throw UnknownSubjectError(
+      throw UnknownExplanationSubjectError(
         message:
           "'\(name)' is not a service, task or node of this lab. \(known); nodes: \(nodes.isEmpty ? "none" : nodes.englishList)."
       )
@@ -66,29 +66,29 @@ enum ExplanationSubject {
         !service.isUpdating
       else { return nil }
       let alive = Set(world.machines.filter { world[$0].isUp }.compactMap { world[$0].nodeID })
-      let tally = TaskTally(of: service, in: store)
-      let areAlive = service.spec.value.mode.isJob || tally.good.allSatisfy { $0.nodeID.map(alive.contains) ?? false }
-      return tally.isFull && areAlive ? tally.good.map(\.id) : nil
+      let tally = ServiceTaskSummary(of: service, in: store)
+      let areAlive = service.spec.value.mode.isJob || tally.successful.allSatisfy { $0.nodeID.map(alive.contains) ?? false }
+      return tally.isFull && areAlive ? tally.successful.map(\.id) : nil
     }
   }
 }
 
 /// A service's tasks grouped by state, for comparison with its desired task count.
-struct TaskTally {
+struct ServiceTaskSummary {
   /// All of the service's tasks, newest first.
   let all: [SwarmTask]
   let wanted: [SwarmTask]
   /// The running tasks; for a job, the completed tasks.
-  let good: [SwarmTask]
+  let successful: [SwarmTask]
   let desired: Int
 
-  var isFull: Bool { good.count >= desired }
+  var isFull: Bool { successful.count >= desired }
 
   init(of service: Service, in store: Store) {
     let spec = service.spec.value
     all = store.tasks(of: service.id).map(\.value).sorted { ($0.meta.createdAt, $0.id) > ($1.meta.createdAt, $1.id) }
     wanted = all.filter { $0.isWanted && $0.jobIteration == service.jobStatus?.iteration }
-    good = wanted.filter { $0.status.state == (spec.mode.isJob ? .complete : .running) }
+    successful = wanted.filter { $0.status.state == (spec.mode.isJob ? .complete : .running) }
     desired = spec.replicas.map(Int.init(clamping:)) ?? max(1, Set(wanted.map(\.nodeID)).count)
   }
 }

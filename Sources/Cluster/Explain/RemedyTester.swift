@@ -42,7 +42,7 @@ struct RemedyTester {
   var isExhausted: Bool { eventsLeft <= 0 }
 
   /// Returns the first remedy that works. If a remedy uncovers another cause, that cause's remedies are tried after it.
-  mutating func findWorkingRemedy(_ remedies: [[RemedyStep]]) -> (steps: [RemedyStep], recovery: Duration)? {
+  mutating func findWorkingRemedy(among remedies: [[RemedyStep]]) -> (steps: [RemedyStep], recovery: Duration)? {
     var queue = remedies
     var seen = remedies
     while !queue.isEmpty, trialsLeft > 0, !isExhausted {
@@ -64,13 +64,13 @@ struct RemedyTester {
   /// healthy (nil if it did not), and the final simulation state (nil if a step failed).
   mutating func tryRemedy(_ steps: [RemedyStep]) -> (recovery: Duration?, world: World?) {
     var copy = start
-    func eventsSpent() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
-    defer { eventsLeft -= eventsSpent() }
+    func handledEventCount() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
+    defer { eventsLeft -= handledEventCount() }
     for step in steps where !copy.performRemedyStep(step) { return (nil, nil) }
     let began = copy.now
     var health = subject.runningTasksIfHealthy(in: copy.world)
     var since = began
-    while eventsSpent() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
+    while handledEventCount() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
       if health != nil, copy.now - since >= Self.steadyTime { return (since - began, copy.world) }
       copy.advance(by: .seconds(1))
       let present = subject.runningTasksIfHealthy(in: copy.world)

@@ -5,12 +5,12 @@ import SwarmStore
 
 /// Checks the invariants that a single store change can violate, against the state at the end of its transaction.
 extension SwarmCheckerState {
-  func checkTaskEvent(_ event: StoreEvent, at now: Instant, _ findings: inout CheckResults) {
+  func checkTaskEvent(_ event: StoreEvent, at now: Instant, into findings: inout CheckResults) {
     guard case .task(let old, let new?) = event else { return }
-    checkTransition(from: old?.value, to: new.value, &findings)
+    checkTransition(from: old?.value, to: new.value, into: &findings)
     if new.value.status.state == .assigned && (old?.value.status.state ?? .new) < .assigned {
       findings.placements += 1
-      checkPlacement(new.value, at: now, &findings)
+      checkPlacement(of: new.value, at: now, into: &findings)
     }
   }
 
@@ -18,10 +18,10 @@ extension SwarmCheckerState {
   /// the transition passes if any component may make it. The leader's own transaction checks the actual writer.
   ///
   /// Source: moby/swarmkit `design/tla/Tasks.tla` (`Transitions`).
-  private func checkTransition(from old: SwarmTask?, to new: SwarmTask, _ findings: inout CheckResults) {
+  private func checkTransition(from old: SwarmTask?, to new: SwarmTask, into findings: inout CheckResults) {
     guard let old else {
       if new.status.state != .new {
-        findings.broken.append((.taskStates, "task \(new.name) was made \(new.status.state.word)"))
+        findings.broken.append((.taskStates, "task \(new.name) was made \(new.status.state.apiName)"))
       }
       return
     }
@@ -34,7 +34,7 @@ extension SwarmCheckerState {
     } else if let broken = TaskPermissions.violatedRule(from: old, to: new) {
       findings.broken.append((.taskStates, "task \(new.name): \(broken)"))
     } else if !TaskWriter.allCases.contains(where: { $0.permissions.allowsTransition(from: from, to: to) }) {
-      findings.broken.append((.taskMoves, "task \(new.name) went from \(from.word) to \(to.word)"))
+      findings.broken.append((.taskMoves, "task \(new.name) went from \(from.apiName) to \(to.apiName)"))
     }
   }
 
@@ -43,9 +43,9 @@ extension SwarmCheckerState {
   ///
   /// That is all that the updater's order allows: a restart shuts down the task that it replaces, a stop-first update
   /// too, and an update that finds a task of its own spec makes none.
-  mutating func checkSlot(_ place: ServiceSlot, before: Int, made: [TaskID], _ findings: inout CheckResults) {
-    guard var occupancy = places[place] else { return }
-    defer { places[place] = occupancy.count == 0 ? nil : occupancy }
+  mutating func checkSlotOccupancy(_ serviceSlot: ServiceSlot, previousTaskCount before: Int, createdTasks made: [TaskID], into findings: inout CheckResults) {
+    guard var occupancy = slotOccupancies[serviceSlot] else { return }
+    defer { slotOccupancies[serviceSlot] = occupancy.count == 0 ? nil : occupancy }
     let count = occupancy.tasks.count
     if count < 2 { return occupancy.overlaps.removeAll() }
     var excess = count - max(1, before)
@@ -54,7 +54,7 @@ extension SwarmCheckerState {
       let state = task.serviceID.flatMap { store.services[$0]?.value.updateStatus?.state }
       let overlap = SlotOccupancy.OverlappingUpdate(version: version, isRollback: state == .rollbackStarted)
       guard !occupancy.overlaps.contains(overlap),
-        startsFirst(task) || mayReplaceEndedGlobalTask(task)
+        mayHaveStartFirstOrder(task) || mayReplaceEndedGlobalTask(task)
       else { continue }
       occupancy.overlaps.append(overlap)
       excess -= 1
@@ -62,9 +62,9 @@ extension SwarmCheckerState {
     if excess <= 0 { return }
     let tasks = occupancy.tasks.compactMap { store.tasks[$0]?.value }
     let listed = tasks.map {
-      "\($0.id) of spec \($0.specVersion ?? 0) \($0.status.state.word), desired \($0.desiredState.word)"
+      "\($0.id) of spec \($0.specVersion ?? 0) \($0.status.state.apiName), desired \($0.desiredState.apiName)"
     }
-    findings.broken.append((.slots, "\(place.text) of \(tasks[0].serviceSpec.value.name): \(listed)"))
+    findings.broken.append((.slots, "\(serviceSlot.text) of \(tasks[0].serviceSpec.value.name): \(listed)"))
   }
 
   /// Returns whether the updater may have created this task of a global service to replace a task that had ended. Such
@@ -80,7 +80,7 @@ extension SwarmCheckerState {
   }
 
   /// Returns whether the update that created a task may have started it before stopping the old task.
-  private func startsFirst(_ task: SwarmTask) -> Bool {
+  private func mayHaveStartFirstOrder(_ task: SwarmTask) -> Bool {
     let spec = task.serviceSpec.value
     let update = spec.update?.order == .startFirst
     let rollback = spec.rollback?.order == .startFirst
@@ -97,16 +97,16 @@ extension SwarmCheckerState {
   /// before which the stage for preassigned tasks may have been waiting for its commit.
   ///
   /// Source: moby/swarmkit `manager/scheduler/filter.go`.
-  private func checkPlacement(_ task: SwarmTask, at now: Instant, _ findings: inout CheckResults) {
+  private func checkPlacement(of task: SwarmTask, at now: Instant, into findings: inout CheckResults) {
     let name = "task \(task.name)"
     guard let id = task.nodeID else { return findings.broken.append((.placement, "\(name): it has no node")) }
     let node = store.nodes[id]?.value
-    let load = NodeUsage(on: id, beside: task, in: store)
-    let objections = node.map { load.placementProblems(to: task, on: $0) } ?? ["its node does not exist"]
+    let load = NodeUsage(on: id, relevantTo: task, in: store)
+    let objections = node.map { load.placementProblems(of: task, on: $0) } ?? ["its node does not exist"]
     if objections.isEmpty { return }
     let halfPass = SwarmCheckerState.maxFirstStageDuration(commitTime: now - task.status.timestamp)
     let earlier = nodeVersions[id]?.filter { $0.until + halfPass >= task.status.timestamp } ?? []
-    if earlier.contains(where: { load.placementProblems(to: task, on: $0.node.value).isEmpty }) { return }
+    if earlier.contains(where: { load.placementProblems(of: task, on: $0.node.value).isEmpty }) { return }
     let location = node.map { " on \($0.hostname)" } ?? ""
     findings.broken.append((.placement, "\(name)\(location): \(objections.joined(separator: ", "))"))
   }
@@ -121,7 +121,7 @@ private struct NodeUsage {
 
   /// Sums a node's usage of only those resources that `task` reserves or limits. Most tasks set none, and scanning the
   /// node's tasks for each of them would take quadratic time.
-  init(on node: NodeID, beside task: SwarmTask, in store: Store) {
+  init(on node: NodeID, relevantTo task: SwarmTask, in store: Store) {
     if task.spec.placement?.maxReplicas ?? 0 > 0, let service = task.serviceID {
       replicas = store.tasks(of: service).count { $0.value.nodeID == node && $0.value.isLive }
     }
@@ -138,10 +138,10 @@ private struct NodeUsage {
   }
 
   /// Returns the reasons why the task may not run on this node. The usage already includes the task itself.
-  func placementProblems(to task: SwarmTask, on node: Node) -> [String] {
+  func placementProblems(of task: SwarmTask, on node: Node) -> [String] {
     var found: [String] = []
-    if node.status.state != .ready { found.append("the node is \(node.status.state.word)") }
-    if node.spec.availability != .active { found.append("the node is on \(node.spec.availability.word)") }
+    if node.status.state != .ready { found.append("the node is \(node.status.state.apiName)") }
+    if node.spec.availability != .active { found.append("the node is on \(node.spec.availability.apiName)") }
     let placement = task.spec.placement
     if !Constraint.parseAll(placement).allow(node) { found.append("its constraints do not allow the node") }
     if let limit = placement?.maxReplicas, limit > 0, replicas > limit {
@@ -157,21 +157,21 @@ private struct NodeUsage {
     if wanted.memoryBytes > 0 && memoryBytes > resources.memoryBytes {
       found.append("\(memoryBytes) of \(resources.memoryBytes) bytes of memory are reserved")
     }
-    for given in task.assignedGenericResources where !hasEnough(resources.generic, for: given) {
+    for given in task.assignedGenericResources where !hasEnoughGenericResource(offered: resources.generic, for: given) {
       found.append("generic resource \(given.kind) is given twice or not there")
     }
     return found
   }
 
   /// Returns whether the node offers enough of a generic resource for all tasks that hold it.
-  private func hasEnough(_ offered: [GenericResource], for given: GenericResource) -> Bool {
+  private func hasEnoughGenericResource(offered: [GenericResource], for given: GenericResource) -> Bool {
     switch given {
     case .named: return offered.contains(given) && generic.count { $0 == given } == 1
-    case .discrete(let kind, _): return totalDiscreteAmount(generic, kind) <= totalDiscreteAmount(offered, kind)
+    case .discrete(let kind, _): return totalDiscreteAmount(in: generic, ofKind: kind) <= totalDiscreteAmount(in: offered, ofKind: kind)
     }
   }
 
-  private func totalDiscreteAmount(_ resources: [GenericResource], _ kind: String) -> Int64 {
+  private func totalDiscreteAmount(in resources: [GenericResource], ofKind kind: String) -> Int64 {
     resources.reduce(0) { total, resource in
       if case .discrete(kind, let value) = resource { total + value } else { total }
     }

@@ -24,7 +24,7 @@ public enum ConvergenceChecker {
     for host in world.hosts where !world[host].isUp { missing.append("\(world[host].hostname) is down") }
     let leaders = up.filter { world[$0].isLeading }
     if leaders.isEmpty { return missing + ["no manager leads"] + up.compactMap { raftSummary(of: $0, in: world) } }
-    for leader in leaders { missing += unmetConditions(under: leader, up, in: world) }
+    for leader in leaders { missing += unmetConditions(leader: leader, runningHosts: up, in: world) }
     return missing
   }
 
@@ -38,7 +38,7 @@ public enum ConvergenceChecker {
     return "\(node.hostname) is a \(status.role) in term \(status.term) at \(status.lastIndex) with \(peers)"
   }
 
-  private static func unmetConditions(under leader: HostID, _ up: [HostID], in world: World) -> [String] {
+  private static func unmetConditions(leader: HostID, runningHosts up: [HostID], in world: World) -> [String] {
     guard let status = world[leader].raftStatus, let store = world[leader].store else { return [] }
     let members = up.filter { world[$0].clusterID == world[leader].clusterID }
     var missing: [String] = []
@@ -52,7 +52,7 @@ public enum ConvergenceChecker {
       }
     }
     for node in store.nodes.values where node.value.status.state != .ready {
-      missing.append("node \(node.value.hostname) is \(node.value.status.state.word)")
+      missing.append("node \(node.value.hostname) is \(node.value.status.state.apiName)")
     }
     for host in members {
       guard let node = world[host].nodeID.flatMap({ store.nodes[$0]?.value }) else { continue }
@@ -61,27 +61,27 @@ public enum ConvergenceChecker {
         missing.append("\(node.hostname) is not a \(wanted) yet")
       }
     }
-    for service in store.services.values { missing += unmetConditions(service.value, in: store) }
+    for service in store.services.values { missing += unmetConditions(of: service.value, in: store) }
     var hosts = SortedMap<NodeID, HostID>()
     for host in members { if let node = world[host].nodeID { hosts[node] = host } }
-    missing += tasksWithoutContainers(store, hosts, in: world)
-    for host in members { missing += unneededResources(at: host, store, in: world) }
+    missing += describeTasksWithoutContainers(store: store, hostsByNode: hosts, in: world)
+    for host in members { missing += describeUnneededResources(at: host, store: store, in: world) }
     return missing
   }
 
   /// Describes how a service differs from its desired state; empty if it has converged.
-  public static func unmetConditions(_ service: Service, in store: Store) -> [String] {
+  public static func unmetConditions(of service: Service, in store: Store) -> [String] {
     let spec = service.spec.value
     let tasks = store.tasks(of: service.id).map(\.value)
     let running = tasks.filter { $0.desiredState == .running && $0.status.state == .running }
     // A job has no updater, so a rolled-back job stays in the state `rollback_started` forever.
     if !spec.mode.isJob, let state = service.updateStatus?.state, state == .updating || state == .rollbackStarted {
       let open = tasks.filter { $0.desiredState <= .running && $0.status.state != .running }.map(describeTaskState)
-      return ["service \(spec.name) is \(state.word), with \(running.count) running and \(open)"]
+      return ["service \(spec.name) is \(state.apiName), with \(running.count) running and \(open)"]
     }
     switch spec.mode {
     case .replicated(let replicas):
-      let forgotten = tasks.filter { isPendingForever($0, by: service) }
+      let forgotten = tasks.filter { isPendingForever($0, of: service) }
       let slots = Set(running.map(\.slot)).union(forgotten.map(\.slot))
       // A permanently pending task may share its slot with a running one, which replaced a task that ended meanwhile.
       let isOnce = Set(running.map(\.slot)).count == running.count
@@ -108,12 +108,12 @@ public enum ConvergenceChecker {
         return node.status.state == .ready && node.spec.availability == .active
           && Constraint.parseAll(spec.task.placement).allow(node)
       }
-      return open.map { "job \(spec.name) has not completed: \($0.name) is \($0.status.state.word)" }
+      return open.map { "job \(spec.name) has not completed: \($0.name) is \($0.status.state.apiName)" }
     }
   }
 
   private static func describeTaskState(_ task: SwarmTask) -> String {
-    "\(task.slot): \(task.status.state.word), desired \(task.desiredState.word) \(task.status.error)"
+    "\(task.slot): \(task.status.state.apiName), desired \(task.desiredState.apiName) \(task.status.error)"
   }
 
   /// Returns whether Docker would leave a task pending forever.
@@ -124,7 +124,7 @@ public enum ConvergenceChecker {
   ///
   /// Source: moby/swarmkit `manager/scheduler/scheduler.go` (`noSuitableNode`), `manager/orchestrator/task.go`
   /// (`IsTaskDirty`), `manager/orchestrator/update/updater.go` (`rollbackUpdate`).
-  private static func isPendingForever(_ task: SwarmTask, by service: Service) -> Bool {
+  private static func isPendingForever(_ task: SwarmTask, of service: Service) -> Bool {
     guard task.status.state == .pending, task.nodeID == nil, task.desiredState == .running,
       task.spec == service.spec.value.task
     else { return false }
@@ -137,7 +137,7 @@ public enum ConvergenceChecker {
   }
 
   /// Describes the tasks that are running according to the store but have no running container.
-  private static func tasksWithoutContainers(_ store: Store, _ hosts: SortedMap<NodeID, HostID>, in world: World)
+  private static func describeTasksWithoutContainers(store: Store, hostsByNode hosts: SortedMap<NodeID, HostID>, in world: World)
     -> [String]
   {
     store.tasks.values.compactMap { box in
@@ -153,7 +153,7 @@ public enum ConvergenceChecker {
   }
 
   /// Describes the containers and secrets on a node that none of its tasks needs.
-  private static func unneededResources(at host: HostID, _ store: Store, in world: World) -> [String] {
+  private static func describeUnneededResources(at host: HostID, store: Store, in world: World) -> [String] {
     var missing: [String] = []
     let name = world[host].hostname
     for container in world[host].engine.containers where container.state.isRunning {
@@ -162,7 +162,7 @@ public enum ConvergenceChecker {
       if task?.nodeID != world[host].nodeID || task?.desiredState != .running {
         let known = world[host].agentTaskSummary(of: id) ?? "unknown"
         missing.append(
-          "\(name) runs task \(id), which is desired \(task?.desiredState.word ?? "gone"); its agent: \(known)")
+          "\(name) runs task \(id), which is desired \(task?.desiredState.apiName ?? "gone"); its agent: \(known)")
       }
     }
     guard let node = world[host].nodeID else { return missing }

@@ -5,7 +5,7 @@ import SwarmStore
 /// A write that a successful API response has acknowledged, and that must therefore be in the Raft log.
 public enum AcknowledgedWrite: Sendable, Equatable {
   /// The object was created.
-  case made(SwarmObjectID)
+  case created(SwarmObjectID)
   /// The object was updated from this version.
   case changed(SwarmObjectID, from: UInt64)
   /// The node was updated from this version.
@@ -17,20 +17,20 @@ public enum AcknowledgedWrite: Sendable, Equatable {
 /// Checks acknowledged writes against the committed state. A separate invariant checks that committed entries persist.
 extension InvariantChecker {
   /// Reports a violation if a write that was acknowledged to a client is not committed.
-  public mutating func checkAcknowledgedWrite(_ promise: AcknowledgedWrite, in cluster: ClusterID, at now: Instant) {
-    guard let facts = describeViolation(of: promise, in: cluster) else { return }
-    reportViolation(.acknowledged, now, facts)
+  public mutating func checkAcknowledgedWrite(_ write: AcknowledgedWrite, in cluster: ClusterID, at now: Instant) {
+    guard let facts = describeViolation(of: write, in: cluster) else { return }
+    reportViolation(of: .acknowledged, at: now, details: facts)
   }
 
-  private func describeViolation(of promise: AcknowledgedWrite, in cluster: ClusterID) -> String? {
-    switch promise {
-    case .made(let object):
+  private func describeViolation(of write: AcknowledgedWrite, in cluster: ClusterID) -> String? {
+    switch write {
+    case .created(let object):
       wasEverCommitted(object, in: cluster) ? nil : "\(object) was acknowledged and never committed"
     case .changed(let object, let version):
-      isUnchanged(committedStore(of: cluster)?.version(of: object), atMost: version)
+      isVersionUnchanged(committedStore(of: cluster)?.version(of: object), since: version)
         ? "a change of \(object) from version \(version) was acknowledged and is not there" : nil
     case .changedNode(let node, let version):
-      isUnchanged(committedStore(of: cluster)?.nodes[node]?.value.meta.version, atMost: version)
+      isVersionUnchanged(committedStore(of: cluster)?.nodes[node]?.value.meta.version, since: version)
         ? "a change of node \(node) from version \(version) was acknowledged and is not there" : nil
     case .removed(let object):
       committedStore(of: cluster)?.version(of: object) == nil
@@ -38,7 +38,7 @@ extension InvariantChecker {
     }
   }
 
-  private func isUnchanged(_ version: UInt64?, atMost known: UInt64) -> Bool { version.map { $0 <= known } ?? false }
+  private func isVersionUnchanged(_ version: UInt64?, since known: UInt64) -> Bool { version.map { $0 <= known } ?? false }
 }
 
 extension Store {

@@ -38,7 +38,7 @@ public struct InvariantChecker: Sendable {
   /// Statistics about the checks performed.
   public private(set) var counts = InvariantCheckCounts()
 
-  private let mode: Mode
+  private let mode: ViolationPolicy
   private let sweepsAlways: Bool
   private let sweepLimit: Int
   private let sweepInterval: Duration
@@ -54,7 +54,7 @@ public struct InvariantChecker: Sendable {
   private var nextSweep = Instant.zero
 
   /// Whether the checker collects invariant violations or traps at the first one.
-  public enum Mode: Sendable {
+  public enum ViolationPolicy: Sendable {
     /// Collects violations in `violations`.
     case collects
     /// Traps at the first violation, so that tests do not have to check for violations.
@@ -64,7 +64,7 @@ public struct InvariantChecker: Sendable {
   /// Creates a checker. With `sweepsAlways` it sweeps after every event, which should find no additional violations.
   /// Automatic sweeps are skipped while there are more nodes and slots than `sweepLimit`.
   public init(
-    _ mode: Mode = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max, sweepInterval: Duration = .seconds(1)
+    _ mode: ViolationPolicy = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max, sweepInterval: Duration = .seconds(1)
   ) {
     self.sweepLimit = sweepLimit
     self.sweepInterval = sweepInterval
@@ -91,7 +91,7 @@ public struct InvariantChecker: Sendable {
   public func committedIndex(of cluster: ClusterID) -> UInt64 { swarms[cluster]?.committed ?? 0 }
 
   /// Checks the invariants that the last event or input may have affected.
-  public mutating func checkAfterEvent(at world: World) {
+  public mutating func checkAfterEvent(in world: World) {
     if forcedClusters != world.forcedClusters {
       resetSwarmState()
       recordSplitBrain(in: world)
@@ -101,22 +101,22 @@ public struct InvariantChecker: Sendable {
     if !world.trafficObservations.isEmpty { checkTraffic(in: world) }
     if sweepsAlways || world.now >= nextSweep {
       nextSweep = world.now + sweepInterval
-      if swarms.reduce(world.hosts.count, { $0 + $1.value.places.count }) <= sweepLimit { checkAllNodes(world) }
+      if swarms.reduce(world.hosts.count, { $0 + $1.value.slotOccupancies.count }) <= sweepLimit { checkAllNodes(in: world) }
     }
   }
 
   /// Checks all invariants on all nodes.
-  public mutating func checkAllNodes(_ world: World) {
+  public mutating func checkAllNodes(in world: World) {
     counts.sweeps += 1
     for host in world.hosts { checkNode(at: host, in: world) }
     for host in world.hosts where world[host].isUp {
       guard let cluster = world[host].clusterID, let record = swarms[cluster] else { continue }
       compareStores(at: host, with: record, in: world)
-      checkSecrets(at: host, in: world, cluster)
+      checkSecrets(at: host, in: world, cluster: cluster)
     }
     for cluster in swarms.keys {
       let found = swarms.update(cluster) { $0.taskHistoryViolations(at: world.now) } ?? []
-      for facts in found { reportViolation(.history, world.now, facts) }
+      for facts in found { reportViolation(of: .history, at: world.now, details: facts) }
     }
   }
 
@@ -130,43 +130,43 @@ public struct InvariantChecker: Sendable {
   private mutating func checkTraffic(in world: World) {
     for sighting in world.trafficObservations {
       switch sighting {
-      case .dealt(let node, let container, let owner):
-        if !world.shouldKnow(node, thatGone: container, on: owner) { continue }
-        reportViolation(.rotation, at: node, in: world, "container \(container.short) on \(world[owner].hostname)")
-      case .exchanged: break
-      case .named(let name, let addresses, let node):
-        for address in addresses where !world.isKnown(address, as: name, by: node) {
-          reportViolation(.names, at: node, in: world, "\(name) is said to be \(address)")
+      case .loadBalanced(let node, let container, let owner):
+        if !world.shouldHaveLearnedOfRemoval(node: node, container: container, containerHost: owner) { continue }
+        reportViolation(of: .rotation, at: node, in: world, details: "container \(container.short) on \(world[owner].hostname)")
+      case .requestEnded: break
+      case .nameResolved(let name, let addresses, let node):
+        for address in addresses where !world.hasAddressEverHadName(address, name: name, askedBy: node) {
+          reportViolation(of: .names, at: node, in: world, details: "\(name) is said to be \(address)")
         }
       }
     }
   }
 
-  private mutating func checkSecrets(at host: HostID, in world: World, _ cluster: ClusterID) {
+  private mutating func checkSecrets(at host: HostID, in world: World, cluster: ClusterID) {
     let held = world[host].heldSecrets
     guard let node = world[host].nodeID, !held.isEmpty || !swarms[existing: cluster].needlessSince.isEmpty else {
       return
     }
-    for secret in held where !swarms[existing: cluster].hasEverNeededSecret(node, secret) {
-      reportViolation(.secrets, at: host, in: world, "no task of the node ever used secret \(secret)")
+    for secret in held where !swarms[existing: cluster].hasEverNeededSecret(node: node, secret: secret) {
+      reportViolation(of: .secrets, at: host, in: world, details: "no task of the node ever used secret \(secret)")
     }
     // Only a leader can tell a node to drop a secret, so the grace period does not run without a working leader.
     let isLed = world.hosts.contains { world[$0].isLeading && !world.isFrozen($0) }
-    for secret in swarms[existing: cluster].overdueSecrets(of: node, holding: held, isLed: isLed, at: world.now) {
-      reportViolation(.secrets, at: host, in: world, "no task of the node has used secret \(secret) for a minute")
+    for secret in swarms[existing: cluster].overdueSecrets(of: node, holding: held, hasLeader: isLed, at: world.now) {
+      reportViolation(of: .secrets, at: host, in: world, details: "no task of the node has used secret \(secret) for a minute")
     }
   }
 
-  private mutating func reportRejectedWrites(_ host: HostID, in world: World) {
-    let moves = world[host].refusedMoves
+  private mutating func reportRejectedWrites(at host: HostID, in world: World) {
+    let moves = world[host].rejectedTaskWrites
     for move in moves.dropFirst(refused[host] ?? 0) {
-      reportViolation(.taskMoves, at: host, in: world, move.description)
+      reportViolation(of: .taskMoves, at: host, in: world, details: move.description)
     }
     refused[host] = moves.count
   }
 
   private mutating func checkNode(at host: HostID, in world: World) {
-    if world[host].hasRefusedMoves { reportRejectedWrites(host, in: world) }
+    if world[host].hasRejectedTaskWrites { reportRejectedWrites(at: host, in: world) }
     guard let status = world[host].raftStatus, let cluster = world[host].clusterID, splits[cluster] != true else {
       if seen.contains(host) {
         seen[host] = nil
@@ -177,25 +177,25 @@ public struct InvariantChecker: Sendable {
     let last = seen[host]
     if last == status { return }
     seen[host] = status
-    counts.looks += 1
+    counts.managerChecks += 1
     if !swarms.contains(cluster) {
       swarms[cluster] = SwarmCheckerState(startingFrom: world[host])
     }
     if status.role == .leader && (last?.role != .leader || last?.term != status.term) {
-      checkNewLeader(host, status, cluster, in: world)
+      checkNewLeader(host, status: status, cluster: cluster, in: world)
     }
     // A restarted manager has a lower commit index than before, so all its entries are compared again.
     let known = last.map { $0.committed <= status.committed ? $0.committed : 0 } ?? 0
-    if status.committed > known { checkNewCommits(host, after: known, status, cluster, in: world) }
+    if status.committed > known { checkNewCommits(at: host, afterIndex: known, status: status, cluster: cluster, in: world) }
     if splits[cluster] == true { return swarms[cluster] = nil }
     if let last, status.applied > last.applied {
-      checkAppliedEntries(host, after: last.applied, status, cluster, in: world)
+      checkAppliedEntries(at: host, afterIndex: last.applied, status: status, cluster: cluster, in: world)
     }
   }
 
   /// Checks that a manager's newly applied entries produced the same objects as in the checker's store.
   private mutating func checkAppliedEntries(
-    _ host: HostID, after known: UInt64, _ status: RaftStatus, _ cluster: ClusterID, in world: World
+    at host: HostID, afterIndex known: UInt64, status: RaftStatus, cluster: ClusterID, in world: World
   ) {
     let record = swarms[existing: cluster]
     guard status.applied == record.committed, let store = world[host].store else { return }
@@ -203,35 +203,35 @@ public struct InvariantChecker: Sendable {
       guard case .changes(let changes)? = record.log[index]?.payload?.value.body else { continue }
       for change in changes where !store.agrees(with: record.store, on: change) {
         reportViolation(
-          .storesAgree, at: host, in: world, "entry \(index) was applied differently than on other managers")
+          of: .storesAgree, at: host, in: world, details: "entry \(index) was applied differently than on other managers")
         return
       }
     }
   }
 
-  private mutating func checkNewLeader(_ host: HostID, _ status: RaftStatus, _ cluster: ClusterID, in world: World) {
+  private mutating func checkNewLeader(_ host: HostID, status: RaftStatus, cluster: ClusterID, in world: World) {
     guard let id = world[host].raftID else { return }
     counts.elections += 1
     let record = swarms[existing: cluster]
     if let other = record.leaders[status.term], other != id {
-      reportViolation(.oneLeaderPerTerm, at: host, in: world, "\(id) leads in term \(status.term), and so did \(other)")
+      reportViolation(of: .oneLeaderPerTerm, at: host, in: world, details: "\(id) leads in term \(status.term), and so did \(other)")
     }
     swarms[existing: cluster].recordLeader(id, term: status.term, at: world.now)
     // A candidate may learn that it won only after a later election; it need not have the entries of later terms.
     guard let newest = record.log.last, newest.value.term < status.term else { return }
     if status.lastIndex < newest.key {
       reportViolation(
-        .leaderCompleteness, at: host, in: world,
-        "leads in term \(status.term) with a log up to \(status.lastIndex); \(newest.key) was committed")
+        of: .leaderCompleteness, at: host, in: world,
+        details: "leads in term \(status.term) with a log up to \(status.lastIndex); \(newest.key) was committed")
     } else if let own = world[host].logEntry(at: newest.key), own.term != newest.value.term {
       reportViolation(
-        .leaderCompleteness, at: host, in: world,
-        "has term \(own.term) at \(newest.key), where term \(newest.value.term) was committed")
+        of: .leaderCompleteness, at: host, in: world,
+        details: "has term \(own.term) at \(newest.key), where term \(newest.value.term) was committed")
     }
   }
 
   private mutating func checkNewCommits(
-    _ host: HostID, after known: UInt64, _ status: RaftStatus, _ cluster: ClusterID, in world: World
+    at host: HostID, afterIndex known: UInt64, status: RaftStatus, cluster: ClusterID, in world: World
   ) {
     let first = max(known + 1, swarms[existing: cluster].firstKept)
     if first > status.committed { return }
@@ -241,8 +241,8 @@ public struct InvariantChecker: Sendable {
         if !other.isSame(as: entry) {
           if splits.contains(cluster) { return splits[cluster] = true }
           reportViolation(
-            .committedForGood, at: host, in: world,
-            "entry \(index) is of term \(entry.term) here; of term \(other.term), or of other content, elsewhere")
+            of: .committedForGood, at: host, in: world,
+            details: "entry \(index) is of term \(entry.term) here; of term \(other.term), or of other content, elsewhere")
         }
         continue
       }
@@ -254,7 +254,7 @@ public struct InvariantChecker: Sendable {
       counts.entries += 1
       let found = swarms[existing: cluster].applyCommittedEntry(entry, at: world.now)
       counts.placements += found.placements
-      for (invariant, facts) in found.broken { reportViolation(invariant, world.now, "\(facts) (entry \(index))") }
+      for (invariant, facts) in found.broken { reportViolation(of: invariant, at: world.now, details: "\(facts) (entry \(index))") }
     }
   }
 
@@ -265,21 +265,21 @@ public struct InvariantChecker: Sendable {
     counts.comparisons += 1
     compared[host] = status.applied
     if let difference = store.difference(from: record.store) {
-      reportViolation(.storesAgree, at: host, in: world, "at index \(status.applied): \(difference)")
+      reportViolation(of: .storesAgree, at: host, in: world, details: "at index \(status.applied): \(difference)")
     }
   }
 
-  private mutating func reportViolation(_ invariant: Invariant, at host: HostID, in world: World, _ facts: String) {
-    reportViolation(invariant, world.now, facts, node: world[host].hostname)
+  private mutating func reportViolation(of invariant: Invariant, at host: HostID, in world: World, details facts: String) {
+    reportViolation(of: invariant, at: world.now, details: facts, node: world[host].hostname)
   }
 
-  mutating func reportViolation(_ invariant: Invariant, _ now: Instant, _ facts: String, node: String = "") {
+  mutating func reportViolation(of invariant: Invariant, at now: Instant, details facts: String, node: String = "") {
     if violations.count >= InvariantChecker.limit
-      || violations.contains(where: { $0.invariant == invariant && $0.facts == facts })
+      || violations.contains(where: { $0.invariant == invariant && $0.details == facts })
     {
       return
     }
-    let violation = InvariantViolation(invariant: invariant, instant: now, node: node, facts: facts)
+    let violation = InvariantViolation(invariant: invariant, instant: now, node: node, details: facts)
     if mode == .traps { preconditionFailure("invariant violated: \(violation)") }
     violations.append(violation)
   }
@@ -288,7 +288,7 @@ public struct InvariantChecker: Sendable {
 /// Counts the checks performed, so that tests can verify that the checker did real work.
 public struct InvariantCheckCounts: Sendable, Equatable {
   /// The number of times that a manager was checked because its Raft status changed.
-  public var looks = 0
+  public var managerChecks = 0
   /// The number of full sweeps.
   public var sweeps = 0
   /// The number of committed entries whose changes were checked.

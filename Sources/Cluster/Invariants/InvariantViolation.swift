@@ -49,10 +49,10 @@ public struct InvariantViolation: Sendable, CustomStringConvertible {
   /// The affected node's hostname; empty if the violation concerns the whole swarm.
   public let node: String
   /// A description of what was observed.
-  public let facts: String
+  public let details: String
 
   /// The violation as one line, such as `12.000050000 manager2: a term has one leader: …`.
   public var description: String {
-    "\(instant)\(node.isEmpty ? "" : " \(node)"): \(invariant.rawValue): \(facts)"
+    "\(instant)\(node.isEmpty ? "" : " \(node)"): \(invariant.rawValue): \(details)"
   }
 }

@@ -36,18 +36,18 @@ struct ResourceClaims: Sendable {
   private var owners = SortedMap<ExclusiveResource, [Owner]>()
   private var conflicts: [(Invariant, String)] = []
 
-  mutating func claim(_ task: SwarmTask) { for good in exclusiveResources(of: task) { claim(good, .task(task.id)) } }
-  mutating func claim(_ service: Service) {
-    for good in exclusiveResources(of: service) { claim(good, .service(service.id)) }
+  mutating func claimResources(of task: SwarmTask) { for good in exclusiveResources(of: task) { claimResource(good, for: .task(task.id)) } }
+  mutating func claimResources(of service: Service) {
+    for good in exclusiveResources(of: service) { claimResource(good, for: .service(service.id)) }
   }
-  mutating func claim(_ node: Node) { for good in exclusiveResources(of: node) { claim(good, .node(node.id)) } }
-  mutating func release(_ task: SwarmTask) {
-    for good in exclusiveResources(of: task) { release(good, .task(task.id)) }
+  mutating func claimResources(of node: Node) { for good in exclusiveResources(of: node) { claimResource(good, for: .node(node.id)) } }
+  mutating func releaseResources(of task: SwarmTask) {
+    for good in exclusiveResources(of: task) { releaseResource(good, from: .task(task.id)) }
   }
-  mutating func release(_ service: Service) {
-    for good in exclusiveResources(of: service) { release(good, .service(service.id)) }
+  mutating func releaseResources(of service: Service) {
+    for good in exclusiveResources(of: service) { releaseResource(good, from: .service(service.id)) }
   }
-  mutating func release(_ node: Node) { for good in exclusiveResources(of: node) { release(good, .node(node.id)) } }
+  mutating func releaseResources(of node: Node) { for good in exclusiveResources(of: node) { releaseResource(good, from: .node(node.id)) } }
 
   /// Returns whether a task holds the same resources before and after a change, as it does for most changes.
   static func holdSameResources(_ old: SwarmTask, _ new: SwarmTask) -> Bool {
@@ -62,19 +62,19 @@ struct ResourceClaims: Sendable {
     return conflicts
   }
 
-  private mutating func claim(_ good: ExclusiveResource, _ owner: Owner) {
-    let others = owners[good] ?? []
+  private mutating func claimResource(_ resource: ExclusiveResource, for owner: Owner) {
+    let others = owners[resource] ?? []
     if others.contains(owner) { return }
     if !others.isEmpty {
       let names = (others + [owner]).map { "\($0)'s" }
-      conflicts.append((good.invariant, "\(good) is \(names.joined(separator: " and "))"))
+      conflicts.append((resource.invariant, "\(resource) is \(names.joined(separator: " and "))"))
     }
-    owners[good] = others + [owner]
+    owners[resource] = others + [owner]
   }
 
-  private mutating func release(_ good: ExclusiveResource, _ owner: Owner) {
-    owners.update(good) { names in names.removeAll { $0 == owner } }
-    if owners[good]?.isEmpty == true { owners[good] = nil }
+  private mutating func releaseResource(_ resource: ExclusiveResource, from owner: Owner) {
+    owners.update(resource) { names in names.removeAll { $0 == owner } }
+    if owners[resource]?.isEmpty == true { owners[resource] = nil }
   }
 
   /// Returns a task's addresses and host ports, which it holds until it has ended.
@@ -91,7 +91,7 @@ struct ResourceClaims: Sendable {
   private func exclusiveResources(of service: Service) -> [ExclusiveResource] {
     var goods: [ExclusiveResource] = []
     for vip in service.endpoint?.virtualIPs ?? [] where !vip.addr.isEmpty {
-      goods.append(.address(vip.network, withoutPrefixLength(vip.addr)))
+      goods.append(.address(vip.network, removingPrefixLength(from: vip.addr)))
     }
     for port in service.endpoint?.ports ?? [] where port.mode == .ingress && port.publishedPort != 0 {
       goods.append(.publishedPort(port.protocol, port.publishedPort))
@@ -103,9 +103,9 @@ struct ResourceClaims: Sendable {
 
   private func addressResources(_ attachments: [NetworkAttachment]) -> [ExclusiveResource] {
     attachments.flatMap { attachment in
-      attachment.addresses.filter { !$0.isEmpty }.map { .address(attachment.network.value.id, withoutPrefixLength($0)) }
+      attachment.addresses.filter { !$0.isEmpty }.map { .address(attachment.network.value.id, removingPrefixLength(from: $0)) }
     }
   }
 
-  private func withoutPrefixLength(_ address: String) -> String { String(address.prefix { $0 != "/" }) }
+  private func removingPrefixLength(from address: String) -> String { String(address.prefix { $0 != "/" }) }
 }

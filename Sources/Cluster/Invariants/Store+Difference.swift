@@ -7,10 +7,10 @@ extension Store {
   /// stores share by reference are not compared.
   func difference(from other: Store) -> String? {
     if cluster != other.cluster { return "the cluster object differs" }
-    return firstDifference(nodes, other.nodes, "node") ?? firstDifference(services, other.services, "service")
-      ?? firstDifference(tasks, other.tasks, "task") ?? firstDifference(networks, other.networks, "network")
-      ?? firstDifference(secrets, other.secrets, "secret") ?? firstDifference(configs, other.configs, "config")
-      ?? firstDifference(volumes, other.volumes, "volume")
+    return firstDifference(between: nodes, and: other.nodes, objectType: "node") ?? firstDifference(between: services, and: other.services, objectType: "service")
+      ?? firstDifference(between: tasks, and: other.tasks, objectType: "task") ?? firstDifference(between: networks, and: other.networks, objectType: "network")
+      ?? firstDifference(between: secrets, and: other.secrets, objectType: "secret") ?? firstDifference(between: configs, and: other.configs, objectType: "config")
+      ?? firstDifference(between: volumes, and: other.volumes, objectType: "volume")
   }
 
   /// Returns whether both stores have the same version of the object that a change wrote.
@@ -35,7 +35,7 @@ extension Store {
   }
 
   private func firstDifference<Tag, Object: Equatable>(
-    _ a: SortedMap<ID<Tag>, Shared<Object>>, _ b: SortedMap<ID<Tag>, Shared<Object>>, _ kind: String
+    between a: SortedMap<ID<Tag>, Shared<Object>>, and b: SortedMap<ID<Tag>, Shared<Object>>, objectType kind: String
   ) -> String? {
     var left = a.makeIterator()
     var right = b.makeIterator()

@@ -11,13 +11,13 @@ extension SwarmCheckerState {
   mutating func taskHistoryViolations(at now: Instant) -> [String] {
     var found: [String] = []
     var present = SortedMap<ServiceSlot, Bool>()
-    for (place, occupancy) in places where occupancy.count > 1 {
-      guard let spec = store.services[place.service]?.value.spec.value, let limit = historyLimit(place),
+    for (place, occupancy) in slotOccupancies where occupancy.count > 1 {
+      guard let spec = store.services[place.service]?.value.spec.value, let limit = taskHistoryLimit(of: place),
         occupancy.count > limit, shouldHaveBeenReaped(place)
       else { continue }
       present[place] = true
       guard let since = overlong[place] else {
-        overlong[place] = HistoryOverflow(since: now, commits: commits)
+        overlong[place] = TaskHistoryOverflow(since: now, commits: commits)
         continue
       }
       // Twelve leader components take turns to write, one proposal each.
@@ -31,25 +31,25 @@ extension SwarmCheckerState {
 
   /// Clears the record of when a slot exceeded the task history limit, if the slot is now within the limit. A slot that
   /// is trimmed and then grows again between two periodic checks is therefore not reported.
-  mutating func resetTimerIfTrimmed(_ place: ServiceSlot) {
-    if overlong.contains(place), let limit = historyLimit(place), (places[place]?.count ?? 0) <= limit {
-      overlong[place] = nil
+  mutating func resetHistoryOverflowIfTrimmed(_ serviceSlot: ServiceSlot) {
+    if overlong.contains(serviceSlot), let limit = taskHistoryLimit(of: serviceSlot), (slotOccupancies[serviceSlot]?.count ?? 0) <= limit {
+      overlong[serviceSlot] = nil
     }
   }
 
   /// Returns the number of tasks that a slot may keep, or nil if there is no limit.
-  private func historyLimit(_ place: ServiceSlot) -> Int? {
+  private func taskHistoryLimit(of serviceSlot: ServiceSlot) -> Int? {
     guard let cluster = store.cluster?.value, cluster.spec.taskHistoryRetentionLimit >= 0 else { return nil }
     var limit = cluster.spec.taskHistoryRetentionLimit
-    let restart = store.services[place.service]?.value.spec.value.task.restart
+    let restart = store.services[serviceSlot.service]?.value.spec.value.task.restart
     if let attempts = restart?.maxAttempts, attempts > 0 { limit = Int64(clamping: attempts &+ 1) }
     return max(Int(clamping: limit), 1)
   }
 
   /// Returns whether the task reaper must have trimmed a slot's history: the slot got a new task under the current
   /// leader and history limit, and at most one of its tasks has not ended.
-  private func shouldHaveBeenReaped(_ place: ServiceSlot) -> Bool {
-    let tasks = store.tasks(of: place.service).lazy.map(\.value).filter { ServiceSlot(of: $0) == place }
+  private func shouldHaveBeenReaped(_ serviceSlot: ServiceSlot) -> Bool {
+    let tasks = store.tasks(of: serviceSlot.service).lazy.map(\.value).filter { ServiceSlot(of: $0) == serviceSlot }
     guard let newest = tasks.map(\.meta.createdAt).max(), newest > max(leadingSince, limitSince) else {
       return false
     }
@@ -61,31 +61,31 @@ extension SwarmCheckerState {
   /// An unreachable node keeps its secrets, and a new leader needs time to find its nodes. So a secret is overdue only
   /// after a full minute in which the node was Ready under one leader.
   mutating func overdueSecrets(
-    of node: NodeID, holding held: [SecretID], isLed: Bool, at now: Instant
+    of node: NodeID, holding held: [SecretID], hasLeader isLed: Bool, at now: Instant
   ) -> [SecretID] {
     let isReady = isLed && store.nodes[node]?.value.status.state == .ready
     var overdue: [SecretID] = []
-    for secret in held where isReady && !needsSecret(node, secret) {
-      let use = SecretUse(node, secret)
+    for secret in held where isReady && !needsSecret(node: node, secret: secret) {
+      let use = NodeSecretKey(node, secret)
       let since = max(needlessSince[use] ?? now, leadingSince)
       needlessSince[use] = since
       if now - since > SwarmCheckerState.secretGracePeriod { overdue.append(secret) }
     }
     for use in needlessSince.keys where use.node == node {
-      if !isReady || needsSecret(node, use.secret) || !held.contains(use.secret) { needlessSince[use] = nil }
+      if !isReady || needsSecret(node: node, secret: use.secret) || !held.contains(use.secret) { needlessSince[use] = nil }
     }
     return overdue
   }
 }
 
 /// The time and commit count at which a slot was first seen to exceed the history limit.
-struct HistoryOverflow: Sendable {
+struct TaskHistoryOverflow: Sendable {
   var since: Instant
   var commits: Int
 }
 
 /// A map key for one node's use of one secret.
-struct SecretUse: Comparable, Sendable {
+struct NodeSecretKey: Comparable, Sendable {
   let node: NodeID
   let secret: SecretID
 
@@ -94,5 +94,5 @@ struct SecretUse: Comparable, Sendable {
     self.secret = secret
   }
 
-  static func < (a: SecretUse, b: SecretUse) -> Bool { a.node != b.node ? a.node < b.node : a.secret < b.secret }
+  static func < (a: NodeSecretKey, b: NodeSecretKey) -> Bool { a.node != b.node ? a.node < b.node : a.secret < b.secret }
 }

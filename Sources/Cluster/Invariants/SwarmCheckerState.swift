@@ -45,21 +45,21 @@ struct SwarmCheckerState: Sendable {
   private(set) var store: Store
   var claims = ResourceClaims()
   /// The tasks in each slot of a replicated service, and on each node for a global service.
-  var places = SortedMap<ServiceSlot, SlotOccupancy>()
+  var slotOccupancies = SortedMap<ServiceSlot, SlotOccupancy>()
   /// The recent former versions of each node, which a scheduling pass may still have used.
   private(set) var nodeVersions = SortedMap<NodeID, [(until: Instant, node: Shared<Node>)]>()
   /// The number of a node's live tasks that use a secret; 0 if one did in the past.
-  private var secretUses = SortedMap<SecretUse, Int>()
-  var needlessSince = SortedMap<SecretUse, Instant>()
+  private var secretUses = SortedMap<NodeSecretKey, Int>()
+  var needlessSince = SortedMap<NodeSecretKey, Instant>()
   private var everMade = SortedMap<SwarmObjectID, Bool>()
   private(set) var leadingSince = Instant.zero
   /// The time at which the task history limit last changed.
   private(set) var limitSince = Instant.zero
-  var overlong = SortedMap<ServiceSlot, HistoryOverflow>()
+  var overlong = SortedMap<ServiceSlot, TaskHistoryOverflow>()
   private(set) var commits = 0
 
   /// The number of log entries retained for comparison: more than a manager can lag before it is sent a snapshot.
-  static let kept: UInt64 = 20_000
+  static let retainedEntryCount: UInt64 = 20_000
   /// How long a node that can be reached may keep a secret that it no longer needs.
   static let secretGracePeriod = Duration.seconds(60)
   /// Returns the longest duration of a scheduling pass's first stage, given the time that a commit takes. The stage
@@ -89,7 +89,7 @@ struct SwarmCheckerState: Sendable {
     var ignored = SortedMap<ServiceSlot, Int>()
     for change in store.contents {
       guard let event = fresh.apply(change) else { continue }
-      if case .task(let old, let new) = event { trackNewTask(TaskChange(old: old, new: new), &ignored) }
+      if case .task(let old, let new) = event { trackNewTask(TaskChange(old: old, new: new), previousSlotCounts: &ignored) }
       trackNewObject(event, at: .zero)
     }
   }
@@ -101,9 +101,9 @@ struct SwarmCheckerState: Sendable {
   }
 
   /// Whether a task of the node has ever used the secret.
-  func hasEverNeededSecret(_ node: NodeID, _ secret: SecretID) -> Bool { secretUses.contains(SecretUse(node, secret)) }
+  func hasEverNeededSecret(node: NodeID, secret: SecretID) -> Bool { secretUses.contains(NodeSecretKey(node, secret)) }
   /// Whether a task of the node that has not ended uses the secret.
-  func needsSecret(_ node: NodeID, _ secret: SecretID) -> Bool { (secretUses[SecretUse(node, secret)] ?? 0) > 0 }
+  func needsSecret(node: NodeID, secret: SecretID) -> Bool { (secretUses[NodeSecretKey(node, secret)] ?? 0) > 0 }
   /// Whether the object was ever committed.
   func wasEverCommitted(_ object: SwarmObjectID) -> Bool { everMade.contains(object) }
 
@@ -112,9 +112,9 @@ struct SwarmCheckerState: Sendable {
     committed = entry.index
     commits += 1
     log[entry.index] = CommittedEntry(entry)
-    if entry.index > SwarmCheckerState.kept {
-      log[entry.index - SwarmCheckerState.kept] = nil
-      firstKept = entry.index - SwarmCheckerState.kept + 1
+    if entry.index > SwarmCheckerState.retainedEntryCount {
+      log[entry.index - SwarmCheckerState.retainedEntryCount] = nil
+      firstKept = entry.index - SwarmCheckerState.retainedEntryCount + 1
     }
     var findings = CheckResults()
     if case .change = entry.kind { return findings }
@@ -123,15 +123,15 @@ struct SwarmCheckerState: Sendable {
     // Release before claiming: a resource that changes owner within one transaction is not a conflict.
     let tasks = Self.netTaskChanges(events)
     var before = SortedMap<ServiceSlot, Int>()
-    for change in tasks { untrackOldTask(change, &before) }
-    for change in tasks { trackNewTask(change, &before) }
+    for change in tasks { untrackOldTask(change, previousSlotCounts: &before) }
+    for change in tasks { trackNewTask(change, previousSlotCounts: &before) }
     for event in events { untrackOldObject(event) }
     for event in events { trackNewObject(event, at: now) }
-    for event in events { checkTaskEvent(event, at: now, &findings) }
+    for event in events { checkTaskEvent(event, at: now, into: &findings) }
     let made = tasks.filter { $0.old == nil }.compactMap { $0.new?.value.id }
     for (place, count) in before {
-      checkSlot(place, before: count, made: made, &findings)
-      resetTimerIfTrimmed(place)
+      checkSlotOccupancy(place, previousTaskCount: count, createdTasks: made, into: &findings)
+      resetHistoryOverflowIfTrimmed(place)
     }
     findings.broken += claims.takeConflicts()
     return findings
@@ -144,7 +144,7 @@ struct SwarmCheckerState: Sendable {
     var old: Shared<SwarmTask>?
     var new: Shared<SwarmTask>?
     /// Whether the task holds the same exclusive resources before and after the entry.
-    var keepsGoods = false
+    var keepsExclusiveResources = false
   }
 
   private static func netTaskChanges(_ events: [StoreEvent]) -> [TaskChange] {
@@ -161,38 +161,38 @@ struct SwarmCheckerState: Sendable {
     }
     for index in changes.indices {
       if let old = changes[index].old?.value, let new = changes[index].new?.value {
-        changes[index].keepsGoods = ResourceClaims.holdSameResources(old, new)
+        changes[index].keepsExclusiveResources = ResourceClaims.holdSameResources(old, new)
       }
     }
     return changes
   }
 
-  private mutating func untrackOldTask(_ change: TaskChange, _ before: inout SortedMap<ServiceSlot, Int>) {
+  private mutating func untrackOldTask(_ change: TaskChange, previousSlotCounts before: inout SortedMap<ServiceSlot, Int>) {
     guard let old = change.old?.value else { return }
-    if !change.keepsGoods { claims.release(old) }
+    if !change.keepsExclusiveResources { claims.releaseResources(of: old) }
     adjustSecretUses(old, by: -1)
     guard let place = ServiceSlot(of: old) else { return }
-    if !before.contains(place) { before[place] = places[place]?.tasks.count ?? 0 }
-    places[place, default: SlotOccupancy()].count -= 1
-    if old.isWanted { places[existing: place].tasks.removeAll { $0 == old.id } }
+    if !before.contains(place) { before[place] = slotOccupancies[place]?.tasks.count ?? 0 }
+    slotOccupancies[place, default: SlotOccupancy()].count -= 1
+    if old.isWanted { slotOccupancies[existing: place].tasks.removeAll { $0 == old.id } }
   }
 
-  private mutating func trackNewTask(_ change: TaskChange, _ before: inout SortedMap<ServiceSlot, Int>) {
+  private mutating func trackNewTask(_ change: TaskChange, previousSlotCounts before: inout SortedMap<ServiceSlot, Int>) {
     guard let new = change.new?.value else { return }
-    if !change.keepsGoods { claims.claim(new) }
+    if !change.keepsExclusiveResources { claims.claimResources(of: new) }
     adjustSecretUses(new, by: 1)
     guard let place = ServiceSlot(of: new) else { return }
-    if !before.contains(place) { before[place] = places[place]?.tasks.count ?? 0 }
-    places[place, default: SlotOccupancy()].count += 1
-    if new.isWanted { places[existing: place].tasks.append(new.id) }
+    if !before.contains(place) { before[place] = slotOccupancies[place]?.tasks.count ?? 0 }
+    slotOccupancies[place, default: SlotOccupancy()].count += 1
+    if new.isWanted { slotOccupancies[existing: place].tasks.append(new.id) }
   }
 
   // MARK: Other objects
 
   private mutating func untrackOldObject(_ event: StoreEvent) {
     switch event {
-    case .service(let old?, _): claims.release(old.value)
-    case .node(let old?, _): claims.release(old.value)
+    case .service(let old?, _): claims.releaseResources(of: old.value)
+    case .node(let old?, _): claims.releaseResources(of: old.value)
     case .task, .service, .node, .network, .secret, .config, .volume, .cluster: break
     }
   }
@@ -203,11 +203,11 @@ struct SwarmCheckerState: Sendable {
     case .service(_, let new?):
       guard store.services[new.value.id] === new else { return }
       everMade[.service(new.value.id)] = true
-      claims.claim(new.value)
+      claims.claimResources(of: new.value)
     case .node(let old, let new?):
       if let old { recordFormerVersion(old, until: now) }
       guard store.nodes[new.value.id] === new else { return }
-      claims.claim(new.value)
+      claims.claimResources(of: new.value)
     case .cluster(let old?, let new?):
       let before = old.value.spec.taskHistoryRetentionLimit
       let after = new.value.spec.taskHistoryRetentionLimit
@@ -231,7 +231,7 @@ struct SwarmCheckerState: Sendable {
       return
     }
     for reference in secrets {
-      if let secret = SecretID(reference.secretID) { secretUses[SecretUse(node, secret), default: 0] += step }
+      if let secret = SecretID(reference.secretID) { secretUses[NodeSecretKey(node, secret), default: 0] += step }
     }
   }
 }

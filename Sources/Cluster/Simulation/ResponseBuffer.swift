@@ -10,7 +10,7 @@ public struct ResponseBuffer: Sendable {
   /// Whether the connection broke before the response was complete.
   public internal(set) var wasCut = false
   /// The output and exit code, if the request ran a command.
-  public var report = CommandReport()
+  public var report = NetworkCommandResult()
 
   mutating func append(_ output: EngineResponsePart) {
     switch output {
@@ -32,7 +32,7 @@ public struct ResponseBuffer: Sendable {
     }
   }
 
-  private mutating func appendBody(_ bytes: DatedBytes) {
+  private mutating func appendBody(_ bytes: DatePlaceholderBuffer) {
     let rendered = bytes.rendered(with: .fixed)
     if body.isEmpty { body = rendered } else { body += rendered }
   }

@@ -7,7 +7,7 @@ import Workloads
 import World
 
 /// The output and exit code of a simulated network command such as `curl` or `ping`.
-public struct CommandReport: Sendable {
+public struct NetworkCommandResult: Sendable {
   /// The command's output, in order.
   public var output: [(stream: OutputStream, bytes: [UInt8])] = []
   /// The files that the command wants to save.
@@ -27,27 +27,27 @@ public struct CommandReport: Sendable {
 extension Simulation {
   /// Runs a network command such as `curl` or `ping` until it exits. It is stopped if it still runs at `limit`.
   public mutating func runCommand(
-    _ words: [String], at origin: Origin, input: [UInt8] = [], by limit: Instant? = nil
-  ) -> CommandReport {
-    let id = beginRequest(.run(nextRequestID(), at: origin, words))
+    _ commandLine: [String], at origin: TrafficOrigin, input: [UInt8] = [], by limit: Instant? = nil
+  ) -> NetworkCommandResult {
+    let id = beginRequest(.run(nextRequestID(), at: origin, commandLine))
     if !input.isEmpty { write(input, to: id) }
     closeWriting(id)
     return waitForCommand(id, by: limit ?? now + Simulation.timeout)
   }
 
   /// Starts a network command in the background. Use `hasEnded` to poll it, and `closeRequest` to release it.
-  public mutating func startCommand(_ words: [String], at origin: Origin) -> RequestID {
-    let id = beginRequest(.run(nextRequestID(), at: origin, words))
+  public mutating func startCommand(_ commandLine: [String], at origin: TrafficOrigin) -> RequestID {
+    let id = beginRequest(.run(nextRequestID(), at: origin, commandLine))
     closeWriting(id)
     return id
   }
 
   /// Returns whether every task that this node balances a published port to is listening on its target port.
   public mutating func isPortServed(_ port: UInt16, at host: HostID) -> Bool {
-    world.areBackendsListening(port, at: host)
+    world.areBackendsListening(port: port, at: host)
   }
 
-  private mutating func waitForCommand(_ id: RequestID, by limit: Instant) -> CommandReport {
+  private mutating func waitForCommand(_ id: RequestID, by limit: Instant) -> NetworkCommandResult {
     waitForEnd(of: id, by: limit)
     let report = commandReport(of: id)
     closeRequest(id)

@@ -39,7 +39,7 @@ extension Simulation {
 
 extension Simulation: SwarmSetupClient {
   /// Sends a request to a node's engine, and runs the simulation until the response arrives.
-  public mutating func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? {
+  public mutating func sendAndWait(toNode node: Int, request: EngineRequest) -> EngineResponse? {
     try? send(request, to: HostID(node))
   }
 
@@ -53,5 +53,5 @@ extension Simulation: SwarmSetupClient {
   }
 
   /// Advances the simulation by 50 ms of virtual time, as the wait between two polls.
-  public mutating func pause() { advance(by: .milliseconds(50)) }
+  public mutating func waitBeforeNextPoll() { advance(by: .milliseconds(50)) }
 }

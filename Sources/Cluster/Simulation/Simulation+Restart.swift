@@ -13,7 +13,7 @@ extension Simulation {
   ///
   /// `persisted` is the previously saved state, and is updated with the later changes. Returns their size in bytes.
   @discardableResult
-  public mutating func restart(from persisted: inout PersistedWorld, inGoodOrder: Bool = false) -> Int {
+  public mutating func restart(from persisted: inout PersistedWorld, gracefully inGoodOrder: Bool = false) -> Int {
     if inGoodOrder { world.shutDown() }
     var read = persisted
     let changes = encodeDiskChanges(since: &persisted)

@@ -28,7 +28,7 @@ public struct Simulation: Sendable {
   /// The unread parts of the responses to open requests.
   private var streams = SortedMap<RequestID, ResponseBuffer>()
   /// The write requests in flight, whose responses the checker will verify.
-  private var pendingWrites = SortedMap<RequestID, PendingWrite>()
+  private var pendingWrites = SortedMap<RequestID, PendingWriteRequest>()
 
   /// How long a request may go unanswered before it counts as hung: no Docker command takes longer.
   public static let timeout = Duration.seconds(120)
@@ -91,35 +91,35 @@ public struct Simulation: Sendable {
     if checker == nil && recorder == nil && timeline == nil { return world.run(until: limit, atMost: events) }
     for handled in 0..<events {
       if timeline?.run(&world, until: limit, atMost: 1) ?? world.run(until: limit, atMost: 1) == 0 { return handled }
-      checker?.checkAfterEvent(at: world)
+      checker?.checkAfterEvent(in: world)
       recorder?.recordEvent(world)
     }
     return events
   }
 
   /// Handles the given number of upcoming events, advancing the clock as far as they require.
-  public mutating func step(events: Int) {
+  public mutating func handleNextEvents(count events: Int) {
     for _ in 0..<events where world.nextEventAt != nil { run(until: .distantFuture, atMost: 1) }
     collectOutputs()
   }
 
   /// Runs the simulation until it produces output for a client, or until the clock reaches `limit`.
-  public mutating func advance(toOutputOr limit: Instant) {
+  public mutating func advanceUntilOutput(deadline limit: Instant) {
     while run(until: limit, atMost: 1) > 0, !collectOutputs() {}
   }
 
   /// Runs a full sweep of the invariant checker now.
-  public mutating func checkAllInvariants() { checker?.checkAllNodes(world) }
+  public mutating func checkAllInvariants() { checker?.checkAllNodes(in: world) }
 
   /// Passes an external input to the simulation. All events due at the current instant are handled first, so that a
   /// replay needs to know only the input's instant.
-  public mutating func accept(_ input: Input) {
+  public mutating func acceptInput(_ input: SimulationInput) {
     if world.nextEventAt == now { run(until: now) }
     recorder?.recordInput(input, into: world)
-    if checker != nil, case .request(let id, let host, let request) = input { trackWrite(id, at: host, request) }
+    if checker != nil, case .request(let id, let host, let request) = input { trackWrite(id, at: host, request: request) }
     if case .hangUp(let id) = input { pendingWrites[id] = nil }
-    timeline?.accept(input, into: &world) ?? world.accept(input)
-    checker?.checkAfterEvent(at: world)
+    timeline?.acceptInput(input, into: &world) ?? world.acceptInput(input)
+    checker?.checkAfterEvent(in: world)
     recorder?.recordEvent(world)
   }
 
@@ -134,10 +134,10 @@ public struct Simulation: Sendable {
     let id = openRequest(request, at: host)
     let limit = world.now + timeout
     while streams[id]?.isEnded == false {
-      if !stepTowards(limit) { break }
+      if !handleNextEvent(dueBy: limit) { break }
     }
     guard let stream = streams.removeValue(id) else { throw EngineUnreachableError(reason: "the request was lost") }
-    if !stream.isEnded { accept(.hangUp(id)) }
+    if !stream.isEnded { acceptInput(.hangUp(id)) }
     guard var response = stream.head, stream.isEnded, !stream.wasCut else {
       throw EngineUnreachableError(reason: stream.isEnded ? "connection reset by peer" : "no answer")
     }
@@ -157,27 +157,27 @@ public struct Simulation: Sendable {
   }
 
   /// Submits an input that starts an API request or a command, and returns its request ID. Time does not advance.
-  mutating func beginRequest(_ input: Input) -> RequestID {
+  mutating func beginRequest(_ input: SimulationInput) -> RequestID {
     guard let id = input.openedRequest else { preconditionFailure("\(input) opens nothing") }
     streams[id] = ResponseBuffer()
-    accept(input)
+    acceptInput(input)
     collectOutputs()
     return id
   }
 
   /// Runs the simulation until the response to a request has ended, or until the clock reaches `limit`.
   mutating func waitForEnd(of id: RequestID, by limit: Instant) {
-    while streams[id]?.isEnded == false, stepTowards(limit) {}
+    while streams[id]?.isEnded == false, handleNextEvent(dueBy: limit) {}
   }
 
   /// Returns a command's output so far.
-  func commandReport(of id: RequestID) -> CommandReport { streams[id]?.report ?? CommandReport() }
+  func commandReport(of id: RequestID) -> NetworkCommandResult { streams[id]?.report ?? NetworkCommandResult() }
 
   /// Runs the simulation until the status and headers of a streaming response arrive, and returns them; nil if they do
   /// not arrive by `limit`.
   public mutating func waitForResponseHead(of id: RequestID, by limit: Instant) -> EngineResponse? {
     while let stream = streams[id], stream.head == nil, !stream.isEnded {
-      if !stepTowards(limit) { break }
+      if !handleNextEvent(dueBy: limit) { break }
     }
     return streams[id]?.head
   }
@@ -188,7 +188,7 @@ public struct Simulation: Sendable {
     while let stream = streams[id] {
       if !stream.body.isEmpty { return streams[existing: id].takeBody() }
       if stream.isEnded { return nil }
-      if !stepTowards(limit) { return nil }
+      if !handleNextEvent(dueBy: limit) { return nil }
     }
     return nil
   }
@@ -204,20 +204,20 @@ public struct Simulation: Sendable {
 
   /// Sends bytes on a hijacked connection.
   public mutating func write(_ bytes: [UInt8], to id: RequestID) {
-    accept(.bytes(id, bytes))
+    acceptInput(.bytes(id, bytes))
     collectOutputs()
   }
 
   /// Closes the writing side of a hijacked connection.
   public mutating func closeWriting(_ id: RequestID) {
-    accept(.closeWriting(id))
+    acceptInput(.closeWriting(id))
     collectOutputs()
   }
 
   /// Closes a request's connection and discards its response.
   public mutating func closeRequest(_ id: RequestID) {
     guard let stream = streams.removeValue(id) else { return }
-    if !stream.isEnded { accept(.hangUp(id)) }
+    if !stream.isEnded { acceptInput(.hangUp(id)) }
     collectOutputs()
   }
 
@@ -225,17 +225,17 @@ public struct Simulation: Sendable {
 
   /// Injects or heals a fault.
   public mutating func applyFault(_ fault: Fault, for duration: Duration? = nil) {
-    accept(.fault(fault, for: duration))
+    acceptInput(.fault(fault, for: duration))
     collectOutputs()
   }
 
   /// Parses and applies a fault that is given as command-line arguments.
   @discardableResult
-  public mutating func injectFault(_ words: [String]) throws(FaultParser.ParseError) -> FaultOutcome {
+  public mutating func injectFault(_ arguments: [String]) throws(FaultParser.ParseError) -> FaultOutcome {
     run(until: now)
-    let actions = try FaultParser.parse(words, in: world)
+    let actions = try FaultParser.parseCommand(arguments, in: world)
     let outcome = FaultOutcome(of: actions, in: world)
-    for action in actions { accept(.fault(action.fault, for: action.duration, selectors: action.selectors)) }
+    for action in actions { acceptInput(.fault(action.fault, for: action.duration, selectors: action.selectors)) }
     return outcome
   }
 
@@ -248,7 +248,7 @@ public struct Simulation: Sendable {
 
   /// Handles the next event and returns true if that event is due by `limit`. Otherwise advances the clock to `limit`
   /// and returns false.
-  private mutating func stepTowards(_ limit: Instant) -> Bool {
+  private mutating func handleNextEvent(dueBy limit: Instant) -> Bool {
     guard let next = world.nextEventAt, next <= limit else {
       advance(to: limit)
       return false
@@ -259,10 +259,10 @@ public struct Simulation: Sendable {
   }
 
   /// Records a write request, so that its response can be verified.
-  private mutating func trackWrite(_ id: RequestID, at host: HostID, _ request: EngineRequest) {
+  private mutating func trackWrite(_ id: RequestID, at host: HostID, request: EngineRequest) {
     if request.method == "GET" || (host == world.laptop && !world.hasLaptop) { return }
     guard let cluster = world[host].clusterID, let store = checker?.committedStore(of: cluster) else { return }
-    pendingWrites[id] = PendingWrite(request, in: cluster, store)
+    pendingWrites[id] = PendingWriteRequest(request, in: cluster, store: store)
   }
 
   /// If the response reports a successful write, has the invariant checker verify that the write was committed.

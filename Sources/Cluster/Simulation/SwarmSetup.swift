@@ -10,11 +10,11 @@ public struct SwarmSetupError: Error, Sendable, Equatable {
 /// The client through which `SwarmSetup` reaches a lab's engines, either in process or through a server.
 public protocol SwarmSetupClient {
   /// Sends a request to a node's engine and waits for the response; nil if none arrives.
-  mutating func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse?
+  mutating func sendAndWait(toNode node: Int, request: EngineRequest) -> EngineResponse?
   /// Sends several requests concurrently and waits for all responses.
   mutating func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?]
   /// Waits briefly before the next poll.
-  mutating func pause()
+  mutating func waitBeforeNextPoll()
 }
 
 /// Sets up a swarm with the requests that a user's commands would send: init, join, and wait until all nodes are Ready.
@@ -38,35 +38,35 @@ public struct SwarmSetup {
       "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(nodes[0].address), "SubnetSize": 24, "Spec": [:],
     ]
     try requireSuccess(
-      client.sendAndWait(0, Simulation.makeRequest("POST", "/swarm/init", creation)), "swarm init on \(nodes[0].name)")
-    let swarm = try requireSuccess(client.sendAndWait(0, Simulation.makeRequest("GET", "/swarm")), "the join tokens")
+      client.sendAndWait(toNode: 0, request: Simulation.makeRequest("POST", "/swarm/init", creation)), operation: "swarm init on \(nodes[0].name)")
+    let swarm = try requireSuccess(client.sendAndWait(toNode: 0, request: Simulation.makeRequest("GET", "/swarm")), operation: "the join tokens")
     let tokens = ((try? JSON.parse(swarm.body)) ?? .null)["JoinTokens"]
     for node in 1..<managers {
       try requireSuccess(
-        client.sendAndWait(node, makeJoinRequest(node, tokens["Manager"])), "swarm join of \(nodes[node].name)")
+        client.sendAndWait(toNode: node, request: makeJoinRequest(forNode: node, token: tokens["Manager"])), operation: "swarm join of \(nodes[node].name)")
     }
     let workers = Array(managers..<nodes.count)
-    let answers = client.sendAllAndWait(workers.map { ($0, makeJoinRequest($0, tokens["Worker"])) })
-    for (node, answer) in zip(workers, answers) { try requireSuccess(answer, "swarm join of \(nodes[node].name)") }
+    let answers = client.sendAllAndWait(workers.map { ($0, makeJoinRequest(forNode: $0, token: tokens["Worker"])) })
+    for (node, answer) in zip(workers, answers) { try requireSuccess(answer, operation: "swarm join of \(nodes[node].name)") }
     try awaitReady(through: &client)
   }
 
   private func awaitReady(through client: inout some SwarmSetupClient) throws(SwarmSetupError) {
     var ready = 0
     for _ in 0..<1200 {
-      if let answer = client.sendAndWait(0, Simulation.makeRequest("GET", "/nodes")), answer.status == 200,
+      if let answer = client.sendAndWait(toNode: 0, request: Simulation.makeRequest("GET", "/nodes")), answer.status == 200,
         let seen = (try? JSON.parse(answer.body))?.array
       {
         ready = seen.count { $0["Status"]["State"].string == "ready" }
         let reachable = seen.count { $0["ManagerStatus"]["Reachability"].string == "reachable" }
         if ready == nodes.count && reachable == managers { return }
       }
-      client.pause()
+      client.waitBeforeNextPoll()
     }
     throw SwarmSetupError(reason: "only \(ready) of \(nodes.count) nodes became Ready in time")
   }
 
-  private func makeJoinRequest(_ node: Int, _ token: JSON) -> EngineRequest {
+  private func makeJoinRequest(forNode node: Int, token: JSON) -> EngineRequest {
     Simulation.makeRequest(
       "POST", "/swarm/join",
       [
@@ -76,10 +76,10 @@ public struct SwarmSetup {
   }
 
   @discardableResult
-  private func requireSuccess(_ answer: EngineResponse?, _ what: String) throws(SwarmSetupError) -> EngineResponse {
-    guard let answer else { throw SwarmSetupError(reason: "\(what): no answer") }
-    if answer.status < 300 { return answer }
-    let message = (try? JSON.parse(answer.body))?["message"].string
-    throw SwarmSetupError(reason: "\(what): \(message ?? "status \(answer.status)")")
+  private func requireSuccess(_ response: EngineResponse?, operation: String) throws(SwarmSetupError) -> EngineResponse {
+    guard let response else { throw SwarmSetupError(reason: "\(operation): no answer") }
+    if response.status < 300 { return response }
+    let message = (try? JSON.parse(response.body))?["message"].string
+    throw SwarmSetupError(reason: "\(operation): \(message ?? "status \(response.status)")")
   }
 }

@@ -24,7 +24,7 @@ public struct TraceRecorder: Sendable {
     /// The number of events handled before the input.
     public var number: UInt64
     public var instant: Instant
-    public var input: Input
+    public var input: SimulationInput
   }
 
   /// The event lines recorded so far.
@@ -37,7 +37,7 @@ public struct TraceRecorder: Sendable {
   public init(keepsLines: Bool = true) { self.keepsLines = keepsLines }
 
   /// Records an input, before it is passed to the world.
-  public mutating func recordInput(_ input: Input, into world: World) {
+  public mutating func recordInput(_ input: SimulationInput, into world: World) {
     inputs.append(RecordedInput(number: world.handledEvents, instant: world.now, input: input))
   }
 
@@ -46,7 +46,7 @@ public struct TraceRecorder: Sendable {
     for entry in inputs {
       world.run(until: entry.instant, atMost: Int(entry.number - world.handledEvents))
       if world.nextEventAt.map({ $0 > entry.instant }) ?? true { world.run(until: entry.instant) }
-      world.accept(entry.input)
+      world.acceptInput(entry.input)
     }
     world.run(until: end)
   }

@@ -23,11 +23,11 @@ struct CertificateRequester: Sendable {
     /// Connect to a manager. A join uses its one address; a renewal picks a known manager.
     case connect
     /// Send this call to the certificate authority over the open connection.
-    case call(CACall)
+    case call(CARequest)
     /// Close the connection.
     case disconnect
     /// The certificate has been issued.
-    case obtained(Certificate, key: [UInt8], TrustInfo)
+    case obtained(Certificate, key: [UInt8], NodeTLSInfo)
     /// The certificate request has failed and will not be retried.
     case failed(APIError)
   }
@@ -68,7 +68,7 @@ struct CertificateRequester: Sendable {
 
   private var isJoin: Bool { if case .join = purpose { true } else { false } }
 
-  mutating func start(at now: Instant, into out: inout Outbox<Action>) {
+  mutating func startRequest(at now: Instant, into out: inout Outbox<Action>) {
     phase = .connecting
     nextDeadline = now + CertificateRequester.callTimeout
     out.post(.connect)
@@ -133,7 +133,7 @@ struct CertificateRequester: Sendable {
     nextDeadline = nil
     switch phase {
     case .done: break
-    case .pausing: start(at: now, into: &out)
+    case .pausing: startRequest(at: now, into: &out)
     case .betweenStatus: requestStatus(at: now, into: &out)
     case .status: backOffStatusPoll(at: now, rng: &rng)
     case .connecting, .root, .issuing:
@@ -184,7 +184,7 @@ struct CertificateRequester: Sendable {
       phase = .pausing
       nextDeadline = now + CertificateRequester.pause
     } else {
-      start(at: now, into: &out)
+      startRequest(at: now, into: &out)
     }
   }
 }

@@ -7,7 +7,7 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/manager.go` (`becomeLeader`).
 struct LeaderComponents: Sendable {
-  var keys = KeyManager()
+  var keys = NetworkKeyManager()
   var dispatcher: Dispatcher
   var ca = CAServer()
   var allocator = Allocator()
@@ -23,7 +23,7 @@ struct LeaderComponents: Sendable {
 
   static let count = 13
 
-  init(leader: NodeID, updating behavior: UpdateBehavior) {
+  init(leader: NodeID, updating behavior: RollingUpdateFidelity) {
     replicated = ReplicatedOrchestrator(updating: behavior)
     global = GlobalOrchestrator(updating: behavior)
     dispatcher = Dispatcher(leader: leader)
@@ -32,27 +32,27 @@ struct LeaderComponents: Sendable {
   }
 
   /// Applies a visitor to each component, in order.
-  mutating func visitAll(_ visitor: inout some LeaderComponentVisitor) {
-    for place in 0..<LeaderComponents.count { visitComponent(place, &visitor) }
+  mutating func visitAllComponents(with visitor: inout some LeaderComponentVisitor) {
+    for place in 0..<LeaderComponents.count { visitComponent(at: place, with: &visitor) }
   }
 
   /// Applies a visitor to the component at one index.
-  mutating func visitComponent(_ place: Int, _ visitor: inout some LeaderComponentVisitor) {
-    switch place {
-    case 0: visitor.visit(&keys, place)
-    case 1: visitor.visit(&dispatcher, place)
-    case 2: visitor.visit(&ca, place)
-    case 3: visitor.visit(&allocator, place)
-    case 4: visitor.visit(&scheduler, place)
-    case 5: visitor.visit(&enforcer, place)
-    case 6: visitor.visit(&reaper, place)
-    case 7: visitor.visit(&replicated, place)
-    case 8: visitor.visit(&jobs, place)
-    case 9: visitor.visit(&global, place)
-    case 10: visitor.visit(&roles, place)
-    case 11: visitor.visit(&control, place)
-    case 12: visitor.visit(&logs, place)
-    default: preconditionFailure("there is no part \(place)")
+  mutating func visitComponent(at index: Int, with visitor: inout some LeaderComponentVisitor) {
+    switch index {
+    case 0: visitor.visit(&keys, at: index)
+    case 1: visitor.visit(&dispatcher, at: index)
+    case 2: visitor.visit(&ca, at: index)
+    case 3: visitor.visit(&allocator, at: index)
+    case 4: visitor.visit(&scheduler, at: index)
+    case 5: visitor.visit(&enforcer, at: index)
+    case 6: visitor.visit(&reaper, at: index)
+    case 7: visitor.visit(&replicated, at: index)
+    case 8: visitor.visit(&jobs, at: index)
+    case 9: visitor.visit(&global, at: index)
+    case 10: visitor.visit(&roles, at: index)
+    case 11: visitor.visit(&control, at: index)
+    case 12: visitor.visit(&logs, at: index)
+    default: preconditionFailure("there is no part \(index)")
     }
   }
 
@@ -61,8 +61,8 @@ struct LeaderComponents: Sendable {
 
   /// Returns whether the component at this index has changes to write. Checking first avoids starting a transaction in
   /// the usual case, in which it has none.
-  mutating func hasPendingWrites(_ place: Int) -> Bool {
-    switch place {
+  mutating func hasPendingWrites(componentAt index: Int) -> Bool {
+    switch index {
     case 0: keys.wantsToWrite
     case 1: dispatcher.wantsToWrite
     case 2: ca.wantsToWrite
@@ -76,12 +76,12 @@ struct LeaderComponents: Sendable {
     case 10: roles.wantsToWrite
     case 11: control.wantsToWrite
     case 12: logs.wantsToWrite
-    default: preconditionFailure("there is no part \(place)")
+    default: preconditionFailure("there is no part \(index)")
     }
   }
 
   /// Returns the earliest time at which a component must be woken.
-  mutating func findDeadline() -> Instant? {
+  mutating func findEarliestDeadline() -> Instant? {
     var next = earliest(keys.nextDeadline, dispatcher.nextDeadline)
     next = earliest(next, earliest(ca.nextDeadline, allocator.nextDeadline))
     next = earliest(next, earliest(scheduler.nextDeadline, enforcer.nextDeadline))
@@ -93,7 +93,7 @@ struct LeaderComponents: Sendable {
 
 /// An action applied to each leader component, whatever its type.
 protocol LeaderComponentVisitor {
-  mutating func visit(_ part: inout some LeaderComponent, _ place: Int)
+  mutating func visit(_ component: inout some LeaderComponent, at index: Int)
 }
 
 /// Starts a new leader's components, each of which scans the whole store.
@@ -101,7 +101,7 @@ struct ComponentStartVisitor: LeaderComponentVisitor {
   let store: Store
   let now: Instant
   var rng: SeededRNG
-  mutating func visit(_ part: inout some LeaderComponent, _ place: Int) { part.start(store, at: now, rng: &rng) }
+  mutating func visit(_ component: inout some LeaderComponent, at index: Int) { component.start(with: store, at: now, rng: &rng) }
 }
 
 /// Notifies each leader component of a commit. The component that proposed the commit first gets a confirmation. Every
@@ -112,10 +112,10 @@ struct CommitDeliveryVisitor: LeaderComponentVisitor {
   let writer: Int?
   let now: Instant
   var rng: SeededRNG
-  mutating func visit(_ part: inout some LeaderComponent, _ place: Int) {
-    if place == writer { part.didCommitWrite(in: store, at: now) }
-    for event in events { part.handleStoreEvent(event, in: store, at: now, rng: &rng) }
-    part.didObserveCommit(in: store, at: now, rng: &rng)
+  mutating func visit(_ component: inout some LeaderComponent, at index: Int) {
+    if index == writer { component.didCommitWrite(in: store, at: now) }
+    for event in events { component.handleStoreEvent(event, in: store, at: now, rng: &rng) }
+    component.didObserveCommit(in: store, at: now, rng: &rng)
   }
 }
 
@@ -124,8 +124,8 @@ struct ComponentDeadlineVisitor: LeaderComponentVisitor {
   let store: Store
   let now: Instant
   var rng: SeededRNG
-  mutating func visit(_ part: inout some LeaderComponent, _ place: Int) {
-    if let due = part.nextDeadline, due <= now { part.handleDeadline(in: store, at: now, rng: &rng) }
+  mutating func visit(_ component: inout some LeaderComponent, at index: Int) {
+    if let due = component.nextDeadline, due <= now { component.handleDeadline(in: store, at: now, rng: &rng) }
   }
 }
 
@@ -134,9 +134,9 @@ struct PendingWriteVisitor: LeaderComponentVisitor {
   var transaction: Transaction
   var rng: SeededRNG
   var hasWritten = false
-  mutating func visit(_ part: inout some LeaderComponent, _ place: Int) {
-    if !part.wantsToWrite { return }
-    part.writeChanges(&transaction, rng: &rng)
+  mutating func visit(_ component: inout some LeaderComponent, at index: Int) {
+    if !component.wantsToWrite { return }
+    component.writeChanges(&transaction, rng: &rng)
     hasWritten = !transaction.changes.isEmpty
   }
 }

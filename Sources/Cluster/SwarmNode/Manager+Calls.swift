@@ -18,12 +18,12 @@ struct RemoteCallID: Comparable, Sendable {
 /// A call that a manager has received and not finished answering.
 struct PendingManagerCall: Sendable {
   /// Where the call's replies are sent.
-  enum Origin: Sendable {
+  enum ReplyDestination: Sendable {
     case remote(RemoteCallID)
     case local(LocalCallID)
   }
 
-  var origin: Origin
+  var origin: ReplyDestination
   var call: ManagerCall
   var caller: CallerIdentity
   /// When the call times out. It matters only while the call waits for a leader.
@@ -42,7 +42,7 @@ extension Manager {
 
   /// Serves a call from this node's own engine, agent or certificate renewer.
   public mutating func serveLocalCall(
-    _ call: ManagerCall, from caller: CallerIdentity, as local: LocalCallID, at now: Instant, rng: inout SeededRNG,
+    _ call: ManagerCall, from caller: CallerIdentity, id local: LocalCallID, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     acceptCall(call, from: caller, origin: .local(local), at: now, rng: &rng, into: &out)
@@ -50,18 +50,18 @@ extension Manager {
 
   /// Processes a message from another node: a Raft message, a call, a reply or a cancellation.
   public mutating func handleNodeMessage(
-    _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant, rng: inout SeededRNG,
+    _ nodeMessage: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     if isRemoved { return }
-    switch wire {
+    switch nodeMessage {
     case .raft(let message): receiveRaftMessage(message, on: connection, at: now, rng: &rng, into: &out)
     case .removedFromRaft: leaveRaft(into: &out)
     case .call(let number, let call, var caller):
       if !caller.isForwarded { caller.ip = ip }
-      let origin = PendingManagerCall.Origin.remote(RemoteCallID(connection: connection, number: number))
+      let origin = PendingManagerCall.ReplyDestination.remote(RemoteCallID(connection: connection, number: number))
       acceptCall(call, from: caller, origin: origin, at: now, rng: &rng, into: &out)
-    case .reply(let number, let reply): relayLeaderReply(reply, number, into: &out)
+    case .reply(let number, let reply): relayLeaderReply(reply, callNumber: number, into: &out)
     case .cancel(let number):
       if let ref = remoteCalls[RemoteCallID(connection: connection, number: number)] { cancelCall(ref, into: &out) }
     }
@@ -72,7 +72,7 @@ extension Manager {
   public mutating func cancelCallsOnConnection(_ connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
     for (member, known) in unknownMemberConnections where known == connection { unknownMemberConnections[member] = nil }
     let first = RemoteCallID(connection: connection, number: 0)
-    let lost = remoteCalls.from(first).prefix { $0.key.connection == connection }
+    let lost = remoteCalls.entries(from: first).prefix { $0.key.connection == connection }
     for (_, ref) in lost { cancelCall(ref, into: &out) }
   }
 
@@ -84,7 +84,7 @@ extension Manager {
   }
 
   private mutating func acceptCall(
-    _ call: ManagerCall, from caller: CallerIdentity, origin: PendingManagerCall.Origin, at now: Instant,
+    _ call: ManagerCall, from caller: CallerIdentity, origin: PendingManagerCall.ReplyDestination, at now: Instant,
     rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
@@ -105,23 +105,23 @@ extension Manager {
   ///
   /// Lost quorum is checked only on the first attempt: a call that is already waiting waits until its deadline.
   private mutating func dispatchCall(
-    _ ref: ManagerCallID, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
+    _ callID: ManagerCallID, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
-    guard let pending = calls[ref] else { return }
+    guard let pending = calls[callID] else { return }
     if components != nil {
-      serveAsLeader(ref, pending, at: now, rng: &rng, into: &out)
+      serveCallAsLeader(callID, pendingCall: pending, at: now, rng: &rng, into: &out)
       return
     }
     if pending.caller.isForwarded {
       let text = "more than one redirect to leader from: [\(pending.caller.ip)]"
-      sendReply(ref, .refused(ControlError(.resourceExhausted, text)), into: &out)
+      sendReply(to: callID, reply: .refused(ControlError(.resourceExhausted, text)), into: &out)
       return
     }
     if let leader = raft.status.leader, let connection = peers[leader]?.openConnection {
       lastNumber += 1
-      forwards[lastNumber] = ref
-      calls.update(ref) { $0.forwardedAs = (connection, lastNumber) }
+      forwards[lastNumber] = callID
+      calls.update(callID) { $0.forwardedAs = (connection, lastNumber) }
       if case .control = pending.call { forwardDeadline = earliest(forwardDeadline, pending.deadline) }
       var caller = pending.caller
       caller.isForwarded = true
@@ -130,60 +130,60 @@ extension Manager {
     }
     if let leader = raft.status.leader { dialPeerIfNeeded(leader, at: now, into: &out) }
     if raft.hasLostQuorum && !isWaiting {
-      sendReply(ref, .refused(.noLeader), into: &out)
+      sendReply(to: callID, reply: .refused(.noLeader), into: &out)
       return
     }
-    waitingForLeader.append(ref)
+    waitingForLeader.append(callID)
     if leaderPoll == nil { leaderPoll = now + Manager.leaderPollInterval }
   }
 
-  private mutating func serveAsLeader(
-    _ ref: ManagerCallID, _ pending: PendingManagerCall, at now: Instant, rng: inout SeededRNG,
+  private mutating func serveCallAsLeader(
+    _ callID: ManagerCallID, pendingCall pending: PendingManagerCall, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     if let node = pending.caller.node, store.cluster?.value.blacklist.contains(where: { $0.node == node }) == true {
       let text = "Permission denied: node \(node) was removed from swarm"
-      sendReply(ref, .refused(ControlError(.permissionDenied, text)), into: &out)
+      sendReply(to: callID, reply: .refused(ControlError(.permissionDenied, text)), into: &out)
       return
     }
     switch pending.call {
     case .dispatcher(let call):
       guard let node = pending.caller.node else {
         let text = "Permission denied: no peer info"
-        sendReply(ref, .refused(ControlError(.permissionDenied, text)), into: &out)
+        sendReply(to: callID, reply: .refused(ControlError(.permissionDenied, text)), into: &out)
         return
       }
-      if serveLogBrokerCall(call, from: node, ref: ref, into: &out) { break }
-      components?.value.dispatcher.handleCall(
-        call, from: node, addr: pending.caller.ip, ref: ref, in: store, at: now, rng: &rng)
-    case .ca(let call): components?.value.ca.handleCall(call, ref: ref, in: store)
-    case .logs(let selector): components?.value.logs.subscribe(selector, ref: ref, in: store)
-    case .join(let node, let addr): handleRaftJoinRequest(ref, node: node, addr: addr, at: now, rng: &rng, into: &out)
+      if serveLogBrokerCall(call, from: node, callID: callID, into: &out) { break }
+      components?.value.dispatcher.handleAgentCall(
+        call, from: node, address: pending.caller.ip, callID: callID, in: store, at: now, rng: &rng)
+    case .ca(let call): components?.value.ca.handleRequest(call, callID: callID, in: store)
+    case .logs(let selector): components?.value.logs.subscribe(to: selector, callID: callID, in: store)
+    case .join(let node, let addr): handleRaftJoinRequest(callID, node: node, addr: addr, at: now, rng: &rng, into: &out)
     case .control(let request):
       let view = view
-      components?.value.control.submit(ControlCallID(ref.number), request, raft: view, in: store, rng: &rng)
+      components?.value.control.submitRequest(callID: ControlCallID(callID.number), request: request, raft: view, in: store, rng: &rng)
     }
     flushComponentOutput(at: now, rng: &rng, into: &out)
   }
 
   /// Serves an agent's call to the log broker. Returns false for any other call.
   private mutating func serveLogBrokerCall(
-    _ call: DispatcherCall, from node: NodeID, ref: ManagerCallID, into out: inout Outbox<ManagerAction>
+    _ call: DispatcherCall, from node: NodeID, callID: ManagerCallID, into out: inout Outbox<ManagerAction>
   ) -> Bool {
     let session: SessionID
     switch call {
     case .listen(let id), .publish(let id, _, _, _): session = id
     case .session, .heartbeat, .assignments, .updateStatus: return false
     }
-    if components?.value.dispatcher.isValid(session, of: node) != true {
-      sendReply(ref, .dispatcher(.refused(.sessionInvalid)), into: &out)
+    if components?.value.dispatcher.isCurrentSession(session, of: node) != true {
+      sendReply(to: callID, reply: .dispatcher(.refused(.sessionInvalid)), into: &out)
       return true
     }
     if case .publish(_, let subscription, let lines, let isDone) = call {
-      components?.value.logs.publish(lines, isDone: isDone, for: subscription, from: node)
-      sendReply(ref, .dispatcher(.taken), into: &out)
+      components?.value.logs.publish(lines, isDone: isDone, subscriptionID: subscription, from: node)
+      sendReply(to: callID, reply: .dispatcher(.acknowledged), into: &out)
     } else {
-      components?.value.logs.registerListener(node, ref: ref)
+      components?.value.logs.registerListener(for: node, callID: callID)
     }
     return true
   }
@@ -196,7 +196,7 @@ extension Manager {
     for ref in waiting {
       guard let call = calls[ref] else { continue }
       if call.deadline <= now {
-        sendReply(ref, .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
+        sendReply(to: ref, reply: .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
       } else {
         dispatchCall(ref, isWaiting: true, at: now, rng: &rng, into: &out)
       }
@@ -213,13 +213,13 @@ extension Manager {
         continue
       }
       out.post(.send(connection, .cancel(number)))
-      sendReply(ref, .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
+      sendReply(to: ref, reply: .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
     }
   }
 
   /// Sends a reply to a call's origin.
-  mutating func sendReply(_ ref: ManagerCallID, _ reply: ManagerReply, into out: inout Outbox<ManagerAction>) {
-    guard let pending = calls[ref] else { return }
+  mutating func sendReply(to callID: ManagerCallID, reply: ManagerReply, into out: inout Outbox<ManagerAction>) {
+    guard let pending = calls[callID] else { return }
     switch pending.origin {
     case .remote(let remote):
       out.post(.send(remote.connection, .reply(remote.number, reply)))
@@ -227,28 +227,28 @@ extension Manager {
     case .local(let local): out.post(.answer(local, reply))
     }
     if reply.isLast {
-      calls[ref] = nil
+      calls[callID] = nil
       if let number = pending.forwardedAs?.number { forwards[number] = nil }
     }
   }
 
-  private mutating func relayLeaderReply(_ reply: ManagerReply, _ number: UInt64, into out: inout Outbox<ManagerAction>)
+  private mutating func relayLeaderReply(_ reply: ManagerReply, callNumber number: UInt64, into out: inout Outbox<ManagerAction>)
   {
-    if let ref = forwards[number] { sendReply(ref, reply, into: &out) }
+    if let ref = forwards[number] { sendReply(to: ref, reply: reply, into: &out) }
   }
 
-  private mutating func cancelCall(_ ref: ManagerCallID, into out: inout Outbox<ManagerAction>) {
-    guard let pending = calls.removeValue(ref) else { return }
-    waitingForLeader.removeAll { $0 == ref }
+  private mutating func cancelCall(_ callID: ManagerCallID, into out: inout Outbox<ManagerAction>) {
+    guard let pending = calls.removeValue(callID) else { return }
+    waitingForLeader.removeAll { $0 == callID }
     if case .remote(let remote) = pending.origin { remoteCalls[remote] = nil }
     if let (connection, number) = pending.forwardedAs {
       forwards[number] = nil
       out.post(.send(connection, .cancel(number)))
     } else if components != nil {
       switch pending.call {
-      case .dispatcher(.listen), .logs: components?.value.logs.handleDisconnect(ref)
-      case .dispatcher: components?.value.dispatcher.handleDisconnect(ref)
-      case .ca: components?.value.ca.handleDisconnect(ref)
+      case .dispatcher(.listen), .logs: components?.value.logs.handleDisconnect(of: callID)
+      case .dispatcher: components?.value.dispatcher.handleDisconnect(of: callID)
+      case .ca: components?.value.ca.handleDisconnect(of: callID)
       case .join, .control: break
       }
     }
@@ -258,7 +258,7 @@ extension Manager {
   mutating func failForwardedCalls(over connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
     for (ref, call) in calls where call.forwardedAs?.connection == connection {
       sendReply(
-        ref, .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")), into: &out)
+        to: ref, reply: .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")), into: &out)
     }
   }
 }

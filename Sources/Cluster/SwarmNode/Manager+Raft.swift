@@ -53,7 +53,7 @@ extension Manager {
             out.post(.persist(bytes))
             return
           }
-          out.post(.note(bytes))
+          out.post(.appendWithoutSync(bytes))
         }
         processPersistedReady(ready, at: now, rng: &rng, into: &out)
         continue
@@ -104,12 +104,12 @@ extension Manager {
     let events = changes.compactMap { store.apply($0) }
     for event in events { out.post(.changed(event)) }
     let isOurs = pendingProposal?.index == entry.index && pendingProposal?.term == entry.term
-    let writer = isOurs ? pendingProposal?.part : nil
+    let writer = isOurs ? pendingProposal?.componentIndex : nil
     if isOurs { pendingProposal = nil }
     if components != nil {
-      updateRoleManagerView(events)
+      updateRoleManagerMembership(after: events)
       var visitor = CommitDeliveryVisitor(store: store, events: events, writer: writer, now: now, rng: rng)
-      components?.value.visitAll(&visitor)
+      components?.value.visitAllComponents(with: &visitor)
       rng = visitor.rng
       flushComponentOutput(at: now, rng: &rng, into: &out)
     } else if isOurs && isBootstrapping {
@@ -119,7 +119,7 @@ extension Manager {
 
   /// Gives the role manager the current Raft membership if any of the events changed a node. The role manager reads the
   /// membership only after a node change.
-  private mutating func updateRoleManagerView(_ events: [StoreEvent]) {
+  private mutating func updateRoleManagerMembership(after events: [StoreEvent]) {
     guard events.contains(where: { if case .node = $0 { true } else { false } }) else { return }
     let view = view
     components?.value.roles.view = view
@@ -144,14 +144,14 @@ extension Manager {
     guard let snapshot = raft.makeSnapshot(Shared(payload), size: payload.size) else { return }
     _ = durable.applyRecord(.snapshot(snapshot))
     raft.compact(to: snapshot)
-    out.post(.rewrite(RaftWAL.encodeFile(durable.records)))
+    out.post(.rewriteLog(RaftWAL.encodeFile(durable.records)))
   }
 
   mutating func leaveRaft(into out: inout Outbox<ManagerAction>) {
     if isRemoved { return }
     isRemoved = true
     for call in calls.keys {
-      sendReply(call, .refused(.plain("raft: member was removed from the cluster")), into: &out)
+      sendReply(to: call, reply: .refused(.plain("raft: member was removed from the cluster")), into: &out)
     }
     components = nil
     out.post(.removed)
@@ -309,58 +309,58 @@ extension Manager {
   /// If the node is already a Raft member that has replicated entries, it must have lost its log when it was demoted,
   /// so the old member is removed first. (**Differs from Docker**, where the member is reused and its daemon panics.)
   mutating func handleRaftJoinRequest(
-    _ ref: ManagerCallID, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
+    _ callID: ManagerCallID, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     if let known = raftID(of: node) {
       if let progress = raft.progress(of: known), progress.match > 0 {
         _ = raft.step(.proposeChange(RaftMembershipChange(.remove, known), nil, size: 16), at: now, rng: &rng)
-        sendReply(ref, .refused(.plain("raft: the member that this node was has yet to be removed")), into: &out)
+        sendReply(to: callID, reply: .refused(.plain("raft: the member that this node was has yet to be removed")), into: &out)
         runReadyLoop(at: now, rng: &rng, into: &out)
         return
       }
       if raft.members[known]?.payload?.value.member?.addr == addr {
-        sendReply(ref, .joined(known, members: raft.members.members), into: &out)
+        sendReply(to: callID, reply: .joined(known, members: raft.members.members), into: &out)
       } else {
-        proposeMember(ref, RaftMembershipChange(.update, known), node, addr, at: now, rng: &rng, into: &out)
+        proposeMembershipChange(for: callID, change: RaftMembershipChange(.update, known), node: node, address: addr, at: now, rng: &rng, into: &out)
       }
       return
     }
-    probes[ref] = now + Manager.probeTimeout
-    out.post(.probe(ref, addr: addr))
+    probes[callID] = now + Manager.probeTimeout
+    out.post(.probe(callID, addr: addr))
   }
 
   /// Handles the result of the leader's test connection to a joining manager. If `refusal` is nil, the node was
   /// reachable and is proposed as a Raft member; otherwise the join is rejected.
   public mutating func handleProbeResult(
-    _ ref: ManagerCallID, refusal: APIError?, at now: Instant, rng: inout SeededRNG,
+    for callID: ManagerCallID, refusal: APIError?, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
-    guard probes.removeValue(ref) != nil, case .join(let node, let addr)? = calls[ref]?.call else { return }
+    guard probes.removeValue(callID) != nil, case .join(let node, let addr)? = calls[callID]?.call else { return }
     if let refusal {
       let text = "could not connect to prospective new cluster member using its advertised address: "
-      sendReply(ref, .refused(ControlError(.unavailable, text + refusal.message)), into: &out)
+      sendReply(to: callID, reply: .refused(ControlError(.unavailable, text + refusal.message)), into: &out)
       return
     }
     var id = RaftID(drawnFrom: &rng)
     while raft.members[id] != nil || raft.members.isRemoved(id) { id = RaftID(drawnFrom: &rng) }
-    proposeMember(ref, RaftMembershipChange(.add, id), node, addr, at: now, rng: &rng, into: &out)
+    proposeMembershipChange(for: callID, change: RaftMembershipChange(.add, id), node: node, address: addr, at: now, rng: &rng, into: &out)
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
-  private mutating func proposeMember(
-    _ ref: ManagerCallID, _ change: RaftMembershipChange, _ node: NodeID, _ addr: String, at now: Instant,
+  private mutating func proposeMembershipChange(
+    for callID: ManagerCallID, change: RaftMembershipChange, node: NodeID, address addr: String, at now: Instant,
     rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     let entry = ManagerLogEntry(member: ManagerPeer(node: node, addr: addr))
     switch raft.step(.proposeChange(change, Shared(entry), size: entry.size), at: now, rng: &rng) {
-    case .appended(let index, _): joinsInFlight[index] = ref
+    case .appended(let index, _): joinsInFlight[index] = callID
     case .replaced:
       // Another change is not applied yet; the joiner tries again.
-      sendReply(ref, .refused(.plain("raft: propose configuration change refused")), into: &out)
-    case .dropped, .noted:
-      sendReply(ref, .refused(.plain("raft: failed to process the request: node lost leader status")), into: &out)
+      sendReply(to: callID, reply: .refused(.plain("raft: propose configuration change refused")), into: &out)
+    case .dropped, .accepted:
+      sendReply(to: callID, reply: .refused(.plain("raft: failed to process the request: node lost leader status")), into: &out)
     }
   }
 
@@ -368,14 +368,14 @@ extension Manager {
     guard case .change(let change) = entry.kind, let ref = joinsInFlight.removeValue(entry.index) else { return }
     var members = raft.members.members.filter { $0.id != change.member }
     members.append(RaftMember(id: change.member, payload: entry.payload))
-    sendReply(ref, .joined(change.member, members: members.sorted { $0.id < $1.id }), into: &out)
+    sendReply(to: ref, reply: .joined(change.member, members: members.sorted { $0.id < $1.id }), into: &out)
   }
 
   mutating func expireJoinProbes(at now: Instant, into out: inout Outbox<ManagerAction>) {
     for (ref, deadline) in probes where deadline <= now {
       probes[ref] = nil
       let text = "could not connect to prospective new cluster member using its advertised address: "
-      sendReply(ref, .refused(.plain(text + "context deadline exceeded")), into: &out)
+      sendReply(to: ref, reply: .refused(.plain(text + "context deadline exceeded")), into: &out)
     }
   }
 }

@@ -38,7 +38,7 @@ public struct Manager: Sendable {
   var pendingProposal: PendingProposal?
   var lastPart = LeaderComponents.count - 1
   /// The first illegal task state transitions that this manager's components attempted, for invariant checkers.
-  public internal(set) var refusedMoves: [RejectedTaskWrite] = []
+  public internal(set) var rejectedTaskWrites: [RejectedTaskWrite] = []
   var peers = SortedMap<RaftID, RaftPeer>()
   var peerConnections = SortedMap<ConnectionID, RaftID>()
   /// The inbound connections from Raft members that this manager does not know yet. Replies to those members must use
@@ -60,20 +60,20 @@ public struct Manager: Sendable {
   /// Whether this member has been removed from Raft and is waiting to be stopped.
   public internal(set) var isRemoved = false
   /// The variant of the rolling update algorithm that this manager uses as leader.
-  var updateBehavior = UpdateBehavior.lifelike
+  var updateBehavior = RollingUpdateFidelity.lifelike
   var taskLimit: Int = InputLimits.tasks
   /// A snapshot is due once the log is applied up to this index; nil unless the manager has restarted with a long log.
   var compactionIndex: UInt64?
 
   /// The approximate maximum length of `rejectedTaskWrites`.
-  static let refusedMovesLimit = 100
+  static let rejectedTaskWriteLimit = 100
 
   /// A Raft proposal that has not been committed yet.
   struct PendingProposal: Sendable {
     var index: UInt64
     var term: UInt64
     /// The index of the leader component that made the proposal; nil for the bootstrap.
-    var part: Int?
+    var componentIndex: Int?
   }
 
   /// Creates the first manager of a new swarm.
@@ -173,7 +173,7 @@ public struct Manager: Sendable {
   /// would copy them on every event.
   public mutating func findNextDeadline() -> Instant? {
     if isRemoved { return nil }
-    let next = earliest(raft.nextDeadline, components?.value.findDeadline())
+    let next = earliest(raft.nextDeadline, components?.value.findEarliestDeadline())
     return earliest(next, earliest(leaderPoll, forwardDeadline))
   }
 
@@ -195,13 +195,13 @@ public struct Manager: Sendable {
     }
     if let due = forwardDeadline, due <= now { expireForwardedCalls(at: now, into: &out) }
     if let due = leaderPoll, due <= now { retryCallsAwaitingLeader(at: now, rng: &rng, into: &out) }
-    if let due = components?.value.findDeadline(), due <= now {
+    if let due = components?.value.findEarliestDeadline(), due <= now {
       if let due = components?.value.roles.nextDeadline, due <= now {
         let view = view
         components?.value.roles.view = view
       }
       var visitor = ComponentDeadlineVisitor(store: store, now: now, rng: rng)
-      components?.value.visitAll(&visitor)
+      components?.value.visitAllComponents(with: &visitor)
       rng = visitor.rng
     }
     runReadyLoop(at: now, rng: &rng, into: &out)
@@ -218,18 +218,18 @@ public struct Manager: Sendable {
     }
     for step in 1...LeaderComponents.count {
       let place = (lastPart + step) % LeaderComponents.count
-      guard components?.value.hasPendingWrites(place) == true else { continue }
+      guard components?.value.hasPendingWrites(componentAt: place) == true else { continue }
       let transaction = Transaction(store, version: raft.status.committed, at: now)
       var visitor = PendingWriteVisitor(transaction: transaction, rng: rng)
-      components?.value.visitComponent(place, &visitor)
+      components?.value.visitComponent(at: place, with: &visitor)
       rng = visitor.rng
       for error in components?.value.allocator.takeFailures() ?? [] { out.post(.log(error)) }
-      if !visitor.transaction.refused.isEmpty && refusedMoves.count < Manager.refusedMovesLimit {
-        refusedMoves += visitor.transaction.refused
+      if !visitor.transaction.refused.isEmpty && rejectedTaskWrites.count < Manager.rejectedTaskWriteLimit {
+        rejectedTaskWrites += visitor.transaction.refused
       }
       if !visitor.hasWritten { continue }
       lastPart = place
-      proposeStoreChanges(visitor.transaction.changes, by: place, at: now, rng: &rng)
+      proposeStoreChanges(visitor.transaction.changes, componentIndex: place, at: now, rng: &rng)
       break
     }
     flushComponentOutput(at: now, rng: &rng, into: &out)
@@ -240,22 +240,22 @@ public struct Manager: Sendable {
   ) {
     isBootstrapping = true
     var transaction = Transaction(store, version: raft.status.committed, at: now)
-    bootstrap.createInitialObjects(node: node, &transaction, rng: &rng)
+    bootstrap.createInitialObjects(node: node, in: &transaction, rng: &rng)
     if transaction.changes.isEmpty {
       startLeaderComponents(at: now, rng: &rng, into: &out)
     } else {
-      proposeStoreChanges(transaction.changes, by: nil, at: now, rng: &rng)
+      proposeStoreChanges(transaction.changes, componentIndex: nil, at: now, rng: &rng)
     }
   }
 
   private mutating func proposeStoreChanges(
-    _ changes: [StoreChange], by part: Int?, at now: Instant, rng: inout SeededRNG
+    _ changes: [StoreChange], componentIndex: Int?, at now: Instant, rng: inout SeededRNG
   ) {
     let entry = ManagerLogEntry(changes: changes)
     let outcome = raft.step(.propose(Shared(entry), size: entry.size), at: now, rng: &rng)
     // The step may first run a tick that ends the leadership; the component's changes are then dropped.
     guard case .appended(let index, let term) = outcome else { return }
-    pendingProposal = PendingProposal(index: index, term: term, part: part)
+    pendingProposal = PendingProposal(index: index, term: term, componentIndex: componentIndex)
   }
 
   mutating func startLeaderComponents(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
@@ -266,7 +266,7 @@ public struct Manager: Sendable {
     fresh.control.taskLimit = taskLimit
     fresh.dispatcher.updateManagers(members, at: now)
     var visitor = ComponentStartVisitor(store: store, now: now, rng: rng)
-    fresh.visitAll(&visitor)
+    fresh.visitAllComponents(with: &visitor)
     rng = visitor.rng
     components = CopyOnWriteBox(fresh)
     out.post(.leadershipChanged(isLeading: true))
@@ -284,7 +284,7 @@ public struct Manager: Sendable {
     if !wasLeading { return }
     out.post(.leadershipChanged(isLeading: false))
     for (ref, call) in calls where !waitingForLeader.contains(ref) && call.forwardedAs == nil {
-      sendReply(ref, .refused(call.call.lostLeadershipError), into: &out)
+      sendReply(to: ref, reply: .refused(call.call.lostLeadershipError), into: &out)
     }
   }
 
@@ -292,15 +292,15 @@ public struct Manager: Sendable {
   mutating func flushComponentOutput(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     guard components != nil else { return }
     for (ref, reply) in components?.value.dispatcher.drainReplies() ?? [] {
-      sendReply(ref, .dispatcher(reply), into: &out)
+      sendReply(to: ref, reply: .dispatcher(reply), into: &out)
     }
-    for (ref, reply) in components?.value.ca.drainReplies() ?? [] { sendReply(ref, .ca(reply), into: &out) }
+    for (ref, reply) in components?.value.ca.drainReplies() ?? [] { sendReply(to: ref, reply: .ca(reply), into: &out) }
     for (ref, reply) in components?.value.logs.drainAgentReplies() ?? [] {
-      sendReply(ref, .dispatcher(reply), into: &out)
+      sendReply(to: ref, reply: .dispatcher(reply), into: &out)
     }
-    for (ref, reply) in components?.value.logs.drainClientReplies() ?? [] { sendReply(ref, .logs(reply), into: &out) }
-    for reply in components?.value.control.takeAnswers() ?? [] {
-      sendReply(ManagerCallID(reply.id.raw), .control(reply.result), into: &out)
+    for (ref, reply) in components?.value.logs.drainClientReplies() ?? [] { sendReply(to: ref, reply: .logs(reply), into: &out) }
+    for reply in components?.value.control.takeResponses() ?? [] {
+      sendReply(to: ManagerCallID(reply.id.raw), reply: .control(reply.result), into: &out)
     }
     for order in components?.value.roles.drainActions() ?? [] { performRoleAction(order, at: now, rng: &rng) }
   }
@@ -332,9 +332,9 @@ public enum ManagerAction: Sendable {
   /// Append these records to the log on disk, in order, and call `resumeAfterPersist` once they are durable.
   case persist([[UInt8]])
   /// Append these records to the log on disk without waiting for a sync.
-  case note([[UInt8]])
+  case appendWithoutSync([[UInt8]])
   /// Replace the log on disk with these bytes.
-  case rewrite([UInt8])
+  case rewriteLog([UInt8])
   /// Deliver a reply to a call from this node.
   indirect case answer(LocalCallID, ManagerReply)
   /// The cluster store has changed; the node may report the change in its event stream.

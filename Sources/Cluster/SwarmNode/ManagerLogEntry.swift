@@ -65,6 +65,6 @@ public struct ManagerLogEntry: Sendable, Archivable {
       inner.field(&peer)
       body = .member(peer)
     }
-    if !inner.isValid { a.markBroken() }
+    if !inner.isValid { a.markCorrupt() }
   }
 }

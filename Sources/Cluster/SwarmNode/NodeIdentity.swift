@@ -11,7 +11,7 @@ struct NodeIdentity: Sendable, Archivable {
   var node = NodeID(raw: 0)
   var certificate = Certificate()
   /// The root CA that the node trusts, and the issuer of its certificate.
-  var trust = TrustInfo()
+  var trust = NodeTLSInfo()
   var listenAddr = ""
   var advertiseAddr = ""
   var remotes = ManagerPicker()
@@ -22,7 +22,7 @@ struct NodeIdentity: Sendable, Archivable {
   mutating func archive(_ a: inout Archive) {
     var version = NodeIdentity.version
     a.field(&version)
-    if version != NodeIdentity.version { a.markBroken() }
+    if version != NodeIdentity.version { a.markCorrupt() }
     a.field(&node)
     a.field(&certificate)
     a.field(&trust)
@@ -47,7 +47,7 @@ public enum LocalNodeState: Sendable, Equatable {
   case error(String)
 
   /// The state's name in the Engine API.
-  public var word: String {
+  public var apiName: String {
     switch self {
     case .inactive: "inactive"
     case .pending: "pending"

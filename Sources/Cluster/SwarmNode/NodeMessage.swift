@@ -41,7 +41,7 @@ public enum ManagerCall: Sendable {
   /// An agent's call to the dispatcher.
   case dispatcher(DispatcherCall)
   /// A node's call to the certificate authority.
-  case ca(CACall)
+  case ca(CARequest)
   /// A new manager's request to join Raft.
   case join(node: NodeID, addr: String)
   /// A user's control API request, sent through an engine.

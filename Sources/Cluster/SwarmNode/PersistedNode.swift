@@ -17,8 +17,8 @@ public struct PersistedNode: Sendable {
 
   /// Returns the names of the stored objects that contain these bytes, to identify the damaged data in a corruption
   /// report.
-  public func objectsContaining(of bytes: [UInt8]) -> [String] {
-    engine.describeFilesAndImages(of: bytes) + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
+  public func namesOfObjects(containing bytes: [UInt8]) -> [String] {
+    engine.describeFilesAndImages(withContent: bytes) + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
   }
 
   /// Returns whether nothing has been written since the copy `old` was made.
@@ -37,7 +37,7 @@ public struct PersistedNode: Sendable {
 /// be removed, or restored from a copy.
 extension PersistedNode {
   /// One of the two separately stored parts of a node's disk.
-  public enum Part: CaseIterable, Sendable {
+  public enum DiskSection: CaseIterable, Sendable {
     /// Images, containers, volumes and networks.
     case engine
     /// The node's swarm membership and Raft state.
@@ -48,33 +48,33 @@ extension PersistedNode {
   public static var new: PersistedNode { PersistedNode(engine: EngineDisk(), files: Disk(syncTime: .zero)) }
 
   /// Whether the disk holds a swarm identity.
-  public var isInSwarm: Bool { files.recordCount(SwarmNode.identityFile) > 0 }
+  public var isInSwarm: Bool { files.recordCount(inFile: SwarmNode.identityFile) > 0 }
 
   /// Returns whether nothing has been written to this section of the disk since the copy `old` was made.
-  public func isUnchanged(_ half: Part, since old: PersistedNode) -> Bool {
-    half == .engine ? engine.isUntouched(since: old.engine) : files.isUntouched(since: old.files)
+  public func isUnchanged(_ section: DiskSection, since old: PersistedNode) -> Bool {
+    section == .engine ? engine.isUntouched(since: old.engine) : files.isUntouched(since: old.files)
   }
 
   /// Encodes the changes to one section of the disk since `old`, which may be an empty disk, for `restoreFromChanges`.
-  public func encodeChanges(in half: Part, since old: PersistedNode) -> [[UInt8]] {
+  public func encodeChanges(in section: DiskSection, since old: PersistedNode) -> [[UInt8]] {
     var a = Archive()
     var disk = self
-    disk.archivePartChanges(half, &a, since: old)
+    disk.archiveSectionChanges(section, in: &a, since: old)
     return a.exactPieces
   }
 
   /// Restores one section of an empty disk by applying encoded changes. Returns false if the changes are corrupt.
-  public mutating func restoreFromChanges(_ changes: [[[UInt8]]], as half: Part) -> Bool {
-    if half == .engine { engine = .blank }
+  public mutating func restoreFromChanges(_ changes: [[[UInt8]]], into section: DiskSection) -> Bool {
+    if section == .engine { engine = .blank }
     return changes.allSatisfy { pieces in
       var a = Archive(readingPieces: pieces)
-      archivePartChanges(half, &a, since: PersistedNode())
+      archiveSectionChanges(section, in: &a, since: PersistedNode())
       return a.isValid && a.isAtEnd
     }
   }
 
-  private mutating func archivePartChanges(_ half: Part, _ a: inout Archive, since old: PersistedNode) {
-    switch half {
+  private mutating func archiveSectionChanges(_ section: DiskSection, in a: inout Archive, since old: PersistedNode) {
+    switch section {
     case .engine: engine.archiveChanges(&a, since: old.engine)
     case .swarm: files.archiveChanges(&a, since: old.files)
     }

@@ -95,7 +95,7 @@ struct SwarmMembership: Sendable {
   var isFromDisk = false
   var wantsSync = false
   /// The node's private keys; empty while it is locked.
-  var secrets = NodeSecrets()
+  var secrets = NodePrivateKeys()
   /// The unlock key that encrypts the secrets on disk; nil without autolock.
   var lockKey: UnlockKey?
   var knownManagers: [ManagerPeer] = []

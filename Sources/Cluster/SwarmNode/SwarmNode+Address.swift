@@ -14,7 +14,7 @@ extension SwarmNode {
   private var listenAddresses: [NetAddress] {
     guard let identity = swarm?.identity, let first = NetAddress(identity.listenAddr, defaultPort: Self.managerPort)
     else { return [] }
-    let own = disk.recordCount(Self.addressFile) > 0 ? NetAddress(ip: ip, port: first.port) : first
+    let own = disk.recordCount(inFile: Self.addressFile) > 0 ? NetAddress(ip: ip, port: first.port) : first
     // An advertised address that was never the machine's own is assumed to be translated by a router (NAT).
     guard hosted == nil, let advertised = NetAddress(identity.advertiseAddr, defaultPort: Self.managerPort),
       advertised.ip != ip, advertised.ip != first.ip
@@ -43,7 +43,7 @@ extension SwarmNode {
 
 extension PersistedNode {
   /// The machine's stored address, if it may differ from the one in the lab's plan.
-  public var address: String? { files.records(SwarmNode.addressFile).first.map { String(decoding: $0, as: UTF8.self) } }
+  public var address: String? { files.records(inFile: SwarmNode.addressFile).first.map { String(decoding: $0, as: UTF8.self) } }
 
   /// Returns whether a shell on the machine would see the same files on this disk as on the earlier copy `old`.
   public func showsSameFiles(as old: PersistedNode) -> Bool {

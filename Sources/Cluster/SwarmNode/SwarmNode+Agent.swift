@@ -15,7 +15,7 @@ extension SwarmNode {
     guard let identity = swarm?.identity else { return }
     var actions = Outbox<AgentAction>()
     var agent = Agent(
-      node: identity.node, description: makeNodeDescription(), records: disk.records(SwarmNode.tasksFile),
+      node: identity.node, description: makeNodeDescription(), records: disk.records(inFile: SwarmNode.tasksFile),
       engine: engine)
     agent.start(at: now, engine: &docker.value, rng: &rng, into: &actions)
     swarm?.agent = agent
@@ -42,7 +42,7 @@ extension SwarmNode {
     switch action {
     case .connect: connectAgent(at: now, into: &actions)
     case .call(.status, let call): sendStatusReport(call, at: now)
-    case .call(let activity, let call): callDispatcher(activity, call, at: now)
+    case .call(let activity, let call): callDispatcher(kind: activity, call: call, at: now)
     case .disconnect:
       logFailedSession(at: now)
       disconnectAgent(at: now)
@@ -55,7 +55,7 @@ extension SwarmNode {
     case .rewriteRecords(let records):
       disk.replace(SwarmNode.tasksFile, with: records)
       disk.sync(SwarmNode.tasksFile)
-    case .noticed(let notice): notices.append(notice)
+    case .forwardEngineNotice(let notice): notices.append(notice)
     }
   }
 
@@ -67,14 +67,14 @@ extension SwarmNode {
       isStarting && swarm?.manager != nil && swarm?.agentAttempts == 2 && !engine.config.behavesAsInFormat1
     swarm?.triesOtherManager = asksAround
     let own = swarm?.identity?.advertiseAddr
-    let other = asksAround ? swarm?.remotes.select(rng: &rng, excluding: own) : nil
+    let other = asksAround ? swarm?.remotes.pickManager(rng: &rng, excludingAddress: own) : nil
     if swarm?.manager != nil, other == nil {
       swarm?.agentChannel = .local
       swarm?.agent?.handleConnected(at: now, into: &actions)
       return
     }
     let chosen =
-      other ?? swarm?.remotes.select(rng: &rng) ?? swarm?.joinAddr.map { ManagerPeer(node: nil, addr: $0) }
+      other ?? swarm?.remotes.pickManager(rng: &rng) ?? swarm?.joinAddr.map { ManagerPeer(node: nil, addr: $0) }
     guard let peer = chosen, let address = NetAddress(peer.addr, defaultPort: SwarmNode.managerPort) else {
       swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
       return
@@ -90,18 +90,18 @@ extension SwarmNode {
     swarm?.statusReports.append(call)
     guard swarm?.statusReports.count == 1 else { return }
     while let next = swarm?.statusReports.first {
-      callDispatcher(.status, next, at: now)
+      callDispatcher(kind: .status, call: next, at: now)
       if swarm?.statusReports.isEmpty == false { swarm?.statusReports.removeFirst() }
     }
   }
 
   private mutating func callDispatcher(
-    _ activity: AgentSession.CallKind, _ call: DispatcherCall, at now: Instant
+    kind callKind: AgentSession.CallKind, call: DispatcherCall, at now: Instant
   ) {
     guard let channel = swarm?.agentChannel else { return }
     swarm?.lastCall += 1
     let number = swarm?.lastCall ?? 0
-    swarm?.agentCalls[number] = activity
+    swarm?.agentCalls[number] = callKind
     let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
     switch channel {
     case .remote(let connection, _):
@@ -109,7 +109,7 @@ extension SwarmNode {
     case .local:
       var out = Outbox<ManagerAction>()
       swarm?.manager?.value.serveLocalCall(
-        .dispatcher(call), from: caller, as: .agent(number), at: now, rng: &rng, into: &out)
+        .dispatcher(call), from: caller, id: .agent(number), at: now, rng: &rng, into: &out)
       performManagerActions(&out, at: now)
     }
   }
@@ -137,17 +137,17 @@ extension SwarmNode {
     failRequestsSentViaAgent()
   }
 
-  mutating func deliverAgentReply(_ reply: ManagerReply, _ number: UInt64, at now: Instant) {
-    guard let activity = swarm?.agentCalls[number] else { return deliverControlReply(reply, number) }
+  mutating func deliverAgentReply(_ reply: ManagerReply, callNumber number: UInt64, at now: Instant) {
+    guard let activity = swarm?.agentCalls[number] else { return deliverControlReply(reply, callNumber: number) }
     if reply.isLast { swarm?.agentCalls[number] = nil }
     var news = Outbox<AgentSession.Action>()
     switch reply {
     case .dispatcher(let answer):
       swarm?.sessionError = if case .refused(let error) = answer { APIError(error).message } else { nil }
-      swarm?.agent?.handleReply(activity, answer, at: now, rng: &rng, into: &news)
+      swarm?.agent?.handleDispatcherReply(to: activity, reply: answer, at: now, rng: &rng, into: &news)
     case .refused(let error):
       swarm?.sessionError = APIError(error).message
-      swarm?.agent?.handleReply(activity, .refused(error), at: now, rng: &rng, into: &news)
+      swarm?.agent?.handleDispatcherReply(to: activity, reply: .refused(error), at: now, rng: &rng, into: &news)
     case .ca, .joined, .control, .logs: break
     }
     if news.isEmpty { return }
@@ -159,7 +159,7 @@ extension SwarmNode {
   /// Applies a dispatcher session message: updates the known managers and trust root, and reacts to a role change.
   private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant) {
     for peer in message.managers { swarm?.remotes.recordListedManager(peer) }
-    swarm?.remotes.keepOnly(message.managers)
+    swarm?.remotes.removeManagers(notIn: message.managers)
     if !message.managers.isEmpty { swarm?.knownManagers = message.managers }
     let node = message.node.value
     // A role change brings the renewal forward, even during backoff. Repeating the same desired role does not.

@@ -44,8 +44,8 @@ extension SwarmNode {
   private static let releaseRequestID = RequestID(.max)
 
   /// Records a container's attachment, which is released when the container stops.
-  public mutating func addAttachment(_ place: StandaloneAttachment) {
-    swarm?.standaloneAttachments.append(place)
+  public mutating func addAttachment(_ attachment: StandaloneAttachment) {
+    swarm?.standaloneAttachments.append(attachment)
     saveAttachments()
   }
 
@@ -76,11 +76,11 @@ extension SwarmNode {
     releaseAndDetach(left, at: now)
   }
 
-  private mutating func releaseAndDetach(_ gone: [StandaloneAttachment], at now: Instant) {
-    guard !gone.isEmpty, localState == .active, let own = nodeID else { return }
-    swarm?.standaloneAttachments.removeAll(where: gone.contains)
+  private mutating func releaseAndDetach(_ attachments: [StandaloneAttachment], at now: Instant) {
+    guard !attachments.isEmpty, localState == .active, let own = nodeID else { return }
+    swarm?.standaloneAttachments.removeAll(where: attachments.contains)
     saveAttachments()
-    for place in gone {
+    for place in attachments {
       sendControlRequestAsNode(
         .detachNetwork(attachment: place.attachment, node: own), for: SwarmNode.releaseRequestID, at: now)
       // A stopped standalone container does not keep the network here; it attaches again when it starts.
@@ -97,7 +97,7 @@ extension SwarmNode {
   // MARK: Disk
 
   mutating func loadAttachments() {
-    swarm?.standaloneAttachments = disk.records(SwarmNode.attachmentsFile).compactMap {
+    swarm?.standaloneAttachments = disk.records(inFile: SwarmNode.attachmentsFile).compactMap {
       StandaloneAttachment(archived: $0)
     }
   }

@@ -26,7 +26,7 @@ extension SwarmNode {
     guard let node = nodeID, swarm?.certificate == nil else { return }
     swarm?.certificate = CertificateRequester(.renew(node), rng: &rng)
     var actions = Outbox<CertificateRequester.Action>()
-    swarm?.certificate?.start(at: now, into: &actions)
+    swarm?.certificate?.startRequest(at: now, into: &actions)
     performCertificateActions(&actions, at: now)
   }
 
@@ -54,13 +54,13 @@ extension SwarmNode {
       case .local:
         var out = Outbox<ManagerAction>()
         swarm?.manager?.value.serveLocalCall(
-          .ca(call), from: caller, as: .certificate(number), at: now, rng: &rng, into: &out)
+          .ca(call), from: caller, id: .certificate(number), at: now, rng: &rng, into: &out)
         performManagerActions(&out, at: now)
       case nil: break
       }
     case .disconnect: disconnectFromCA(at: now)
     case .obtained(let certificate, let key, let trust):
-      installCertificate(certificate, key, trust, at: now)
+      installCertificate(certificate, privateKey: key, trust: trust, at: now)
     case .failed(let refusal): handleCertificateFailure(refusal, at: now)
     }
   }
@@ -77,7 +77,7 @@ extension SwarmNode {
       swarm?.certificate?.handleConnected(at: now, into: &actions)
       return
     }
-    let chosen = other ?? swarm?.joinAddr ?? swarm?.remotes.select(rng: &rng)?.addr
+    let chosen = other ?? swarm?.joinAddr ?? swarm?.remotes.pickManager(rng: &rng)?.addr
     guard let addr = chosen, let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else {
       swarm?.certificate?.handleDisconnected(.managerGone, at: now, into: &actions)
       return
@@ -119,7 +119,7 @@ extension SwarmNode {
   }
 
   private mutating func installCertificate(
-    _ certificate: Certificate, _ key: [UInt8], _ trust: TrustInfo, at now: Instant
+    _ certificate: Certificate, privateKey key: [UInt8], trust: NodeTLSInfo, at now: Instant
   ) {
     disconnectFromCA(at: now)
     let failures = swarm?.renewalFailures ?? 0
@@ -140,7 +140,7 @@ extension SwarmNode {
     saveIdentity()
     saveSecrets()
     // A worker stores nothing that needs autolock.
-    if certificate.role == .worker { setUnlockKey(with: nil) }
+    if certificate.role == .worker { setUnlockKey(nil) }
     updateDescription(at: now)
     scheduleCertificateRenewal(at: now)
     let hasManager = swarm?.manager != nil || swarm?.raftJoin != nil
@@ -150,7 +150,7 @@ extension SwarmNode {
       startRaftJoin(at: now)
     }
     if certificate.role == .worker && hasManager { stopManager(at: now) }
-    if let desired = swarm?.desiredRole, desired != certificate.role { backOffRenewal(after: failures, at: now) }
+    if let desired = swarm?.desiredRole, desired != certificate.role { backOffRenewal(failureCount: failures, at: now) }
     if isFirst { startAgent(at: now) }
     // A node that started as a manager and is now a worker was waiting only for this certificate.
     if !engine.config.behavesAsInFormat1 { becomeActiveIfReady(at: now) }
@@ -170,7 +170,7 @@ extension SwarmNode {
   }
 
   /// Schedules another renewal after a failure or a certificate with the wrong role, with random exponential backoff.
-  private mutating func backOffRenewal(after failures: Int64, at now: Instant) {
+  private mutating func backOffRenewal(failureCount failures: Int64, at now: Instant) {
     swarm?.renewalFailures = failures + 1
     let bound = min(
       SwarmMembership.renewalBackoff + SwarmMembership.renewalBackoff * (Int64(1) << min(failures, 10)),
@@ -181,7 +181,7 @@ extension SwarmNode {
   private mutating func handleCertificateFailure(_ refusal: APIError, at now: Instant) {
     swarm?.certificate = nil
     if swarm?.identity != nil {
-      backOffRenewal(after: swarm?.renewalFailures ?? 0, at: now)
+      backOffRenewal(failureCount: swarm?.renewalFailures ?? 0, at: now)
       return
     }
     // A first join that failed leaves nothing behind, unless its request has been answered already.

@@ -43,7 +43,7 @@ extension SwarmNode {
     case .probe(let ref, _):
       connectionPurposes[connection] = nil
       uplink.close(connection)
-      reportProbeResult(ref, refusal: nil, at: now)
+      reportProbeResult(for: ref, refusal: nil, at: now)
     case .agent:
       var actions = Outbox<AgentAction>()
       swarm?.agent?.handleConnected(at: now, into: &actions)
@@ -70,9 +70,9 @@ extension SwarmNode {
       var out = Outbox<ManagerAction>()
       swarm?.manager?.value.handlePeerDisconnected(connection, at: now, rng: &rng, into: &out)
       performManagerActions(&out, at: now)
-    case .probe(let ref, let addr): reportProbeResult(ref, refusal: dialError(addr, failure), at: now)
+    case .probe(let ref, let addr): reportProbeResult(for: ref, refusal: makeDialError(address: addr, failure: failure), at: now)
     case .agent(let peer):
-      let refusal = dialError(peer.addr, failure)
+      let refusal = makeDialError(address: peer.addr, failure: failure)
       swarm?.sessionError = refusal.message
       var actions = Outbox<AgentAction>()
       swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
@@ -80,15 +80,15 @@ extension SwarmNode {
     case .certificate(let addr):
       swarm?.certificateChannel = nil
       var actions = Outbox<CertificateRequester.Action>()
-      let refusal = dialError(addr, failure)
+      let refusal = makeDialError(address: addr, failure: failure)
       swarm?.certificate?.handleDisconnected(refusal, at: now, into: &actions)
       performCertificateActions(&actions, at: now)
-    case .raftJoin(let addr): handleRaftJoinFailure(dialError(addr, failure), at: now)
+    case .raftJoin(let addr): handleRaftJoinFailure(makeDialError(address: addr, failure: failure), at: now)
     }
   }
 
   mutating func handleNodeMessage(
-    _ wire: NodeMessage, on connection: ConnectionID, at now: Instant
+    _ message: NodeMessage, on connection: ConnectionID, at now: Instant
   ) {
     switch connectionPurposes[connection] {
     case nil, .probe: break
@@ -99,41 +99,41 @@ extension SwarmNode {
         return
       }
       if swarm?.manager == nil {
-        swarm?.raftJoin?.early.append((connection, wire))
+        swarm?.raftJoin?.early.append((connection, message))
         return
       }
-      deliverToManager(wire, on: connection, from: ip, at: now)
-    case .peer: deliverToManager(wire, on: connection, from: ip, at: now)
+      deliverToManager(message, on: connection, from: ip, at: now)
+    case .peer: deliverToManager(message, on: connection, from: ip, at: now)
     case .agent:
-      guard case .reply(let number, let reply) = wire else { return }
-      deliverAgentReply(reply, number, at: now)
+      guard case .reply(let number, let reply) = message else { return }
+      deliverAgentReply(reply, callNumber: number, at: now)
     case .certificate:
-      guard case .reply(_, let reply) = wire else { return }
+      guard case .reply(_, let reply) = message else { return }
       deliverCertificateReply(reply, at: now)
     case .raftJoin:
-      guard case .reply(_, let reply) = wire else { return }
+      guard case .reply(_, let reply) = message else { return }
       handleRaftJoinReply(reply, on: connection, at: now)
     }
   }
 
   private mutating func deliverToManager(
-    _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant
+    _ message: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant
   ) {
     var out = Outbox<ManagerAction>()
-    swarm?.manager?.value.handleNodeMessage(wire, on: connection, from: ip, at: now, rng: &rng, into: &out)
+    swarm?.manager?.value.handleNodeMessage(message, on: connection, from: ip, at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
   }
 
   private mutating func reportProbeResult(
-    _ ref: ManagerCallID, refusal: APIError?, at now: Instant
+    for callID: ManagerCallID, refusal: APIError?, at now: Instant
   ) {
     var out = Outbox<ManagerAction>()
-    swarm?.manager?.value.handleProbeResult(ref, refusal: refusal, at: now, rng: &rng, into: &out)
+    swarm?.manager?.value.handleProbeResult(for: callID, refusal: refusal, at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
   }
 
   /// Returns the error for a failed or closed connection. Source: Go `net.OpError`, as gRPC wraps it.
-  private func dialError(_ addr: String, _ failure: DialFailure?) -> APIError {
+  private func makeDialError(address addr: String, failure: DialFailure?) -> APIError {
     let dialled = "connection error: desc = \"transport: Error while dialing: dial tcp \(addr): "
     return switch failure {
     case .refused: APIError(ControlError(.unavailable, dialled + "connect: connection refused\""))

@@ -24,8 +24,8 @@ extension SwarmNode {
       description.engineLabels[String(parts[0])] = parts.count > 1 ? String(parts[1]) : ""
     }
     description.engineVersion = EngineVersion.current
-    description.plugins = EngineVersion.plugins(withVolumes: engine.volumeDrivers)
-    description.trust = swarm?.identity?.trust ?? TrustInfo()
+    description.plugins = EngineVersion.plugins(withVolumeDrivers: engine.volumeDrivers)
+    description.trust = swarm?.identity?.trust ?? NodeTLSInfo()
     return description
   }
 }

@@ -25,7 +25,7 @@ extension SwarmNode {
   }
 
   /// Removes and returns the actions that this simulated engine has queued for the real Docker engine to perform.
-  public mutating func drainRealActions() -> [RealEngineAction] { engine.drainRealActions() }
+  public mutating func drainRealEngineActions() -> [RealEngineAction] { engine.drainRealActions() }
 
   /// The node's own network attachments, as last reported to its agent.
   public var ownAttachments: [NetworkAttachment] { swarm?.agent?.attachments ?? [] }
@@ -52,7 +52,7 @@ extension SwarmNode {
     uplink.send(.call(number, .control(request), caller), on: connection)
   }
 
-  mutating func deliverControlReply(_ reply: ManagerReply, _ number: UInt64) {
+  mutating func deliverControlReply(_ reply: ManagerReply, callNumber number: UInt64) {
     guard let id = swarm?.requestCalls.removeValue(number) else { return }
     switch reply {
     case .control(let result): completions.append((id, .control(result)))

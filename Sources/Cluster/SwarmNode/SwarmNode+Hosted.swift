@@ -51,9 +51,9 @@ extension SwarmNode {
   }
 
   /// Applies an event from the host machine: a config reload, a bind failure, a process event or a new plugin.
-  public mutating func handleHostEvent(_ word: HostedDaemonEvent, at now: Instant) {
+  public mutating func handleHostEvent(_ hostEvent: HostedDaemonEvent, at now: Instant) {
     if !isUp { return }
-    switch word {
+    switch hostEvent {
     case .reloaded(let flags):
       engine.config.daemon = flags
       journal.appendEntry(.reloaded, at: now)
@@ -65,7 +65,7 @@ extension SwarmNode {
     case .cannotListen(let reason): handleListenFailure(reason, at: now)
     case .spareProcess(let pid): engine.sparePID = pid
     case .signal(let name, let pid):
-      changeEngine(at: now) { engine, out in engine.sendHostSignal(name, process: pid, at: now, into: &out) }
+      changeEngine(at: now) { engine, out in engine.sendHostSignal(named: name, toPID: pid, at: now, into: &out) }
     case .found(let plugin):
       if engine.plugins.contains(plugin) { return }
       engine.plugins.append(plugin)
@@ -81,7 +81,7 @@ extension SwarmNode {
   /// Source: moby/moby `daemon/cluster/swarm.go` (`Init`, `Join`), `daemon/cluster/noderunner.go` (`handleNodeExit`).
   private mutating func handleListenFailure(_ reason: String, at now: Instant) {
     guard let address = managerAddress, let member = swarm, let identity = member.identity else { return }
-    let refusal = APIError.listenError(on: address, reason)
+    let refusal = APIError.listenError(on: address, reason: reason)
     if let waiting = member.waiting {
       completions.append((waiting, .swarm(.failure(refusal))))
       if !member.isFromDisk { return tearDownMembership(PendingLeave(request: nil, node: identity.node), at: now) }

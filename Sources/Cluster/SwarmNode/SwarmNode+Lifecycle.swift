@@ -39,7 +39,7 @@ extension SwarmNode {
     var identity = NodeIdentity()
     identity.node = NodeID(drawnFrom: &rng)
     identity.certificate = Certificate(node: identity.node, role: .manager, cluster: cluster, at: now)
-    identity.trust = TrustInfo(root: cluster.rootCA.certificate, issuer: cluster.rootCA)
+    identity.trust = NodeTLSInfo(root: cluster.rootCA.certificate, issuer: cluster.rootCA)
     identity.listenAddr = NetAddress(ip: request.listenIP ?? ip, port: request.listenPort).description
     identity.advertiseAddr = advertise.description
     identity.availability = request.availability
@@ -63,7 +63,7 @@ extension SwarmNode {
     swarm = member
     saveIdentity()
     saveSecrets()
-    setUnlockKey(with: UnlockKey(cluster.unlockKey))
+    setUnlockKey(UnlockKey(cluster.unlockKey))
     createWAL()
     startListening()
     scheduleCertificateRenewal(at: now)
@@ -98,7 +98,7 @@ extension SwarmNode {
       .join(token, text: request.token, availability: request.availability), rng: &rng)
     swarm = member
     var actions = Outbox<CertificateRequester.Action>()
-    swarm?.certificate?.start(at: now, into: &actions)
+    swarm?.certificate?.startRequest(at: now, into: &actions)
     performCertificateActions(&actions, at: now)
   }
 
@@ -112,8 +112,8 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(.malformedUnlockKey))))
       return
     }
-    guard case .sealed(let sealed)? = disk.records(SwarmNode.secretsFile).first.flatMap(NodeSecrets.parseFile),
-      let secrets = NodeSecrets(sealed, unlockedBy: key)
+    guard case .sealed(let sealed)? = disk.records(inFile: SwarmNode.secretsFile).first.flatMap(NodePrivateKeys.parseFile),
+      let secrets = NodePrivateKeys(sealed, unlockedBy: key)
     else {
       completions.append((id, .swarm(.failure(.wrongUnlockKey))))
       return
@@ -131,7 +131,7 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(.notInSwarm))))
       return
     }
-    if !force, let refusal = leaveError(member) {
+    if !force, let refusal = errorPreventingLeave(of: member) {
       completions.append((id, .swarm(.failure(refusal))))
       return
     }
@@ -142,13 +142,13 @@ extension SwarmNode {
 
   /// Completes a pending leave once the last task container has been removed.
   mutating func finishLeaveIfTasksRemoved() {
-    guard let left = departure, !engine.containers.contains(where: { $0.task != nil }) else { return }
-    departure = nil
+    guard let left = pendingLeave, !engine.containers.contains(where: { $0.task != nil }) else { return }
+    pendingLeave = nil
     for network in engine.networks where network.isSwarm { engine.removeSwarmNetwork(network.id) }
     if let request = left.request { completions.append((request, .swarm(.success(left.node)))) }
   }
 
-  private func leaveError(_ member: SwarmMembership) -> APIError? {
+  private func errorPreventingLeave(of member: SwarmMembership) -> APIError? {
     if member.state == .locked { return .leaveLocked }
     guard let manager = member.manager?.value else { return nil }
     let view = manager.view
@@ -159,10 +159,10 @@ extension SwarmNode {
   }
 
   /// Tears down the node's swarm membership: connections, task containers and files.
-  mutating func tearDownMembership(_ left: PendingLeave, at now: Instant) {
+  mutating func tearDownMembership(_ pendingLeave: PendingLeave, at now: Instant) {
     closeConnections()
     stopListening()
-    failPendingManagerRequests(.inactive)
+    failPendingManagerRequests(status: .inactive)
     swarm = nil
     engine.isInSwarm = false
     var out = Outbox<EngineNotice>()
@@ -182,7 +182,7 @@ extension SwarmNode {
     ]
     for file in files { disk.remove(file) }
     discardEditedSwarmFiles()
-    departure = left
+    self.pendingLeave = pendingLeave
     finishLeaveIfTasksRemoved()
   }
 
@@ -195,14 +195,14 @@ extension SwarmNode {
       return
     }
     closeConnections()
-    failPendingManagerRequests(.managerStarting)
+    failPendingManagerRequests(status: .managerStarting)
     let entry = ManagerLogEntry(member: ManagerPeer(node: identity.node, addr: identity.advertiseAddr))
     guard var durable = readWAL() else { return }
     _ = durable.forceNewCluster(payload: Shared(entry), size: entry.size)
     writeWAL(RaftWAL.encodeFile(durable.records))
     var member = SwarmMembership()
     member.identity = identity
-    member.secrets = swarm?.secrets ?? NodeSecrets()
+    member.secrets = swarm?.secrets ?? NodePrivateKeys()
     member.lockKey = swarm?.lockKey
     member.identity?.remotes = ManagerPicker()
     // As in Docker, the other addresses of the manager stay the old ones.
@@ -235,7 +235,7 @@ extension SwarmNode {
     loadAttachments()
     // The agent recreates the ingress network once the dispatcher reports it.
     for network in engine.networks where network.isIngress { engine.removeSwarmNetwork(network.id) }
-    switch disk.records(SwarmNode.secretsFile).first.flatMap(NodeSecrets.parseFile) {
+    switch disk.records(inFile: SwarmNode.secretsFile).first.flatMap(NodePrivateKeys.parseFile) {
     case .open(let secrets)?: swarm?.secrets = secrets
     case .sealed?:
       swarm?.state = .locked
@@ -287,7 +287,7 @@ extension SwarmNode {
     let end = Epoch.fixed.date(bound)
     let today = Epoch.fixed.date(now)
     return "error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: "
-      + "certificate (1 - \(certificate.node)) not valid \(side) \(end.rfc1123("UTC")), "
-      + "and it is currently \(today.rfc1123("UTC")): x509: certificate has expired or is not yet valid: "
+      + "certificate (1 - \(certificate.node)) not valid \(side) \(end.rfc1123Text(zone: "UTC")), "
+      + "and it is currently \(today.rfc1123Text(zone: "UTC")): x509: certificate has expired or is not yet valid: "
   }
 }

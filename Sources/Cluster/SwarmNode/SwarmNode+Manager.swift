@@ -22,7 +22,7 @@ extension SwarmNode {
     var out = Outbox<ManagerAction>()
     let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
     swarm?.manager?.value.serveLocalCall(
-      .control(request), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
+      .control(request), from: caller, id: .request(id), at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
   }
 
@@ -34,7 +34,7 @@ extension SwarmNode {
     var out = Outbox<ManagerAction>()
     let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
     swarm?.manager?.value.serveLocalCall(
-      .logs(selector), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
+      .logs(selector), from: caller, id: .request(id), at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
   }
 
@@ -95,14 +95,14 @@ extension SwarmNode {
       if raftReserve < 0 { return stopRaft(because: Self.fullDiskError, at: now) }
       for piece in pieces { disk.append(encryptRecord(piece), to: SwarmNode.walFile) }
       swarm?.wantsSync = true
-    case .note(let pieces): for piece in pieces { disk.append(encryptRecord(piece), to: SwarmNode.walFile) }
-    case .rewrite(let bytes): writeWAL(bytes)
-    case .answer(let local, let reply): deliverLocalReply(local, reply, at: now)
+    case .appendWithoutSync(let pieces): for piece in pieces { disk.append(encryptRecord(piece), to: SwarmNode.walFile) }
+    case .rewriteLog(let bytes): writeWAL(bytes)
+    case .answer(let local, let reply): deliverLocalReply(to: local, reply: reply, at: now)
     case .changed(let event):
       if now >= swarm?.ignoresStoreEventsUntil ?? now { storeEvents.append(event) }
       if case .cluster(_, let new?) = event {
         // A manager encrypts its data with the cluster's unlock key as soon as it learns the key.
-        setUnlockKey(with: new.value.spec.autoLockManagers ? UnlockKey(new.value.unlockKey) : nil)
+        setUnlockKey(new.value.spec.autoLockManagers ? UnlockKey(new.value.unlockKey) : nil)
       }
     case .log(let error): journal.appendEntry(error, at: now)
     case .failed(let cause): stopRaft(because: cause, at: now)
@@ -115,10 +115,10 @@ extension SwarmNode {
   }
 
   private mutating func deliverLocalReply(
-    _ local: LocalCallID, _ reply: ManagerReply, at now: Instant
+    to local: LocalCallID, reply: ManagerReply, at now: Instant
   ) {
     switch local {
-    case .agent(let number): deliverAgentReply(reply, number, at: now)
+    case .agent(let number): deliverAgentReply(reply, callNumber: number, at: now)
     case .certificate: deliverCertificateReply(reply, at: now)
     case .request(let id):
       switch reply {
@@ -144,7 +144,7 @@ extension SwarmNode {
   /// Stops the manager, leaving the node a worker or about to become one. The Raft log is deleted unless `keepingLog`.
   mutating func stopManager(at now: Instant, keepingLog: Bool = false) {
     guard swarm?.manager != nil || swarm?.raftJoin != nil else { return }
-    if !keepingLog { failPendingManagerRequests(.worker) }
+    if !keepingLog { failPendingManagerRequests(status: .worker) }
     for (connection, use) in connectionPurposes {
       switch use {
       case .inbound, .peer, .probe, .raftJoin:
@@ -172,8 +172,8 @@ extension SwarmNode {
   }
 
   /// Fails the pending requests of this node's manager, with the error for the given status.
-  mutating func failPendingManagerRequests(_ standing: NodeSwarmStatus) {
-    guard let refusal = standing.notManagerError else { return }
+  mutating func failPendingManagerRequests(status nodeStatus: NodeSwarmStatus) {
+    guard let refusal = nodeStatus.notManagerError else { return }
     for request in swarm?.manager?.value.localRequests ?? [] {
       completions.append((request, .swarm(.failure(refusal))))
     }
@@ -186,7 +186,7 @@ extension SwarmNode {
     if swarm?.raftJoin == nil { swarm?.raftJoin = SwarmMembership.RaftJoinAttempt() }
     startListening()
     let own = swarm?.identity?.advertiseAddr
-    let chosen = swarm?.joinAddr ?? swarm?.remotes.select(rng: &rng, excluding: own)?.addr
+    let chosen = swarm?.joinAddr ?? swarm?.remotes.pickManager(rng: &rng, excludingAddress: own)?.addr
     guard let addr = chosen, let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else {
       swarm?.raftJoin?.deadline = now + SwarmMembership.raftJoinPause
       return

@@ -51,18 +51,18 @@ public struct SwarmNode: Sendable {
   public var journal: EngineJournal = EngineJournal.ofFirstStart
 
   /// The node's pending network operations, which the enclosing `World` simulation performs.
-  public var uplink = Uplink<NodeMessage>()
+  public var uplink = HostNetworkQueue<NodeMessage>()
 
   /// The node's swarm membership; nil if it is not in a swarm.
   var swarm: SwarmMembership?
   /// A `swarm leave` request that is waiting for the last task container to be removed.
-  var departure: PendingLeave?
+  var pendingLeave: PendingLeave?
   var connectionPurposes = SortedMap<ConnectionID, ConnectionPurpose>()
   var rng: SeededRNG
   /// The bytes left in the Raft log's preallocated space, which is used up while the disk is full.
   var raftReserve: Int = SwarmNode.raftSegmentSize
   /// The results that this node's Engine API requests were waiting for, until `drainCompletions()` removes them.
-  public internal(set) var completions: [(request: RequestID, completion: Completion)] = []
+  public internal(set) var completions: [(request: RequestID, completion: SwarmRequestResult)] = []
   /// The engine events that have occurred since the last call of `drainEngineNotices()`.
   public internal(set) var notices: [EngineNotice] = []
   /// The cluster store changes for this node's event stream, while it is a manager.
@@ -87,7 +87,7 @@ public struct SwarmNode: Sendable {
   public static let managerPort: UInt16 = 2377
 
   /// The result of a swarm operation that an Engine API request was waiting for.
-  public enum Completion: Sendable {
+  public enum SwarmRequestResult: Sendable {
     /// The control API's reply.
     case control(Result<ControlReply, APIError>)
     /// The request could not be delivered to a leader, or was rejected before being served.
@@ -100,7 +100,7 @@ public struct SwarmNode: Sendable {
 
   /// Creates a new, running machine. Given persisted state, the machine is instead down until it boots.
   public init(
-    host: HostID, hostname: String, ip: String, kept: PersistedNode? = nil, syncTime: Duration, rng: SeededRNG,
+    host: HostID, hostname: String, ip: String, persistedState: PersistedNode? = nil, syncTime: Duration, rng: SeededRNG,
     engine: EngineConfig
   ) {
     self.host = host
@@ -108,15 +108,15 @@ public struct SwarmNode: Sendable {
     self.ip = ip
     self.rng = rng.forked("node")
     docker = CopyOnWriteBox(
-      Engine(hostname: hostname, rng: rng.forked("engine"), config: engine, disk: kept?.engine ?? EngineDisk()))
-    disk = kept?.files ?? Disk(syncTime: syncTime)
+      Engine(hostname: hostname, rng: rng.forked("engine"), config: engine, disk: persistedState?.engine ?? EngineDisk()))
+    disk = persistedState?.files ?? Disk(syncTime: syncTime)
     disk.syncTime = syncTime
-    isUp = kept == nil
+    isUp = persistedState == nil
     if !isUp { journal = EngineJournal() }
   }
 
   /// The node's persistent state.
-  public var kept: PersistedNode { PersistedNode(engine: docker.value.onDisk, files: disk) }
+  public var persistedState: PersistedNode { PersistedNode(engine: docker.value.onDisk, files: disk) }
 
   // MARK: State
 
@@ -156,9 +156,9 @@ public struct SwarmNode: Sendable {
   /// Whether the node's manager is the leader.
   public var isLeading: Bool { swarm?.manager?.value.isLeading ?? false }
   /// The illegal task state transitions that the manager's components have attempted.
-  public var refusedMoves: [RejectedTaskWrite] { swarm?.manager?.value.refusedMoves ?? [] }
+  public var rejectedTaskWrites: [RejectedTaskWrite] { swarm?.manager?.value.rejectedTaskWrites ?? [] }
   /// Whether the manager's components have attempted any illegal task state transition.
-  public var hasRefusedMoves: Bool { swarm?.manager?.value.refusedMoves.isEmpty == false }
+  public var hasRejectedTaskWrites: Bool { swarm?.manager?.value.rejectedTaskWrites.isEmpty == false }
   /// The ID of the node's swarm; nil outside a swarm.
   public var clusterID: ClusterID? { swarm?.identity?.certificate.cluster }
   /// The role in the node's certificate; nil outside a swarm.
@@ -166,7 +166,7 @@ public struct SwarmNode: Sendable {
   /// The certificate stored on the node's disk, which is available even while the node is down.
   public var storedCertificate: Certificate? { storedIdentity?.certificate }
   var storedIdentity: NodeIdentity? {
-    disk.records(SwarmNode.identityFile).first.flatMap { NodeIdentity(archived: $0) }
+    disk.records(inFile: SwarmNode.identityFile).first.flatMap { NodeIdentity(archived: $0) }
   }
   /// The Raft members as this node's manager sees them, including itself; empty on a worker.
   public var raftMembers: [(id: RaftID, node: NodeID, addr: String, isReachable: Bool)] {
@@ -198,7 +198,7 @@ public struct SwarmNode: Sendable {
 
   /// Routes a connection event (accepted, connected, failed, closed or a message) to the connection's owner.
   public mutating func handleNetworkEvent(
-    _ notice: NetworkNotice<NodeMessage>, at now: Instant, ips: (HostID) -> String
+    _ notice: NetworkNotice<NodeMessage>, at now: Instant, ipOfHost ips: (HostID) -> String
   ) {
     if !isUp { return }
     switch notice {
@@ -218,7 +218,7 @@ public struct SwarmNode: Sendable {
   }
 
   /// Marks this many Raft log records as durable after a disk sync, and resumes the manager's Raft processing.
-  public mutating func handleDiskSynced(records: Int, at now: Instant) {
+  public mutating func handleDiskSynced(recordCount records: Int, at now: Instant) {
     if !isUp { return }
     disk.sync(SwarmNode.walFile, upTo: records)
     var out = Outbox<ManagerAction>()
@@ -231,7 +231,7 @@ public struct SwarmNode: Sendable {
   public mutating func takeSyncRequest() -> Int? {
     guard swarm?.wantsSync == true else { return nil }
     swarm?.wantsSync = false
-    return disk.recordCount(SwarmNode.walFile)
+    return disk.recordCount(inFile: SwarmNode.walFile)
   }
 
   // MARK: Events
@@ -240,7 +240,7 @@ public struct SwarmNode: Sendable {
   public var hasPendingEvents: Bool { !completions.isEmpty || !notices.isEmpty || !storeEvents.isEmpty }
 
   /// Removes and returns the pending completions, oldest first.
-  public mutating func drainCompletions() -> [(request: RequestID, completion: Completion)] {
+  public mutating func drainCompletions() -> [(request: RequestID, completion: SwarmRequestResult)] {
     defer { completions = [] }
     return completions
   }
@@ -270,7 +270,7 @@ public struct SwarmNode: Sendable {
     journal.appendEntry(engine.isShuttingDown ? .stopped : .killed, at: now)
     if losingPower { disk.losePower() }
     swarm = nil
-    departure = nil
+    pendingLeave = nil
     connectionPurposes.removeAll()
     completions = []
     engine.crash()
@@ -284,7 +284,7 @@ public struct SwarmNode: Sendable {
   public mutating func shutDown(at now: Instant) {
     if !isUp { return }
     swarm = nil
-    departure = nil
+    pendingLeave = nil
     connectionPurposes.removeAll()
     uplink.crash(silently: false)
     var out = Outbox<EngineNotice>()
@@ -297,7 +297,7 @@ public struct SwarmNode: Sendable {
     changeEngine(at: now) { engine, out in engine.removeTaskContainers(at: now, into: &out) }
   }
 
-  public mutating func setMachineCondition(_ condition: MachineCondition) {
+  public mutating func setMachineCondition(_ condition: MachineFaultState) {
     if engine.condition != condition { engine.condition = condition }
     if !condition.isDiskFull { raftReserve = SwarmNode.raftSegmentSize }
   }
@@ -305,7 +305,7 @@ public struct SwarmNode: Sendable {
   /// Erases the disk of a machine that is down, which loses its swarm membership and its containers.
   public mutating func wipeDisk() {
     if isUp { return }
-    let hasMoved = kept.address != nil
+    let hasMoved = persistedState.address != nil
     disk = Disk(syncTime: disk.syncTime)
     journal = EngineJournal()
     if hasMoved { saveAddress() }

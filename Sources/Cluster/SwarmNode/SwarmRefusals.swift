@@ -80,7 +80,7 @@ extension APIError {
   public static let malformedJoinToken = APIError(.system, "invalid join token")
 
   /// The error for `init` or `join` on a daemon with `--live-restore`.
-  public static let restoresLive = APIError(
+  public static let liveRestoreIncompatible = APIError(
     .system, "--live-restore daemon configuration is incompatible with swarm mode")
 
   /// The error for leaving a locked swarm without force.
@@ -129,7 +129,7 @@ extension APIError {
   public static let badDefaultAdvertiseAddress = invalidAddressError(
     "default advertise address must be a non-zero IP address or network interface (without a port number)")
   /// Returns the error for a listen address that cannot be bound.
-  public static func listenError(on address: NetAddress, _ reason: String) -> APIError {
+  public static func listenError(on address: NetAddress, reason: String) -> APIError {
     APIError(.system, "manager stopped: failed to listen on remote API address: listen tcp \(address): bind: \(reason)")
   }
   /// The error for a data path address that is neither an IP address nor an interface.

@@ -4,33 +4,33 @@ import SimBase
 /// The dashboard's state at one instant: JSON rows by kind and name. docs/reference/feed.md lists their fields.
 struct DashboardSnapshot: Sendable {
   /// The kind of object that a row describes.
-  enum Kind: String, Sendable, Comparable {
+  enum RowKind: String, Sendable, Comparable {
     case nodes, members, services, tasks, networks, faults, obstacles, beliefs
 
-    static func < (a: Kind, b: Kind) -> Bool { a.rawValue < b.rawValue }
+    static func < (a: RowKind, b: RowKind) -> Bool { a.rawValue < b.rawValue }
   }
 
   /// Rows by kind and name. In a set of changes, null marks a removed row.
-  typealias Rows = SortedMap<Kind, SortedMap<String, JSON>>
+  typealias Rows = SortedMap<RowKind, SortedMap<String, JSON>>
 
   private(set) var rows = Rows()
   private var changes = Rows()
 
   /// Sets a row, or removes it if `row` is nil.
-  mutating func set(_ kind: Kind, _ name: String, _ row: JSON?) {
+  mutating func setRow(kind: RowKind, name: String, to row: JSON?) {
     if rows[kind]?[name] == row { return }
     rows[kind, default: SortedMap()][name] = row
     changes[kind, default: SortedMap()][name] = row ?? .null
   }
 
   /// Replaces all rows of one kind.
-  mutating func replace(_ kind: Kind, by new: SortedMap<String, JSON>) {
-    for name in rows[kind]?.keys ?? [] where !new.contains(name) { set(kind, name, nil) }
-    for (name, row) in new { set(kind, name, row) }
+  mutating func replaceRows(ofKind kind: RowKind, with new: SortedMap<String, JSON>) {
+    for name in rows[kind]?.keys ?? [] where !new.contains(name) { setRow(kind: kind, name: name, to: nil) }
+    for (name, row) in new { setRow(kind: kind, name: name, to: row) }
   }
 
   /// Returns the rows that have changed since the last call, and clears that record.
-  mutating func takeChanges() -> Rows {
+  mutating func takeChangedRows() -> Rows {
     defer { changes = Rows() }
     return changes
   }

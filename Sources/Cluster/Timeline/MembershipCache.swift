@@ -16,7 +16,7 @@ struct MembershipCache: Sendable {
   private(set) var outages = SortedMap<HostID, Instant>()
 
   /// Records a machine's current node ID, swarm and leader.
-  mutating func update(_ host: HostID, in world: World) {
+  mutating func recordMembership(of host: HostID, in world: World) {
     if let member = world[host].nodeID { hosts[member] = host }
     if !world[host].isUp { outages[host] = world.now }
     if let cluster = world[host].clusterID { clusters[host] = cluster }
@@ -27,21 +27,21 @@ struct MembershipCache: Sendable {
   }
 
   /// Returns whether any machine, up or down, still belongs to a swarm.
-  func hasMachines(in cluster: ClusterID, _ world: World) -> Bool {
+  func hasMachines(inSwarm cluster: ClusterID, world: World) -> Bool {
     clusters.contains { $0.value == cluster && world.isPresent($0.key) }
   }
 
   /// Returns a swarm node's machine. A node that was never seen running is matched by hostname.
-  func host(of member: NodeID, in store: Store, _ world: World) -> HostID? {
-    if let host = hosts[member] { return host }
-    let hostname = store.nodes[member]?.value.hostname
+  func host(of nodeID: NodeID, in store: Store, world: World) -> HostID? {
+    if let host = hosts[nodeID] { return host }
+    let hostname = store.nodes[nodeID]?.value.hostname
     return world.machines.first { world[$0].hostname == hostname }
   }
 
   /// Returns the display name of a swarm node.
-  func name(of member: NodeID, in store: Store, _ world: World) -> String {
-    if let host = host(of: member, in: store, world) { return world.name(of: host) }
-    return store.nodes[member]?.value.description?.hostname ?? member.short
+  func displayName(of nodeID: NodeID, in store: Store, world: World) -> String {
+    if let host = host(of: nodeID, in: store, world: world) { return world.name(of: host) }
+    return store.nodes[nodeID]?.value.description?.hostname ?? nodeID.short
   }
 }
 

@@ -8,12 +8,12 @@ import SimBase
 struct TimelineEvent: Sendable {
   /// The event's category. The first four cases get a marker on the dashboard's timeline. A detail event is shown only
   /// in the history of the object that it concerns.
-  enum Kind: String, Sendable {
+  enum Category: String, Sendable {
     case election, failure, deploy, repair, news, detail
   }
 
   /// A key by which later events refer to an event as their cause.
-  struct Key: Sendable, Equatable {
+  struct CauseKey: Sendable, Equatable {
     enum Topic: String, Sendable {
       /// An injected fault.
       case fault
@@ -33,14 +33,14 @@ struct TimelineEvent: Sendable {
   }
 
   var at = Instant.zero
-  let kind: Kind
+  let kind: Category
   let text: String
   /// The objects in whose history the event appears: nodes by name, services and tasks by ID.
   var about: [String]
-  let keys: [Key]
-  let causes: [Key]
+  let keys: [CauseKey]
+  let causes: [CauseKey]
 
-  init(_ kind: Kind, _ text: String, about: [String] = [], keys: [Key] = [], because causes: [Key] = []) {
+  init(_ kind: Category, _ text: String, about: [String] = [], keys: [CauseKey] = [], because causes: [CauseKey] = []) {
     self.kind = kind
     self.text = text
     self.about = about

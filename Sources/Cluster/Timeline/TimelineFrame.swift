@@ -27,14 +27,14 @@ public struct TimelineFrame: Sendable {
     let rows = rows.map { kind, rows in JSON.Field(kind.rawValue, .object(rows.map { JSON.Field($0.key, $0.value) })) }
     return [
       "since": .of(since), "at": .of(at), "rows": .object(rows), "happenings": .array(happenings.map(\.json)),
-      "requests": .array(requests.map { $0.key.json(count: $0.value) }),
+      "requests": .array(requests.map { $0.key.makeJSON(requestCount: $0.value) }),
     ]
   }
 }
 
 extension [TimelineFrame] {
   /// Merges adjacent frames so that at most `limit` remain.
-  public func joined(atMost limit: Int) -> [TimelineFrame] {
+  public func mergingFrames(toAtMost limit: Int) -> [TimelineFrame] {
     let size = Swift.max(1, (count + limit - 1) / limit)
     return stride(from: 0, to: count, by: size).map { start in
       self[start...].prefix(size).dropFirst().reduce(into: self[start]) { $0.merge($1) }

@@ -19,11 +19,11 @@ import World
 public struct TimelineRecorder: Sendable {
   private var scene = DashboardSnapshot()
   private var pulses = SortedMap<HostID, NodeFingerprint>()
-  private var swarms = SortedMap<ClusterID, CommittedState>()
+  private var swarms = SortedMap<ClusterID, CommittedSwarmState>()
   private var faults: [ActiveFault]
   private var fleetMark: Int
   private var roster = MembershipCache()
-  private var tally = RequestTally()
+  private var tally = RequestOutageTracker()
 
   /// The frame being recorded. The fields below track the nodes and stores that it must still describe.
   private var open: TimelineFrame?
@@ -41,15 +41,15 @@ public struct TimelineRecorder: Sendable {
     fleetMark = world.fleetRevision
     observeAllMachines(in: world)
     if swarms.isEmpty { loadStateFromStoppedManagers(in: world) }
-    _ = takeFrames(of: world)
+    _ = finishAndTakeFrames(of: world)
   }
 
   /// Loads the swarm's state when all managers are down, by booting them from their disks in a copy of the simulation.
   private mutating func loadStateFromStoppedManagers(in world: World) {
     var copy = world
     for host in world.machines where !world[host].isUp {
-      copy.accept(.fault(.restart(host)))
-      roster.update(host, in: copy)
+      copy.acceptInput(.fault(.restart(host)))
+      roster.recordMembership(of: host, in: copy)
       updateCommittedState(of: host, in: copy)
     }
   }
@@ -58,7 +58,7 @@ public struct TimelineRecorder: Sendable {
   public func fullFrame(at now: Instant) -> TimelineFrame { TimelineFrame(since: now, at: now, rows: scene.rows) }
 
   /// Returns a row builder for the committed state of each swarm.
-  package func swarms(in world: World) -> [SwarmRowBuilder] {
+  package func swarmRowBuilders(in world: World) -> [SwarmRowBuilder] {
     swarms.values.map { SwarmRowBuilder(store: $0.store, world: world, roster: roster) }
   }
 
@@ -72,8 +72,8 @@ public struct TimelineRecorder: Sendable {
   }
 
   /// Finishes the current frame, then removes and returns all frames.
-  public mutating func takeFrames(of world: World) -> [TimelineFrame] {
-    closeFrame(world)
+  public mutating func finishAndTakeFrames(of world: World) -> [TimelineFrame] {
+    finishFrame(in: world)
     return takeFrames()
   }
 
@@ -84,26 +84,26 @@ public struct TimelineRecorder: Sendable {
   public mutating func run(_ world: inout World, until limit: Instant, atMost events: Int) -> Int {
     for handled in 0..<events {
       if let since = open?.since, min(world.nextEventAt ?? limit, limit) > since + TimelineRecorder.frameLength {
-        closeFrame(world)
+        finishFrame(in: world)
       }
       if world.run(until: limit, atMost: 1) == 0 { return handled }
-      recordChanges(at: world)
+      recordChanges(in: world)
     }
     return events
   }
 
   /// Passes an input to the world, and records its effects.
-  public mutating func accept(_ input: Input, into world: inout World) {
-    world.accept(input)
-    recordChanges(at: world)
+  public mutating func acceptInput(_ input: SimulationInput, into world: inout World) {
+    world.acceptInput(input)
+    recordChanges(in: world)
   }
 
   /// Returns how many simulation events remain until the next timeline event that gets a marker on the dashboard, or
   /// nil if there is none within a minute. The answer is found by running a copy of the simulation.
-  public func eventsUntilNextNotable(in world: World) -> Int? {
+  public func eventCountUntilNextMarker(in world: World) -> Int? {
     var scout = self
     var future = world
-    _ = scout.takeFrames(of: future)
+    _ = scout.finishAndTakeFrames(of: future)
     for count in 1...TimelineRecorder.longestStep {
       if scout.run(&future, until: world.now + .minutes(1), atMost: 1) == 0 { return nil }
       if scout.open?.happenings.contains(where: { $0.kind != .detail }) ?? false { return count }
@@ -111,29 +111,29 @@ public struct TimelineRecorder: Sendable {
     return TimelineRecorder.longestStep
   }
 
-  private mutating func recordChanges(at world: World) {
+  private mutating func recordChanges(in world: World) {
     if world.faults.active != faults || world.fleetRevision != fleetMark {
-      record(FaultEventBuilder(world: world).events(since: faults), at: world.now)
+      recordTimelineEvents(FaultEventBuilder(world: world).makeEvents(previousFaults: faults), at: world.now)
       faults = world.faults.active
       fleetMark = world.fleetRevision
       observeAllMachines(in: world)
     } else if let host = world.touchedHost, host != world.laptop, world.isPresent(host) {
       observeMachine(at: host, in: world)
     }
-    for case .exchanged(let exchange) in world.trafficObservations {
-      record(tally.recordRequest(exchange, in: world, stores: stores), at: world.now)
+    for case .requestEnded(let exchange) in world.trafficObservations {
+      recordTimelineEvents(tally.recordRequest(exchange, in: world, stores: stores), at: world.now)
     }
-    let recoveries = tally.takeRecoveries(at: world.now)
-    if !recoveries.isEmpty { record(recoveries, at: world.now) }
+    let recoveries = tally.takeRecoveryEvents(at: world.now)
+    if !recoveries.isEmpty { recordTimelineEvents(recoveries, at: world.now) }
   }
 
   private mutating func observeAllMachines(in world: World) {
     for host in pulses.keys where !world.isPresent(host) {
       pulses[host] = nil
-      scene.set(.nodes, world.name(of: host), nil)
+      scene.setRow(kind: .nodes, name: world.name(of: host), to: nil)
     }
     for host in world.machines { observeMachine(at: host, in: world) }
-    record([], at: world.now)
+    recordTimelineEvents([], at: world.now)
     haveManagersMoved = true
   }
 
@@ -143,28 +143,28 @@ public struct TimelineRecorder: Sendable {
     if pulse == before { return }
     pulses[host] = pulse
     staleNodes.insert(host)
-    roster.update(host, in: world)
+    roster.recordMembership(of: host, in: world)
     let story = MachineEventBuilder(host: host, world: world, roster: roster)
-    record(before.map { story.events(from: $0, to: pulse) } ?? [], at: world.now)
+    recordTimelineEvents(before.map { story.makeEvents(from: $0, to: pulse) } ?? [], at: world.now)
     if pulse.raft != before?.raft || pulse.member != before?.member { haveManagersMoved = true }
     updateCommittedState(of: host, in: world)
   }
 
   private mutating func updateCommittedState(of host: HostID, in world: World) {
-    guard let cluster = world[host].clusterID, let new = CommittedState(at: host, in: world, after: swarms[cluster])
+    guard let cluster = world[host].clusterID, let new = CommittedSwarmState(at: host, in: world, ifNewerThan: swarms[cluster])
     else {
       return
     }
     if let old = swarms[cluster] {
-      record(StoreEventBuilder(old: old.store, new: new.store, world: world, roster: roster).events(), at: world.now)
+      recordTimelineEvents(StoreEventBuilder(old: old.store, new: new.store, world: world, roster: roster).makeEvents(), at: world.now)
     }
     swarms[cluster] = new
   }
 
-  private mutating func record(_ happenings: [TimelineEvent], at now: Instant) {
+  private mutating func recordTimelineEvents(_ timelineEvents: [TimelineEvent], at now: Instant) {
     if open == nil { open = TimelineFrame(since: now, at: now, rows: DashboardSnapshot.Rows()) }
     open?.at = now
-    for var happening in happenings {
+    for var happening in timelineEvents {
       happening.at = now
       open?.happenings.append(happening)
     }
@@ -172,17 +172,17 @@ public struct TimelineRecorder: Sendable {
 
   // MARK: Describing
 
-  private mutating func closeFrame(_ world: World) {
+  private mutating func finishFrame(in world: World) {
     guard var frame = open.take() else { return }
     let machines = MachineRowBuilder(world: world, roster: roster)
     for host in staleNodes.sorted() where world.isPresent(host) {
-      scene.set(.nodes, world.name(of: host), machines.row(of: host))
+      scene.setRow(kind: .nodes, name: world.name(of: host), to: machines.makeRow(for: host))
     }
-    scene.replace(.faults, by: machines.faults)
+    scene.replaceRows(ofKind: .faults, with: machines.faults)
     if haveManagersMoved { updateSwarmRows(in: world) }
     staleNodes = []
     haveManagersMoved = false
-    frame.rows = scene.takeChanges()
+    frame.rows = scene.takeChangedRows()
     frame.requests = tally.takeCounts()
     if frame.weight > 0 { frames.append(frame) }
   }
@@ -191,17 +191,17 @@ public struct TimelineRecorder: Sendable {
     var obstacles = SortedMap<String, JSON>()
     var beliefs = SortedMap<String, JSON>()
     for (cluster, agreed) in swarms {
-      let isOver = !roster.hasMachines(in: cluster, world)
+      let isOver = !roster.hasMachines(inSwarm: cluster, world: world)
       let rows = SwarmRowBuilder(store: isOver ? Store() : agreed.store, world: world, roster: roster)
-      rows.forEachChangedRow(since: shownStores[cluster] ?? Store()) { scene.set($0, $1, $2) }
-      rows.addObstacles(to: &obstacles)
+      rows.forEachChangedRow(since: shownStores[cluster] ?? Store()) { scene.setRow(kind: $0, name: $1, to: $2) }
+      rows.addPlacementObstacleRows(to: &obstacles)
       for (host, pulse) in pulses where pulse.raft.map({ $0.applied != agreed.index }) ?? false {
         if world[host].clusterID == cluster { rows.addDivergentRows(of: host, to: &beliefs) }
       }
       shownStores[cluster] = isOver ? nil : agreed.store
       if isOver { swarms[cluster] = nil }
     }
-    scene.replace(.obstacles, by: obstacles)
-    scene.replace(.beliefs, by: beliefs)
+    scene.replaceRows(ofKind: .obstacles, with: obstacles)
+    scene.replaceRows(ofKind: .beliefs, with: beliefs)
   }
 }

@@ -15,7 +15,7 @@ public struct TimelineRecording: Sendable {
   public private(set) var hasLostBeginning = false
 
   /// Creates a recording whose first frame contains all rows. The default size limit is about 10 MB of JSON.
-  public init(opening: TimelineFrame, limit: Int = 40_000) {
+  public init(initialFrame opening: TimelineFrame, limit: Int = 40_000) {
     self.opening = opening
     self.limit = limit
   }
@@ -27,7 +27,7 @@ public struct TimelineRecording: Sendable {
     if weight <= limit { return }
     let room = limit * 7 / 8
     while weight > room, mergeEventlessFrames() {}
-    dropBeginning(downTo: room)
+    dropOldestFrames(downToSize: room)
   }
 
   /// Merges adjacent pairs of frames without events. Returns whether any were merged.
@@ -44,9 +44,9 @@ public struct TimelineRecording: Sendable {
     return joined.count < frames.count
   }
 
-  private mutating func dropBeginning(downTo room: Int) {
+  private mutating func dropOldestFrames(downToSize targetSize: Int) {
     var rest = frames[...]
-    while weight > room, let frame = rest.popFirst() {
+    while weight > targetSize, let frame = rest.popFirst() {
       weight -= frame.weight
       opening.since = frame.at
       opening.at = frame.at

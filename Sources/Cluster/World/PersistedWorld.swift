@@ -16,20 +16,20 @@ public struct PersistedWorld: Sendable {
   public private(set) var now = Instant.zero
   private(set) var faults = FaultTable()
   private(set) var outside = RegistryCatalog()
-  private(set) var fleet = Fleet()
+  private(set) var fleet = LabMachineRoster()
   private(set) var outsideFiles: FileTree = FileTree()
   private var nodes: [PersistedNode]
 
   /// Creates the empty state of `count` new machines.
-  public init(nodes count: Int) { nodes = Array(repeating: PersistedNode(), count: count) }
+  public init(nodeCount count: Int) { nodes = Array(repeating: PersistedNode(), count: count) }
 
   /// Returns a machine's persisted disk; nil if the machine is new.
-  func node(_ number: Int) -> PersistedNode? { nodes.indices.contains(number) ? nodes[number] : nil }
+  func persistedNode(at index: Int) -> PersistedNode? { nodes.indices.contains(index) ? nodes[index] : nil }
 
   /// Returns the world's persistent state, and its full encoding for `applyChanges`.
   public static func capture(of world: inout World) -> (PersistedWorld, [[UInt8]]) {
-    var kept = PersistedWorld(nodes: world.plan.nodes.count)
-    world.touchAllHosts()
+    var kept = PersistedWorld(nodeCount: world.plan.nodes.count)
+    world.markAllHostsModified()
     let bytes = kept.encodeChanges(in: &world)
     return (kept, bytes)
   }
@@ -37,28 +37,28 @@ public struct PersistedWorld: Sendable {
   /// Updates this persisted state to match the world, and returns the encoded delta for `applyChanges`.
   public mutating func encodeChanges(in world: inout World) -> [[UInt8]] {
     while nodes.count < world.plan.nodes.count { nodes.append(PersistedNode()) }
-    let touched = world.drainTouchedHosts().map { ($0, world[$0].kept) }
-    return updateAndEncodeDelta(to: world.now, world.faults, world.outside, world.fleet, world.outsideFiles, touched)
+    let touched = world.drainModifiedHosts().map { ($0, world[$0].persistedState) }
+    return updateAndEncodeDelta(time: world.now, faults: world.faults, externalRegistries: world.outside, inventory: world.fleet, externalFiles: world.outsideFiles, disks: touched)
   }
 
   /// The full state, encoded for `applyChanges`.
   public var fullEncoding: [[UInt8]] {
-    var blank = PersistedWorld(nodes: nodes.count)
+    var blank = PersistedWorld(nodeCount: nodes.count)
     return blank.updateAndEncodeDelta(
-      to: now, faults, outside, fleet, outsideFiles, nodes.enumerated().map { (HostID($0), $1) })
+      time: now, faults: faults, externalRegistries: outside, inventory: fleet, externalFiles: outsideFiles, disks: nodes.enumerated().map { (HostID($0), $1) })
   }
 
   /// Returns the names of the stored items whose content is these bytes, to identify the damaged data in a corruption
   /// report.
-  public func itemNames(of bytes: [UInt8], planned: [String]) -> [String] {
+  public func itemNames(withContent bytes: [UInt8], initialNodeNames planned: [String]) -> [String] {
     zip(nodes, planned + fleet.added.map(\.name)).flatMap { node, name in
-      node.objectsContaining(of: bytes).map { "\($0) on \(name)" }
+      node.namesOfObjects(containing: bytes).map { "\($0) on \(name)" }
     }
   }
 
   private mutating func updateAndEncodeDelta(
-    to time: Instant, _ newFaults: FaultTable, _ newOutside: RegistryCatalog, _ newFleet: Fleet, _ newFiles: FileTree,
-    _ disks: [(host: HostID, disk: PersistedNode)]
+    time: Instant, faults newFaults: FaultTable, externalRegistries newOutside: RegistryCatalog, inventory newFleet: LabMachineRoster, externalFiles newFiles: FileTree,
+    disks: [(host: HostID, disk: PersistedNode)]
   ) -> [[UInt8]] {
     var a = Archive()
     var hasOtherFaults = newFaults != faults
@@ -73,7 +73,7 @@ public struct PersistedWorld: Sendable {
     if hasOtherFaults { faults.archive(&a) }
     outside.archiveChanges(&a, since: oldOutside)
     var touched = disks.filter { !$0.disk.isUnchanged(since: nodes[$0.host.index]) }
-    a.list(&touched, (HostID(0), PersistedNode())) { a, node in
+    a.list(&touched, blank: (HostID(0), PersistedNode())) { a, node in
       a.field(&node.host.number)
       node.disk.archiveChanges(&a, since: nodes[node.host.index])
       nodes[node.host.index] = node.disk
@@ -95,10 +95,10 @@ public struct PersistedWorld: Sendable {
     if hasOtherFaults { faults.archive(&a) }
     outside.archiveChanges(&a, since: RegistryCatalog())
     var touched: [HostID] = []
-    a.list(&touched, HostID(0)) { a, host in
+    a.list(&touched, blank: HostID(0)) { a, host in
       a.field(&host.number)
       // Machines may have been added since the lab was created.
-      if host.index > nodes.count + PersistedWorld.maxAddedNodes { return a.markBroken() }
+      if host.index > nodes.count + PersistedWorld.maxAddedNodes { return a.markCorrupt() }
       while nodes.count <= host.index { nodes.append(PersistedNode()) }
       nodes[host.index].archiveChanges(&a, since: PersistedNode())
     }

@@ -9,7 +9,7 @@ public enum DaemonEvent: Sendable {
   /// The daemon starts from this disk, either as a new machine or under its previous host ID.
   case started(hostname: String, DaemonFlags, PersistedNode)
   /// The daemon receives a notification from the real machine.
-  case told(HostedDaemonEvent)
+  case hostEvent(HostedDaemonEvent)
   /// The daemon begins a graceful shutdown.
   case stopping
   /// The daemon's process has exited, and its disk is removed from the simulation.
@@ -23,7 +23,7 @@ extension World {
   private static let firstDaemonAddress = IPv4Address(100, 64, 0, 0)
 
   /// Creates a world without nodes, which daemons can join. Its clock starts at `now`.
-  public init(forDaemonsLike engine: EngineConfig, seed: UInt64, at now: Instant) {
+  public init(forDaemonsWith engine: EngineConfig, seed: UInt64, at now: Instant) {
     var plan = WorldPlan(seed: seed, nodes: [])
     plan.engine = engine
     self.init(plan)
@@ -32,32 +32,32 @@ extension World {
     network.attach(laptop, ip: NetAddress.anyIP)
   }
 
-  mutating func handleDaemonEvent(_ event: DaemonEvent, _ host: HostID) {
+  mutating func handleDaemonEvent(_ event: DaemonEvent, on host: HostID) {
     switch event {
     case .started(let hostname, let flags, let disk):
       let address = IPv4Address(raw: World.firstDaemonAddress.raw + host.number)
       var node = WorldPlan.NodePlan(name: "daemon\(host.number)", ip: address.description, daemon: flags)
       node.hostname = hostname
       network.sharedAddresses = flags.hosted?.interfaces.values
-      changeFleet { $0.startDaemon(node, as: host, from: disk) }
-    case .told(let word): stepNode(host, cause: 0) { slot, now, _ in slot.node.handleHostEvent(word, at: now) }
+      changeRunningMachines { $0.startDaemon(node, as: host, from: disk) }
+    case .hostEvent(let word): stepNode(host, cause: 0) { slot, now, _ in slot.node.handleHostEvent(word, at: now) }
     case .stopping:
       recordClusterMembership()
       beginShutDown(of: host)
       stepNode(host, cause: 0) { slot, now, _ in slot.node.removeTaskContainers(at: now) }
-    case .ended: changeFleet { $0.removeMachine(host) }
+    case .ended: changeRunningMachines { $0.removeMachine(host) }
     }
   }
 
   private mutating func startDaemon(_ node: WorldPlan.NodePlan, as host: HostID, from disk: PersistedNode) {
     if host.index == plan.nodes.count {
       plan.nodes.append(node)
-      installNode(node, as: host, kept: disk)
+      installNode(node, as: host, persistedState: disk)
     } else {
       plan.nodes[host.index] = node
       // Use a new RNG label, or the node would generate the same IDs again.
       nodeSlots[host].node = makeNode(
-        of: node, as: host, kept: disk, rng: "node/\(host.number)/\(nodeSlots[host].boot)")
+        of: node, as: host, persistedState: disk, rngLabel: "node/\(host.number)/\(nodeSlots[host].boot)")
       fleet.gone.removeAll { $0 == host }
       attachToNetwork(host)
     }

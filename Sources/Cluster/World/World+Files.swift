@@ -15,7 +15,7 @@ import SwarmNode
 extension World {
   /// Returns a view of a node's files, even while the node is down. The view is cached until the files change.
   public mutating func files(of host: HostID) -> FileTree {
-    let disk = self[host].kept
+    let disk = self[host].persistedState
     if let known = shownFiles[host], disk.showsSameFiles(as: known.disk) { return known.files }
     let files = self[host].filesForShell
     shownFiles[host] = (files, disk)
@@ -57,8 +57,8 @@ extension World {
   mutating func exposeDataRoot(in container: ContainerID) {
     guard let host = fleet.machines[container] else { return }
     let files = files(of: host)
-    if self[laptop].engine.showsNodeFiles(files, in: container) { return }
-    nodeSlots[laptop].node.changeFiles { $0.showNodeFiles(files, in: container) }
+    if self[laptop].engine.isNodeFileView(basedOn: files, in: container) { return }
+    nodeSlots[laptop].node.changeFiles { $0.setNodeFileView(to: files, in: container) }
   }
 
   /// Calls `exposeDataRoot(in:)` for the container that a `docker cp` or `docker export` request refers to.
@@ -73,7 +73,7 @@ extension World {
 
   /// Moves aside a stale copy of the swarm state that lab format 5 may have left. See `SwarmNode.setAsideStaleSwarmState`.
   mutating func setAsideStaleSwarmState(of host: HostID, in container: ContainerID) {
-    guard let copy = nodeSlots[laptop].node.changeFiles({ $0.takeDataRootCopy(of: container) }),
+    guard let copy = nodeSlots[laptop].node.changeFiles({ $0.extractLegacyDataRootCopy(of: container) }),
       let path = nodeSlots[host].node.setAsideStaleSwarmState(copy, at: now)
     else { return }
     migrationNotices.append(
@@ -84,7 +84,7 @@ extension World {
   private mutating func replaceFileView(of host: HostID, in container: ContainerID) {
     let files = self[host].engine.machineFiles
     nodeSlots[host].filesInView = files
-    nodeSlots[laptop].node.changeFiles { $0.showNodeFiles(files, in: container) }
+    nodeSlots[laptop].node.changeFiles { $0.setNodeFileView(to: files, in: container) }
   }
 
   private mutating func deliverNodeWrites() {

@@ -18,7 +18,7 @@ extension World {
     }
     if found == remotes { return request }
     var writer = JSONWriter()
-    writer.value(.object(fields.map { $0.key == "RemoteAddrs" ? JSON.Field($0.key, .array(found)) : $0 }))
+    writer.writeValue(.object(fields.map { $0.key == "RemoteAddrs" ? JSON.Field($0.key, .array(found)) : $0 }))
     var request = request
     request.body = writer.bytes
     return request

@@ -30,7 +30,7 @@ extension World {
     let host = HostID(plan.nodes.count)
     plan.nodes.append(node)
     fleet.added.append(node)
-    installNode(node, as: host, kept: nil)
+    installNode(node, as: host, persistedState: nil)
     nodeSlots[host].node.journal = EngineJournal(startedAt: now)
     return host
   }
@@ -48,11 +48,11 @@ extension World {
     let containers = withUplink(laptop) { slot in
       slot.node.changeEngine(at: now) { engine, out in
         engine.createNodeContainers(
-          nodes.map {
+          for: nodes.map {
             Engine.ExistingMachine(
               name: $0.plan.name, address: IPv4Address($0.plan.ip), flags: $0.plan.daemon.arguments, isUp: $0.isUp)
           },
-          on: MachineNetwork.name, network.subnet, gateway: network.gateway, until: now, into: &out)
+          networkName: MachineNetwork.name, subnet: network.subnet, gateway: network.gateway, until: now, into: &out)
       }
     }
     for (node, container) in zip(nodes, containers) {
@@ -110,34 +110,34 @@ extension World {
   }
 
   /// Applies the oldest queued node container event to its machine.
-  mutating func handleMachineEvents() {
+  mutating func handleNextMachineEvent() {
     if machineEvents.isEmpty { return }
     let news = machineEvents.removeFirst()
     if isShuttingDown { return }
     guard case .command(let container, let id, let words) = news else {
-      return changeFleet { $0.applyMachineEvent(news) }
+      return changeRunningMachines { $0.applyMachineEvent(news) }
     }
     nodeCommands[id] = fleet.machines[container].map { NodeCommand(words, on: $0) }
-    continueNodeCommand(id)
+    resumeNodeCommand(id: id)
   }
 
   /// Runs a change to the set of running machines, then updates gossip and the network schedule.
-  mutating func changeFleet(_ change: (inout World) -> Void) {
+  mutating func changeRunningMachines(_ change: (inout World) -> Void) {
     fleetRevision += 1
     recordClusterMembership()
     change(&self)
     updateGossipLinks()
-    scheduleNetwork(cause: 0)
+    scheduleNetworkEvents(cause: 0)
   }
 
   private mutating func applyMachineEvent(_ event: MachineEvent) {
     switch event {
-    case .on(let container): switchOn(container)
+    case .on(let container): switchOnMachine(representedBy: container)
     case .off(let container, let inGoodOrder):
       guard let host = fleet.machines[container], isOn(host) else { break }
       fleet.off.append(host)
       nodeSlots[host].runsWithoutEngine = false
-      switchOff(host, inGoodOrder: inGoodOrder)
+      switchOff(host, gracefully: inGoodOrder)
     case .halted(let container): if let host = fleet.machines[container] { freeze(host) }
     case .resumed(let container): if let host = fleet.machines[container] { thaw(host) }
     case .reload(let container): if let host = fleet.machines[container] { reloadDaemon(of: host) }
@@ -151,19 +151,19 @@ extension World {
 
   /// Removes a machine from the world and erases its disk.
   mutating func removeMachine(_ host: HostID) {
-    switchOff(host, inGoodOrder: false)
+    switchOff(host, gracefully: false)
     nodeSlots[host].node.wipeDisk()
     network.detach(host, ip: plan.nodes[host.index].ip)
     hosts.removeAll { $0 == host }
     fleet.gone.append(host)
   }
 
-  private mutating func switchOn(_ container: ContainerID) {
+  private mutating func switchOnMachine(representedBy container: ContainerID) {
     guard let known = self[laptop].engine.container(container) else { return }
     if let host = fleet.machines[container] {
       fleet.off.removeAll { $0 == host }
       if nodeSlots[host].isRewired || known.endpoints.first?.settings?.value.address != nil {
-        adoptContainerAddress(of: host, known)
+        adoptContainerAddress(of: host, from: known)
       }
       if !isOn(host) { startMachine(host) }
       return
@@ -173,13 +173,13 @@ extension World {
     node.subnet = endpoint.flatMap { self[laptop].engine.network($0.network)?.subnet }
     if known.hostname != known.name { node.hostname = known.hostname }
     let words = self[laptop].engine.nodeDaemonFlags(of: container) ?? []
-    node.daemon = (try? DaemonFlags(words, isLenient: true)) ?? DaemonFlags()
+    node.daemon = (try? DaemonFlags(arguments: words, isLenient: true)) ?? DaemonFlags()
     let host = addMachine(node)
     fleet.machines[container] = host
     refreshFileView(of: host, in: container)
     // Restart the engine if the container's mounts supplied a `daemon.json` that changes its flags.
-    if (try? node.daemon.mergingConfigFile(by: self[host].engine.machineFiles)) == node.daemon { return }
-    switchOff(host, inGoodOrder: true)
+    if (try? node.daemon.mergingConfigFile(from: self[host].engine.machineFiles)) == node.daemon { return }
+    switchOff(host, gracefully: true)
     startMachine(host)
   }
 
@@ -188,12 +188,12 @@ extension World {
   private mutating func applyNetworkAttachment(_ container: ContainerID, isConnected: Bool) {
     guard let host = fleet.machines[container], let known = self[laptop].engine.container(container) else { return }
     nodeSlots[host].isRewired = true
-    if known.state.isRunning { adoptContainerAddress(of: host, known) }
+    if known.state.isRunning { adoptContainerAddress(of: host, from: known) }
     if known.endpoints.isEmpty { applyFault(.cut(host)) }
     if isConnected, known.endpoints.count == 1 { applyFault(.heal(host)) }
   }
 
-  private mutating func adoptContainerAddress(of host: HostID, _ container: Container) {
+  private mutating func adoptContainerAddress(of host: HostID, from container: Container) {
     nodeSlots[host].isRewired = false
     let all = container.endpoints.compactMap(\.address)
     guard let new = all.first, !all.contains(address(of: host)) else { return }

@@ -9,18 +9,18 @@ import SwarmNode
 /// Starts, stops, crashes and freezes machines.
 extension World {
   /// Restores the faults of a persisted world, and starts the machines that are not meant to stay down.
-  mutating func restoreFaultsAndBoot(_ kept: FaultTable) {
-    faults = kept
+  mutating func restoreFaultsAndBoot(_ savedFaults: FaultTable) {
+    faults = savedFaults
     for active in faults.active {
       updateFaultEffects(for: active.fault)
       if let until = active.until { queue.schedule(.faultEnds(active.id), at: max(until, now), causedBy: 0) }
     }
-    for host in hosts where !faults.keepsDown(host) && !fleet.off.contains(host) {
+    for host in hosts where !faults.hasFaultKeepingDown(host) && !fleet.off.contains(host) {
       startMachine(host)
       nodeSlots[host].isFrozen = faults.contains(.freeze(host))
     }
     for host in machines where isOn(host) { updateLaptopContainer(of: host, isUp: true) }
-    scheduleNetwork(cause: 0)
+    scheduleNetworkEvents(cause: 0)
   }
 
   /// Shuts all machines down gracefully, and waits up to the timeout for their containers to stop. Open API requests
@@ -56,12 +56,12 @@ extension World {
   mutating func continueStop(of host: HostID, boot: UInt32) {
     if nodeSlots[host].boot != boot { return }
     if self[host].isUp, !self[host].engine.isShuttingDown { beginShutDown(of: host) }
-    if !self[host].engine.hasRunningContainers { return changeFleet { $0.finishStop(of: host) } }
+    if !self[host].engine.hasRunningContainers { return changeRunningMachines { $0.finishStop(of: host) } }
     queue.schedule(.stopping(host, boot: boot), at: now + .milliseconds(100), causedBy: 0)
   }
 
   private mutating func finishStop(of host: HostID) {
-    switchOff(host, inGoodOrder: true)
+    switchOff(host, gracefully: true)
     nodeSlots[host].isStopping = false
     if !nodeSlots[host].runsWithoutEngine { updateLaptopContainer(of: host, isUp: false) }
   }
@@ -88,9 +88,9 @@ extension World {
       nodeSlots[host].runsWithoutEngine = !withUplink(host) { $0.node.loadDaemonConfiguration(with: flags, at: now) }
       if nodeSlots[host].runsWithoutEngine { return }
     }
-    traffic.endpoints.removeEndpoints(host, at: now)
+    traffic.endpoints.markAllEndpointsLeft(of: host, at: now)
     traffic.gossip.resetAfterRestart(host)
-    traffic.balancer.reset(host)
+    traffic.balancer.resetPositions(of: host)
     if !faults.active.isEmpty { updateDiskAndClockFaults(of: host) }
     stepNode(host, cause: 0) { slot, now, _ in
       slot.boot += 1
@@ -107,14 +107,14 @@ extension World {
   }
 
   /// Ends a machine's processes. With `gracefully`, its containers are asked to stop first.
-  mutating func switchOff(_ host: HostID, inGoodOrder: Bool) {
+  mutating func switchOff(_ host: HostID, gracefully: Bool) {
     if !nodeSlots[host].node.isUp { return }
-    if inGoodOrder, !isShuttingDown, let cluster = traffic.clusters[host] {
-      traffic.gossip.recordGracefulLeave(host, hosts.filter { traffic.clusters[$0] == cluster }, at: now)
+    if gracefully, !isShuttingDown, let cluster = traffic.clusters[host] {
+      traffic.gossip.recordGracefulLeave(of: host, peers: hosts.filter { traffic.clusters[$0] == cluster }, at: now)
     }
-    if inGoodOrder { stepNode(host, cause: 0) { slot, now, _ in slot.node.shutDown(at: now) } }
+    if gracefully { stepNode(host, cause: 0) { slot, now, _ in slot.node.shutDown(at: now) } }
     terminateProcesses(host, losingPower: false)
-    if inGoodOrder, !isShuttingDown { nodeSlots[host].node.removeTaskContainers(at: now) }
+    if gracefully, !isShuttingDown { nodeSlots[host].node.removeTaskContainers(at: now) }
   }
 
   /// Suspends a machine's processes.
@@ -124,7 +124,7 @@ extension World {
     _ = faults.remove { $0.fault == .freeze(host) }
     nodeSlots[host].isFrozen = false
     nodeSlots[host].isStopping = false
-    nodeSlots[host].stash = []
+    nodeSlots[host].deferredEvents = []
     nodeSlots[host].boot += 1
     nodeSlots[host].service = EngineService()
     stepNode(host, cause: 0) { slot, now, _ in
@@ -138,14 +138,14 @@ extension World {
   mutating func thaw(_ host: HostID) {
     if !nodeSlots[host].isFrozen { return }
     nodeSlots[host].isFrozen = false
-    let stash = nodeSlots[host].stash
-    nodeSlots[host].stash = []
+    let stash = nodeSlots[host].deferredEvents
+    nodeSlots[host].deferredEvents = []
     for waiting in stash {
       switch waiting {
-      case .notice(let notice): deliverNetworkNotice(host, notice, cause: 0)
+      case .notice(let notice): deliverNetworkNotice(to: host, notice: notice, cause: 0)
       case .synced(let records, let boot): completeDiskSync(host, records: records, boot: boot, cause: 0)
       case .input(let input): performInput(input)
-      case .news(let program, let event): deliverNetworkEvent(.program(host, program), event, cause: 0)
+      case .news(let program, let event): deliverNetworkEvent(to: .program(host, program), event: event, cause: 0)
       }
     }
     stepNode(host, cause: 0) { slot, now, out in

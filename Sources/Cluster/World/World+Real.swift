@@ -8,7 +8,7 @@ import SwarmNode
 /// reports are inputs (`SimulationInput.real`), so a run with real containers can be replayed without them.
 extension World {
   /// Removes and returns the nodes' pending actions for the real engine, in order.
-  public mutating func drainRealActions() -> [(host: HostID, order: RealEngineAction)] {
+  public mutating func drainRealEngineActions() -> [(host: HostID, order: RealEngineAction)] {
     defer { realActions = [] }
     return realActions
   }
@@ -16,11 +16,11 @@ extension World {
   /// Returns whether a `cut` fault disconnects the node from the network.
   public func isCut(_ host: HostID) -> Bool { faults.contains(.cut(host)) }
 
-  mutating func collectRealActions(of host: HostID) {
-    realActions += nodeSlots[host].node.drainRealActions().map { (host, $0) }
+  mutating func collectRealEngineActions(of host: HostID) {
+    realActions += nodeSlots[host].node.drainRealEngineActions().map { (host, $0) }
   }
 
-  mutating func handleRealReport(_ report: RealEngineReport, at host: HostID) {
+  mutating func handleRealEngineReport(_ report: RealEngineReport, at host: HostID) {
     guard self[host].isUp else { return }
     stepNode(host, cause: 0) { slot, now, _ in
       slot.node.changeEngine(at: now) { engine, out in engine.handleRealReport(report, at: now, into: &out) }
@@ -28,7 +28,7 @@ extension World {
   }
 
   /// Asks the real engine to fetch an image that no lab registry has. Returns false if the image is simulated.
-  mutating func requestRealFetch(_ call: RegistryCall, from host: HostID) -> Bool {
+  mutating func requestImageFromRealEngine(_ call: RegistryCall, from host: HostID) -> Bool {
     let config = self[host].engine.config
     let reference = call.reference
     guard config.real?.includes(reference) ?? false, call.image == nil,

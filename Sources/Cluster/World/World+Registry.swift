@@ -13,21 +13,21 @@ extension World {
   mutating func answerRegistryCalls(from host: HostID, into out: inout Outbox<EngineResponsePart>) {
     while self[host].engine.hasRegistryCalls {
       for call in drainRegistryCalls(of: host) {
-        let reply = performRegistryCall(to: call, from: host)
-        if reply == .elsewhere, requestRealFetch(call, from: host) { continue }
+        let reply = performRegistryCall(call, from: host)
+        if reply == .outsideLab, requestImageFromRealEngine(call, from: host) { continue }
         let now = now
         withUplink(host) { slot in
           slot.node.changeEngine(at: now) { engine, notices in
-            engine.handleRegistryReply(call.id, reply, at: now, into: &notices)
+            engine.handleRegistryReply(to: call.id, reply: reply, at: now, into: &notices)
           }
         }
       }
       let now = now
-      withUplink(host) { $0.resume(at: now, into: &out) }
+      withUplink(host) { $0.resumeOpenRequests(at: now, into: &out) }
     }
   }
 
-  private mutating func performRegistryCall(to call: RegistryCall, from host: HostID) -> RegistryReply {
+  private mutating func performRegistryCall(_ call: RegistryCall, from host: HostID) -> RegistryReply {
     let parts = call.address.split(separator: ":", omittingEmptySubsequences: false)
     let name = parts.first.map(String.init) ?? ""
     if let refusal = registryFaultReply(of: call) { return refusal }
@@ -38,7 +38,7 @@ extension World {
       return name.contains(".") ? callExternalRegistry(call, from: host) : .unknownHost
     }
     // The engine connects like any other program on its machine.
-    let verdict = routeConnection(.node(host), to: SocketAddress(address, number), over: .tcp)
+    let verdict = routeConnection(from: .node(host), to: SocketAddress(address, number), over: .tcp)
     if case .outside = verdict { return callExternalRegistry(call, from: host) }
     guard case .reached(let listener, let way) = verdict, let container = listener.container, isPathOpen(way) else {
       return .refused
@@ -48,7 +48,7 @@ extension World {
     if !isSelf, !isTrusted, self[listener.host].engine.hasRegistry(container, port: listener.port) { return .plainText }
     let now = now
     return withUplink(listener.host) { slot in
-      slot.node.changeEngine(at: now) { engine, _ in engine.serveRegistry(container, port: listener.port, call) }
+      slot.node.changeEngine(at: now) { engine, _ in engine.serveRegistryCall(in: container, port: listener.port, call: call) }
     } ?? .refused
   }
 
@@ -77,10 +77,10 @@ extension World {
         "Get \"https://\(call.server)/v2/\": dial tcp: lookup \(call.server) on 8.8.8.8:53: "
           + "dial udp 8.8.8.8:53: connect: network is unreachable")
     }
-    if let image = call.image, !image.isLocallyCreated, !image.isReal { return .elsewhere }
-    if call.image == nil && outside.isEmpty { return .elsewhere }
+    if let image = call.image, !image.isLocallyCreated, !image.isReal { return .outsideLab }
+    if call.image == nil && outside.isEmpty { return .outsideLab }
     let reply = outside.serveCall(call)
-    return reply == .absent ? .elsewhere : reply
+    return reply == .absent ? .outsideLab : reply
   }
 
   private mutating func drainRegistryCalls(of host: HostID) -> [RegistryCall] {

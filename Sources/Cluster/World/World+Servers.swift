@@ -29,18 +29,18 @@ extension World {
     }
   }
 
-  private mutating func connectDependencies(_ needs: StartDependencies, from host: HostID) -> (
+  private mutating func connectDependencies(_ dependencies: StartDependencies, from host: HostID) -> (
     EngineError?, after: Duration
   ) {
-    for (volume, share) in needs.shares {
+    for (volume, share) in dependencies.shares {
       do { try mountShare(share, as: volume, on: host) } catch {
-        return (self[host].engine.mountError(volume, error.reason), error.delay)
+        return (self[host].engine.mountError(volume: volume, reason: error.reason), error.delay)
       }
     }
-    guard let collector = needs.collector else { return (nil, .zero) }
+    guard let collector = dependencies.collector else { return (nil, .zero) }
     do { _ = try locateServer(collector, from: host) } catch {
       let text = error.address.map { " \($0):\(collector.port): connect" } ?? ": lookup \(collector.host)"
-      return (.logDriver("dial tcp\(text): \(error.reason)"), error.delay)
+      return (.logDriverFailure(reason: "dial tcp\(text): \(error.reason)"), error.delay)
     }
     return (nil, .zero)
   }
@@ -57,7 +57,7 @@ extension World {
     if let address {
       // The kernel gives up on a silent peer after 127 s.
       failure = ServerConnectionError(reason: "connection timed out", delay: .seconds(127), address: address)
-      switch routeConnection(.node(host), to: SocketAddress(address, server.port), over: .tcp) {
+      switch routeConnection(from: .node(host), to: SocketAddress(address, server.port), over: .tcp) {
       case .reached(let listener, let way) where isPathOpen(way):
         missingServers[server.description] = nil
         return listener.container.map { .container(listener.host, $0) } ?? .node(listener.host)
@@ -69,7 +69,7 @@ extension World {
       }
     }
     let isCutOff = faults.contains(.cut(host)) && address?.isLoopback != true
-    if !isCutOff, plan.engine.outsideServers.contains(where: server.isNamed) { return .outside }
+    if !isCutOff, plan.engine.outsideServers.contains(where: server.matches) { return .outside }
     missingServers[server.description] = now
     throw failure
   }

@@ -5,7 +5,7 @@ import SimKernel
 import SwarmNode
 
 /// A node's volume that is mounted from an NFS or SMB server.
-struct ShareMount: Sendable {
+struct NetworkShareMount: Sendable {
   let host: HostID
   let volume: String
   let share: NetworkShare
@@ -27,7 +27,7 @@ extension World {
     if shareMounts.contains(where: { $0.host == host && $0.volume == volume }) { return }
     let path = try exportedPath(of: share, at: server)
     let files = serverFiles(at: server).subtree(at: path)
-    shareMounts.append(ShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files))
+    shareMounts.append(NetworkShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files))
     nodeSlots[host].node.changeFiles { $0[mountedShare: volume] = files }
   }
 
@@ -52,17 +52,17 @@ extension World {
     }
   }
 
-  func reachesServer(_ mount: ShareMount) -> Bool {
+  func canReachServer(of mount: NetworkShareMount) -> Bool {
     switch mount.server {
     case .outside: !faults.contains(.cut(mount.host))
-    case .node(let server): isOn(server) && canReach(mount.host, server)
-    case .container(let server, let id): self[server].engine.isAlive(id) && canReach(mount.host, server)
+    case .node(let server): isOn(server) && canReach(from: mount.host, to: server)
+    case .container(let server, let id): self[server].engine.isAlive(id) && canReach(from: mount.host, to: server)
     }
   }
 
   /// Returns whether the mount's server is reachable, switching to a replacement container if there is one.
-  private mutating func reconnectShare(_ mount: inout ShareMount) -> Bool {
-    if reachesServer(mount) { return true }
+  private mutating func reconnectShare(_ mount: inout NetworkShareMount) -> Bool {
+    if canReachServer(of: mount) { return true }
     guard case .container = mount.server, let server = try? locateServer(mount.share.server, from: mount.host),
       let path = try? exportedPath(of: mount.share, at: server)
     else { return false }
@@ -105,16 +105,16 @@ extension World {
     }
   }
 
-  private mutating func writeShareToServer(_ tree: FileTree, in mount: ShareMount) {
+  private mutating func writeShareToServer(_ tree: FileTree, in mount: NetworkShareMount) {
     let now = now
     switch mount.server {
-    case .outside: outsideFiles.replaceSubtree(tree, at: mount.path, at: now)
+    case .outside: outsideFiles.replaceSubtree(with: tree, atPath: mount.path, at: now)
     case .node(let host):
-      nodeSlots[host].node.changeFiles { $0.machineFiles.replaceSubtree(tree, at: mount.path, at: now) }
+      nodeSlots[host].node.changeFiles { $0.machineFiles.replaceSubtree(with: tree, atPath: mount.path, at: now) }
       propagateFileChanges(at: host)
     case .container(let host, let id):
       nodeSlots[host].node.changeFiles {
-        try? $0.changeFiles(of: .id(id), at: now) { $0.replaceSubtree(tree, at: mount.path, at: now) }
+        try? $0.changeFiles(of: .id(id), at: now) { $0.replaceSubtree(with: tree, atPath: mount.path, at: now) }
       }
       propagateFileChanges(at: host)
     }

@@ -11,18 +11,18 @@ extension World {
     var gaps = hosts.flatMap { self[$0].engine.gaps }
     for (server, instant) in missingServers where now - instant < .minutes(5) {
       gaps.append(
-        SimulationGap(server, "no server answers there; one outside the lab needs `up --outside-server HOST[:PORT]`"))
+        UnsimulatedFeature(server, "no server answers there; one outside the lab needs `up --outside-server HOST[:PORT]`"))
     }
-    for mount in shareMounts where !reachesServer(mount) {
+    for mount in shareMounts where !canReachServer(of: mount) {
       gaps.append(
-        SimulationGap("volume " + mount.volume, "its server is away; real programs would hang, and these go on"))
+        UnsimulatedFeature("volume " + mount.volume, "its server is away; real programs would hang, and these go on"))
     }
     if let cluster = leaders.first.flatMap({ self[$0].store?.cluster }) {
       if ![0, UInt32(Self.overlayPort)].contains(UInt32(cluster.value.dataPathPort)) {
         gaps.append(
-          SimulationGap("the swarm", "overlay traffic uses port \(Self.overlayPort), whatever --data-path-port says"))
+          UnsimulatedFeature("the swarm", "overlay traffic uses port \(Self.overlayPort), whatever --data-path-port says"))
       }
-      if !cluster.value.spec.externalCAs.isEmpty { gaps.append(SimulationGap("the swarm", "no external CA is asked")) }
+      if !cluster.value.spec.externalCAs.isEmpty { gaps.append(UnsimulatedFeature("the swarm", "no external CA is asked")) }
     }
     var subjects: SortedMap<String, SortedMap<String, Bool>> = [:]
     for gap in gaps { subjects[gap.text, default: [:]][gap.subject] = true }

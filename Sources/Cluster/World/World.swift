@@ -13,7 +13,7 @@ import SwarmNode
 /// seeds, plans and timed inputs give equal runs. A copy is a snapshot that can run independently of the original.
 public struct World: Sendable {
   /// An entry in the world's event queue.
-  enum Event: BitwiseCopyable, Sendable {
+  enum SimulationEvent: BitwiseCopyable, Sendable {
     /// A node's timer fires.
     case wake(HostID)
     /// An event of the simulated network between nodes.
@@ -36,8 +36,8 @@ public struct World: Sendable {
   enum DeferredEvent: Sendable {
     case notice(NetworkNotice<NodeMessage>)
     case synced(records: UInt32, boot: UInt32)
-    case input(Input)
-    case news(ProgramID, NetEvent)
+    case input(SimulationInput)
+    case news(NetworkProgramID, NetEvent)
   }
 
   /// All nodes, indexed by host ID. Each is boxed, so that snapshots share the nodes that have not changed.
@@ -60,18 +60,18 @@ public struct World: Sendable {
       }
     }
 
-    mutating func append(_ slot: NodeSlot) {
+    mutating func appendSlot(_ slot: NodeSlot) {
       places.append(CopyOnWriteBox(slot))
       touched.append(HostID(isTouched.count))
       isTouched.append(true)
     }
 
-    mutating func touchAll() {
+    mutating func markAllModified() {
       touched = places.indices.map { HostID($0) }
       isTouched = Array(repeating: true, count: places.count)
     }
 
-    mutating func drainTouched() -> [HostID] {
+    mutating func drainModifiedHosts() -> [HostID] {
       defer { touched = [] }
       for host in touched { isTouched[host.index] = false }
       return touched
@@ -83,7 +83,7 @@ public struct World: Sendable {
     var node: SwarmNode
     var service: EngineService
     /// The time of the node's earliest scheduled wake-up. Only an earlier deadline schedules another one.
-    var armed: Instant?
+    var scheduledWakeTime: Instant?
     /// The boot count, used to ignore disk syncs that began before a crash.
     var boot: UInt32 = 0
     /// Whether the node's processes are suspended.
@@ -91,7 +91,7 @@ public struct World: Sendable {
     /// Whether the node is shutting down and refuses new requests.
     var isStopping: Bool = false
     /// The events that arrived while the node was frozen.
-    var stash: [DeferredEvent] = []
+    var deferredEvents: [DeferredEvent] = []
     /// Whether the machine is on while its engine is down, or is to stay on after its engine stops.
     var runsWithoutEngine: Bool = false
     /// Whether the networks of the node's container changed while the node was off.
@@ -108,7 +108,7 @@ public struct World: Sendable {
   public private(set) var touchedHost: HostID?
   /// How often a manager ran `--force-new-cluster` or was restored from a backup; either may lose committed entries.
   public internal(set) var forcedClusters: Int = 0
-  private var last: Event?
+  private var last: SimulationEvent?
 
   /// The plan that the world was created from, plus the machines added since.
   public internal(set) var plan: WorldPlan
@@ -117,7 +117,7 @@ public struct World: Sendable {
   /// The host ID of the simulated client machine, whose Docker engine runs the lab's machines as containers. It is
   /// valid once `hasLaptop` is true.
   public let laptop: HostID
-  var fleet: Fleet
+  var fleet: LabMachineRoster
   /// A revision number that changes whenever machines are added, removed, or switched on or off on the laptop.
   public internal(set) var fleetRevision = 0
   /// Node container events from the laptop's engine that have not been handled yet.
@@ -135,7 +135,7 @@ public struct World: Sendable {
   var faultHits: SortedMap<FaultID, Int> = [:]
   /// How many of the healed faults had an effect.
   public internal(set) var effectiveFaults: Int = 0
-  var queue = EventQueue<Event>()
+  var queue = EventQueue<SimulationEvent>()
   var network: SimNetwork<NodeMessage>
   /// The nodes' IP addresses, indexed by host ID.
   var addresses: [IPv4Address] = []
@@ -147,7 +147,7 @@ public struct World: Sendable {
   var outsideFiles: FileTree = FileTree()
   /// The last time that a container failed to start because a server was unreachable, by server address.
   var missingServers: SortedMap<String, Instant> = [:]
-  var shareMounts: [ShareMount] = []
+  var shareMounts: [NetworkShareMount] = []
   private var hostsByRequest = SortedMap<RequestID, HostID>()
   private var outputs: [EngineResponsePart] = []
   var realActions: [(host: HostID, order: RealEngineAction)] = []
@@ -160,7 +160,7 @@ public struct World: Sendable {
   /// Persisted machines boot from their disks at the saved time, unless a fault keeps them down. Faults with a duration
   /// end at their original time.
   public init(_ plan: WorldPlan, from persisted: PersistedWorld? = nil) {
-    fleet = persisted?.fleet ?? Fleet()
+    fleet = persisted?.fleet ?? LabMachineRoster()
     laptop = HostID(plan.nodes.count)
     self.plan = plan
     self.plan.nodes += fleet.added
@@ -170,7 +170,7 @@ public struct World: Sendable {
       link: .init(latency: plan.linkLatency, jitter: plan.linkJitter), rng: rng.forked("network"))
     traffic = TrafficState(rng: rng)
     for (number, node) in self.plan.nodes.enumerated() {
-      installNode(node, as: HostID(number), kept: persisted.flatMap { $0.node(number) })
+      installNode(node, as: HostID(number), persistedState: persisted.flatMap { $0.persistedNode(at: number) })
     }
     if let persisted {
       now = persisted.now
@@ -185,15 +185,15 @@ public struct World: Sendable {
   }
 
   /// Creates a machine's node slot and attaches the machine to the network.
-  mutating func installNode(_ node: WorldPlan.NodePlan, as host: HostID, kept: PersistedNode?) {
+  mutating func installNode(_ node: WorldPlan.NodePlan, as host: HostID, persistedState: PersistedNode?) {
     var node = node
-    if let moved = kept?.address, node.daemon.hosted == nil {
+    if let moved = persistedState?.address, node.daemon.hosted == nil {
       node.ip = moved
       plan.nodes[host.index].ip = moved
     }
     addresses.append(IPv4Address(node.ip) ?? .any)
-    let machine = makeNode(of: node, as: host, kept: kept, rng: "node/\(host.number)")
-    nodeSlots.append(NodeSlot(node: machine, service: EngineService()))
+    let machine = makeNode(of: node, as: host, persistedState: persistedState, rngLabel: "node/\(host.number)")
+    nodeSlots.appendSlot(NodeSlot(node: machine, service: EngineService()))
     if !fleet.gone.contains(host) { attachToNetwork(host) }
   }
 
@@ -205,7 +205,7 @@ public struct World: Sendable {
   }
 
   /// Creates the node that a plan describes, with an RNG stream derived from the given label.
-  func makeNode(of node: WorldPlan.NodePlan, as host: HostID, kept: PersistedNode?, rng label: String) -> SwarmNode {
+  func makeNode(of node: WorldPlan.NodePlan, as host: HostID, persistedState: PersistedNode?, rngLabel label: String) -> SwarmNode {
     var engine = plan.engine
     engine.daemon = node.daemon
     (engine.cpus, engine.memory) = (node.daemon.cpus ?? engine.cpus, node.daemon.memoryBytes ?? engine.memory)
@@ -220,7 +220,7 @@ public struct World: Sendable {
     }
     return SwarmNode(
       host: host, hostname: node.hostname ?? node.name, ip: node.daemon.hosted == nil ? node.ip : NetAddress.loopbackIP,
-      kept: kept, syncTime: plan.diskSync, rng: SeededRNG(seed: plan.seed, label: "world").forked(label), engine: engine
+      persistedState: persistedState, syncTime: plan.diskSync, rng: SeededRNG(seed: plan.seed, label: "world").forked(label), engine: engine
     )
   }
 
@@ -260,14 +260,14 @@ public struct World: Sendable {
   /// Returns the node with this name; nil if there is none.
   public func host(named name: String) -> HostID? { hosts.first { plan.nodes[$0.index].name == name } }
   /// Returns whether packets pass between two nodes.
-  public func canReach(_ a: HostID, _ b: HostID) -> Bool { network.canReach(a, b) }
+  public func canReach(from a: HostID, to b: HostID) -> Bool { network.canReach(a, b) }
   /// Returns whether a node's processes are suspended.
   public func isFrozen(_ host: HostID) -> Bool { nodeSlots[host].isFrozen }
 
   // MARK: Running
 
   /// Accepts an external input at the current virtual time.
-  public mutating func accept(_ input: Input) {
+  public mutating func acceptInput(_ input: SimulationInput) {
     last = nil
     traffic.observations = []
     hasher.mix(0xFFFF_0000)
@@ -276,14 +276,14 @@ public struct World: Sendable {
     input.mixDetails(into: &inputHasher)
     if !hasLaptop, input.host == laptop { createLaptop() }
     performInput(input)
-    scheduleTraffic(cause: 0)
+    scheduleTrafficEvents(cause: 0)
   }
 
   /// Performs an input, or queues it if its node is frozen.
-  mutating func performInput(_ input: Input) {
+  mutating func performInput(_ input: SimulationInput) {
     if let host = input.host ?? input.request.flatMap({ hostsByRequest[$0] }), nodeSlots[host].isFrozen {
       if case .request(let id, _, _) = input { hostsByRequest[id] = host }
-      return nodeSlots[host].stash.append(.input(input))
+      return nodeSlots[host].deferredEvents.append(.input(input))
     }
     if handleClientInput(input) { return }
     switch input {
@@ -318,12 +318,12 @@ public struct World: Sendable {
     case .hangUp(let id):
       guard let host = hostsByRequest.removeValue(id) else { return }
       stepNode(host, cause: 0) { slot, now, out in
-        slot.service.handleDisconnect(id, on: &slot.node, at: now)
+        slot.service.handleClientDisconnect(of: id, on: &slot.node, at: now)
       }
     case .fault(let fault, let duration, let selectors):
       applyFault(FaultParser.TimedFault(fault: fault, duration: duration, selectors: selectors))
-    case .daemon(let host, let event): handleDaemonEvent(event, host)
-    case .real(let host, let report): handleRealReport(report, at: host)
+    case .daemon(let host, let event): handleDaemonEvent(event, on: host)
+    case .real(let host, let report): handleRealEngineReport(report, at: host)
     case .files(let host, let changes): applyFileChanges(changes, to: host)
     }
   }
@@ -350,12 +350,12 @@ public struct World: Sendable {
   }
 
   /// Returns the nodes modified since the last call.
-  mutating func drainTouchedHosts() -> [HostID] { nodeSlots.drainTouched() }
+  mutating func drainModifiedHosts() -> [HostID] { nodeSlots.drainModifiedHosts() }
 
   /// Marks all nodes as modified, so that the next `drainModifiedHosts()` returns them all.
-  mutating func touchAllHosts() { nodeSlots.touchAll() }
+  mutating func markAllHostsModified() { nodeSlots.markAllModified() }
 
-  private mutating func handleEvent(_ entry: EventQueue<Event>.Entry) {
+  private mutating func handleEvent(_ entry: EventQueue<SimulationEvent>.Entry) {
     handledEvents += 1
     last = entry.event
     if !traffic.observations.isEmpty { traffic.observations.removeAll(keepingCapacity: true) }
@@ -363,14 +363,14 @@ public struct World: Sendable {
     switch entry.event {
     case .wake(let host):
       hasher.mix(1 << 32 | UInt64(host.number))
-      wakeNode(host, entry)
+      wakeNode(host, for: entry)
     case .network(let event):
       hasher.mix(2 << 32)
-      if let (host, notice) = network.handle(event, at: now) {
+      if let (host, notice) = network.handleEvent(event, at: now) {
         hasher.mix(UInt64(host.number))
-        deliverNetworkNotice(host, notice, cause: entry.sequence)
+        deliverNetworkNotice(to: host, notice: notice, cause: entry.sequence)
       } else {
-        scheduleNetwork(cause: entry.sequence)
+        scheduleNetworkEvents(cause: entry.sequence)
       }
     case .synced(let host, let records, let boot):
       hasher.mix(3 << 32 | UInt64(host.number))
@@ -386,26 +386,26 @@ public struct World: Sendable {
       handleTrafficEvent(event, cause: entry.sequence)
     case .machine:
       hasher.mix(6 << 32)
-      handleMachineEvents()
+      handleNextMachineEvent()
     case .nodeCommand(let id):
       hasher.mix(8 << 32)
-      continueNodeCommand(id)
+      resumeNodeCommand(id: id)
     }
-    scheduleTraffic(cause: entry.sequence)
+    scheduleTrafficEvents(cause: entry.sequence)
   }
 
   private mutating func handleTrafficEvent(_ event: TrafficEvent, cause: UInt64) {
     switch event {
     case .synDue(let id): sendSYN(id)
     case .arrive(let id): receiveSYN(id)
-    case .deliver(let index): completeDelivery(traffic.deliveries.remove(index), cause: cause)
+    case .deliver(let index): completeDelivery(traffic.deliveries.remove(at: index), cause: cause)
     case .resend(let id, let fromCaller): retransmit(id, fromCaller: fromCaller)
     case .hostCommandDue(let id): wakeHostCommand(id)
-    case .asked(let id): deliverGuestInput(id)
+    case .guestInputArrives(let id): deliverGuestInput(id)
     }
   }
 
-  private mutating func scheduleTraffic(cause: UInt64) {
+  private mutating func scheduleTrafficEvents(cause: UInt64) {
     if traffic.schedule.isEmpty { return }
     for (event, instant) in traffic.schedule { queue.schedule(.traffic(event), at: instant, causedBy: cause) }
     traffic.schedule.removeAll(keepingCapacity: true)
@@ -414,17 +414,17 @@ public struct World: Sendable {
   mutating func completeDiskSync(_ host: HostID, records: UInt32, boot: UInt32, cause: UInt64) {
     if nodeSlots[host].boot != boot { return }
     if nodeSlots[host].isFrozen {
-      return nodeSlots[host].stash.append(.synced(records: records, boot: boot))
+      return nodeSlots[host].deferredEvents.append(.synced(records: records, boot: boot))
     }
     stepNode(host, cause: cause) { slot, now, _ in
-      slot.node.handleDiskSynced(records: Int(records), at: now)
+      slot.node.handleDiskSynced(recordCount: Int(records), at: now)
     }
   }
 
-  private mutating func wakeNode(_ host: HostID, _ entry: EventQueue<Event>.Entry) {
+  private mutating func wakeNode(_ host: HostID, for entry: EventQueue<SimulationEvent>.Entry) {
     // Ignore a wake-up that an earlier one has superseded.
-    if nodeSlots[host].armed != now { return }
-    nodeSlots[host].armed = nil
+    if nodeSlots[host].scheduledWakeTime != now { return }
+    nodeSlots[host].scheduledWakeTime = nil
     // A frozen node handles its due timers when it is thawed.
     if nodeSlots[host].isFrozen { return }
     stepNode(host, cause: entry.sequence) { slot, now, out in
@@ -433,10 +433,10 @@ public struct World: Sendable {
     }
   }
 
-  mutating func deliverNetworkNotice(_ host: HostID, _ notice: NetworkNotice<NodeMessage>, cause: UInt64) {
+  mutating func deliverNetworkNotice(to host: HostID, notice: NetworkNotice<NodeMessage>, cause: UInt64) {
     if nodeSlots[host].isFrozen {
-      nodeSlots[host].stash.append(.notice(notice))
-      return scheduleNetwork(cause: cause)
+      nodeSlots[host].deferredEvents.append(.notice(notice))
+      return scheduleNetworkEvents(cause: cause)
     }
     let nodes = plan.nodes
     stepNode(host, cause: cause) { slot, now, _ in
@@ -456,7 +456,7 @@ public struct World: Sendable {
     let now = now
     withUplink(host) { slot in
       body(&slot, now, &out)
-      slot.resume(at: now, into: &out)
+      slot.resumeOpenRequests(at: now, into: &out)
     }
     // Borrow through `self`: with `sites[host].node`, Swift 6.3 debug builds end the borrow before the engine is read.
     if self[host].engine.hasRegistryCalls { answerRegistryCalls(from: host, into: &out) }
@@ -465,39 +465,39 @@ public struct World: Sendable {
     if self[host].engine.hasNetworkCalls { performNetworkCalls(from: host) }
     if self[host].engine.hasStartDependencies { connectRequiredServers(of: host) }
     if !shareMounts.isEmpty { syncShares(of: host, fetching: false) }
-    if self[host].engine.hasRealActions { collectRealActions(of: host) }
+    if self[host].engine.hasRealActions { collectRealEngineActions(of: host) }
     if host == laptop, self[host].engine.hasMachineEvents { queueMachineEvents() }
     propagateFileChanges(at: host)
     publishOutputs(&out)
-    scheduleNetwork(cause: cause)
+    scheduleNetworkEvents(cause: cause)
     if let records = nodeSlots[host].node.takeSyncRequest() {
-      let event = Event.synced(host, records: UInt32(records), boot: nodeSlots[host].boot)
+      let event = SimulationEvent.synced(host, records: UInt32(records), boot: nodeSlots[host].boot)
       queue.schedule(event, at: now + nodeSlots[host].node.disk.syncTime, causedBy: cause)
     }
-    scheduleWake(host, cause: cause)
+    scheduleWakeUp(of: host, cause: cause)
   }
 
   /// Runs `body` on a node with its uplink attached, then performs the network operations that the node requested.
   @discardableResult
   mutating func withUplink<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result {
-    network.prepareUplink(&nodeSlots[host].node.uplink)
+    network.prepareHostQueue(&nodeSlots[host].node.uplink)
     let result = body(&nodeSlots[host])
     network.performActions(&nodeSlots[host].node.uplink, of: host, at: now)
     return result
   }
 
-  private mutating func scheduleWake(_ host: HostID, cause: UInt64) {
+  private mutating func scheduleWakeUp(of host: HostID, cause: UInt64) {
     // Field by field: a copy of the whole node would cost more than all the rest of an event.
     guard
       let next = earliest(nodeSlots[host].node.findNextDeadline(), nodeSlots[host].service.nextDeadline)
     else { return }
     let due = max(next, now)
-    if let armed = nodeSlots[host].armed, armed <= due { return }
-    nodeSlots[host].armed = due
+    if let armed = nodeSlots[host].scheduledWakeTime, armed <= due { return }
+    nodeSlots[host].scheduledWakeTime = due
     queue.schedule(.wake(host), at: due, causedBy: cause)
   }
 
-  mutating func scheduleNetwork(cause: UInt64) {
+  mutating func scheduleNetworkEvents(cause: UInt64) {
     if network.schedule.isEmpty { return }
     for (event, instant) in network.schedule { queue.schedule(.network(event), at: instant, causedBy: cause) }
     network.clearSchedule()
@@ -538,8 +538,8 @@ public struct World: Sendable {
 
 extension World.NodeSlot {
   /// Resumes the node's open API requests, and repeats until neither the requests nor the node produce further events.
-  mutating func resume(at now: Instant, into out: inout Outbox<EngineResponsePart>) {
-    while node.hasPendingEvents || service.canServeQueuedRequests(node) {
+  mutating func resumeOpenRequests(at now: Instant, into out: inout Outbox<EngineResponsePart>) {
+    while node.hasPendingEvents || service.canServeQueuedRequests(on: node) {
       service.deliverNodeEvents(on: &node, at: now, into: &out)
     }
   }

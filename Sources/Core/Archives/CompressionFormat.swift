@@ -36,7 +36,7 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
     guard let format = CompressionFormat(of: bytes) else { return bytes }
     // A first pass only measures, so that a file beyond the limit takes no memory.
     var size = 0
-    try format.decode(bytes) {
+    try format.decompressInChunks(bytes) {
       size += $0.count
       return size <= limit
     }
@@ -45,7 +45,7 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
     }
     var plain: [UInt8] = []
     plain.reserveCapacity(size)
-    try format.decode(bytes) {
+    try format.decompressInChunks(bytes) {
       plain += $0
       return true
     }
@@ -57,7 +57,7 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
     guard let format = CompressionFormat(of: bytes) else { return Array(bytes.prefix(count)) }
     _ = try SystemDecompressor(format)
     var head: [UInt8] = []
-    try? format.decode(bytes) {
+    try? format.decompressInChunks(bytes) {
       head += $0.prefix(count - head.count)
       return head.count < count
     }
@@ -65,14 +65,14 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
   }
 
   /// Decompresses the bytes and passes each chunk of output to `consume`, stopping early if it returns false.
-  private func decode(_ bytes: [UInt8], take: (ArraySlice<UInt8>) -> Bool) throws(DecompressionError) {
+  private func decompressInChunks(_ bytes: [UInt8], consume: (ArraySlice<UInt8>) -> Bool) throws(DecompressionError) {
     var rest = bytes[...]
     var buffer = [UInt8](repeating: 0, count: 1 << 18)
     var decoder = try SystemDecompressor(self)
     while true {
-      let step = rest.withUnsafeBytes { input in buffer.withUnsafeMutableBytes { decoder.decompressChunk(input, $0) } }
+      let step = rest.withUnsafeBytes { input in buffer.withUnsafeMutableBytes { decoder.decompressChunk(input, into: $0) } }
       rest = rest.dropFirst(step.read)
-      if !take(buffer[..<step.written]) { return }
+      if !consume(buffer[..<step.written]) { return }
       switch step.status {
       case .more where step.read + step.written > 0: continue
       case .more, .failed: throw DecompressionError(message: "\(self): the data is damaged or cut short")

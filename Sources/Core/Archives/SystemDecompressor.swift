@@ -64,7 +64,7 @@ final class SystemDecompressor {
   }
 
   func decompressChunk(
-    _ input: UnsafeRawBufferPointer, _ output: UnsafeMutableRawBufferPointer
+    _ input: UnsafeRawBufferPointer, into output: UnsafeMutableRawBufferPointer
   ) -> (read: Int, written: Int, status: Status) {
     guard let stream else { return (0, 0, .failed) }
     if format == .zstd {

@@ -24,7 +24,7 @@ public struct TarArchive: Sendable {
     /// Permission bits.
     public var mode: UInt16
     /// The modification time, in seconds since 1970.
-    public var seconds: Int64
+    public var modificationSeconds: Int64
     /// The owner's user ID.
     public var user: UInt32 = 0
     /// The owner's group ID.
@@ -35,7 +35,7 @@ public struct TarArchive: Sendable {
       self.path = path
       self.kind = kind
       self.mode = mode
-      self.seconds = seconds
+      self.modificationSeconds = seconds
     }
 
     public var isDirectory: Bool { if case .directory = kind { true } else { false } }
@@ -60,15 +60,15 @@ public struct TarArchive: Sendable {
     bytes.reserveCapacity(items.reduce(1_024) { $0 + 1_024 + $1.size })
     for item in items {
       let name = item.path + (item.isDirectory ? "/" : "")
-      bytes += longNameEntry(name, "L")
+      bytes += encodeLongNameEntry(name, typeFlag: "L")
       switch item.kind {
-      case .directory: bytes += encodeHeader(name, "5", item, size: 0)
+      case .directory: bytes += encodeHeader(name: name, typeFlag: "5", item: item, size: 0)
       case .link(let target):
-        bytes += longNameEntry(target, "K") + encodeHeader(name, "2", item, size: 0, target: target)
+        bytes += encodeLongNameEntry(target, typeFlag: "K") + encodeHeader(name: name, typeFlag: "2", item: item, size: 0, target: target)
       case .hardLink(let target):
-        bytes += longNameEntry(target, "K") + encodeHeader(name, "1", item, size: 0, target: target)
+        bytes += encodeLongNameEntry(target, typeFlag: "K") + encodeHeader(name: name, typeFlag: "1", item: item, size: 0, target: target)
       case .file(let content):
-        bytes += encodeHeader(name, "0", item, size: content.count)
+        bytes += encodeHeader(name: name, typeFlag: "0", item: item, size: content.count)
         bytes += content
         bytes += padding(after: content)
       }
@@ -78,11 +78,11 @@ public struct TarArchive: Sendable {
   }
 
   /// Encodes a GNU long-name entry if the name does not fit in a header.
-  private func longNameEntry(_ name: String, _ kind: Unicode.Scalar) -> [UInt8] {
+  private func encodeLongNameEntry(_ name: String, typeFlag kind: Unicode.Scalar) -> [UInt8] {
     if name.utf8.count <= 100 { return [] }
     let item = Item(path: "", kind: .directory, mode: 0)
     let content = Array(name.utf8) + [0]
-    return encodeHeader("././@LongLink", kind, item, size: content.count) + content + padding(after: content)
+    return encodeHeader(name: "././@LongLink", typeFlag: kind, item: item, size: content.count) + content + padding(after: content)
   }
 
   /// Returns the zeros that pad the content to a whole 512-byte block.
@@ -91,35 +91,35 @@ public struct TarArchive: Sendable {
   }
 
   private func encodeHeader(
-    _ name: String, _ kind: Unicode.Scalar, _ item: Item, size: Int, target: String = ""
+    name: String, typeFlag kind: Unicode.Scalar, item: Item, size: Int, target: String = ""
   ) -> [UInt8] {
     var block = [UInt8](repeating: 0, count: 512)
-    func put(_ text: String, at offset: Int, width: Int) {
+    func writeField(_ text: String, at offset: Int, width: Int) {
       for (index, byte) in text.utf8.prefix(width).enumerated() { block[offset + index] = byte }
     }
-    func put(octal number: Int64, at offset: Int, width: Int) {
+    func writeField(octal number: Int64, at offset: Int, width: Int) {
       let digits = String(max(0, number), radix: 8)
       if digits.count >= width {
         // GNU tar's binary form, for a number with too many digits.
         for index in 0..<8 { block[offset + width - 1 - index] = UInt8(truncatingIfNeeded: number >> (8 * index)) }
         return block[offset] = 0x80
       }
-      put(String(repeating: "0", count: max(0, width - 1 - digits.count)) + digits, at: offset, width: width - 1)
+      writeField(String(repeating: "0", count: max(0, width - 1 - digits.count)) + digits, at: offset, width: width - 1)
     }
-    put(name, at: 0, width: 100)
-    put(octal: Int64(item.mode), at: 100, width: 8)
-    put(octal: Int64(item.user), at: 108, width: 8)
-    put(octal: Int64(item.group), at: 116, width: 8)
-    put(octal: Int64(size), at: 124, width: 12)
-    put(octal: item.seconds, at: 136, width: 12)
-    put("        ", at: 148, width: 8)
+    writeField(name, at: 0, width: 100)
+    writeField(octal: Int64(item.mode), at: 100, width: 8)
+    writeField(octal: Int64(item.user), at: 108, width: 8)
+    writeField(octal: Int64(item.group), at: 116, width: 8)
+    writeField(octal: Int64(size), at: 124, width: 12)
+    writeField(octal: item.modificationSeconds, at: 136, width: 12)
+    writeField("        ", at: 148, width: 8)
     block[156] = UInt8(ascii: kind)
-    put(target, at: 157, width: 100)
-    put("ustar\0" + "00", at: 257, width: 8)
-    if item.user == 0 { put("root", at: 265, width: 32) }
-    if item.group == 0 { put("root", at: 297, width: 32) }
+    writeField(target, at: 157, width: 100)
+    writeField("ustar\0" + "00", at: 257, width: 8)
+    if item.user == 0 { writeField("root", at: 265, width: 32) }
+    if item.group == 0 { writeField("root", at: 297, width: 32) }
     let sum = block.reduce(Int64(0)) { $0 + Int64($1) }
-    put(octal: sum, at: 148, width: 7)
+    writeField(octal: sum, at: 148, width: 7)
     block[154] = 0
     return block
   }
@@ -135,7 +135,7 @@ public struct TarArchive: Sendable {
     /// A header block is invalid.
     public static let badHeader: ReadError = ReadError("archive/tar: invalid tar header")
     /// The archive ends too early.
-    public static let short: ReadError = ReadError("unexpected EOF")
+    public static let truncated: ReadError = ReadError("unexpected EOF")
   }
 
   /// Whether a block is the header of an entry.
@@ -156,7 +156,7 @@ public struct TarArchive: Sendable {
       if block.allSatisfy({ $0 == 0 }) { return }
       guard TarArchive.isHeader(block), let size = TarArchive.parseOctal(block[124..<136]).map(Int.init), size >= 0
       else { throw .badHeader }
-      if offset + 512 + size > bytes.count { throw .short }
+      if offset + 512 + size > bytes.count { throw .truncated }
       if refusingSparseFiles, records.isSparse || block[156] == UInt8(ascii: "S") {
         throw ReadError("a lab does not unpack sparse files: pack the archive without --sparse")
       }
@@ -169,12 +169,12 @@ public struct TarArchive: Sendable {
       case "x": records.parsePaxRecords(content)
       case "g": break
       default:
-        if let item = TarArchive.parseEntry(records, kind, block, content) { add(item) }
+        if let item = TarArchive.parseEntry(overrides: records, typeFlag: kind, header: block, content: content) { add(item) }
         records = EntryOverrides()
       }
     }
     // The trailing zero blocks and the last file's padding may be missing: writers need not emit them.
-    if offset < bytes.count { throw .short }
+    if offset < bytes.count { throw .truncated }
   }
 
   /// The pax and GNU long-name overrides that apply to the next entry.
@@ -209,7 +209,7 @@ public struct TarArchive: Sendable {
 
   /// Parses one entry; nil for unsupported types such as devices.
   private static func parseEntry(
-    _ records: EntryOverrides, _ kind: Unicode.Scalar, _ block: [UInt8], _ content: [UInt8]
+    overrides records: EntryOverrides, typeFlag kind: Unicode.Scalar, header block: [UInt8], content: [UInt8]
   ) -> Item? {
     let path = normalizedPath(records.path ?? entryName(of: block))
     let target = records.target ?? parseCString(block[157..<257])

@@ -51,7 +51,7 @@ public enum DER {
 
   /// Encodes a date as UTCTime before 2050 and as GeneralizedTime from then on.
   public static func time(_ date: Timestamp) -> [UInt8] {
-    let text = date.dateAndTime("").filter { $0 != "-" && $0 != ":" } + "Z"
+    let text = date.dateAndTime(separator: "").filter { $0 != "-" && $0 != ":" } + "Z"
     return date.calendar.year < 2050
       ? tagged(0x17, Array(text.utf8.dropFirst(2))) : tagged(0x18, Array(text.utf8))
   }
@@ -115,11 +115,11 @@ public struct DERValue {
     if tag == 0x17, let year = Int(text.prefix(2)) { text = (year < 50 ? "20" : "19") + text }
     let digits = Array(text.utf8)
     guard digits.count == 15, digits[14] == UInt8(ascii: "Z") else { return nil }
-    func number(_ from: Int, _ count: Int) -> Int {
+    func parseDigits(at from: Int, count: Int) -> Int {
       Int(String(decoding: digits[from..<from + count], as: UTF8.self)) ?? 0
     }
     return Timestamp(
-      year: number(0, 4), month: number(4, 2), day: number(6, 2), hour: number(8, 2), minute: number(10, 2),
-      second: number(12, 2))
+      year: parseDigits(at: 0, count: 4), month: parseDigits(at: 4, count: 2), day: parseDigits(at: 6, count: 2), hour: parseDigits(at: 8, count: 2), minute: parseDigits(at: 10, count: 2),
+      second: parseDigits(at: 12, count: 2))
   }
 }

@@ -28,45 +28,45 @@ struct UInt256: Equatable, Sendable {
 
   var isZero: Bool { limbs == (0, 0, 0, 0) }
 
-  func bit(_ place: Int) -> Int {
+  func bit(at index: Int) -> Int {
     let limb =
-      switch place >> 6 {
+      switch index >> 6 {
       case 0: limbs.0
       case 1: limbs.1
       case 2: limbs.2
       default: limbs.3
       }
-    return Int(truncatingIfNeeded: limb >> UInt64(place & 63) & 1)
+    return Int(truncatingIfNeeded: limb >> UInt64(index & 63) & 1)
   }
 
   func isBelow(_ other: UInt256) -> Bool { subtracting(other).borrow }
 
   func adding(_ b: UInt256) -> (sum: UInt256, carry: Bool) {
     let (r0, c0) = limbs.0.addingReportingOverflow(b.limbs.0)
-    let (r1, c1) = add(limbs.1, b.limbs.1, c0)
-    let (r2, c2) = add(limbs.2, b.limbs.2, c1)
-    let (r3, c3) = add(limbs.3, b.limbs.3, c2)
+    let (r1, c1) = addWithCarry(limbs.1, b.limbs.1, carry: c0)
+    let (r2, c2) = addWithCarry(limbs.2, b.limbs.2, carry: c1)
+    let (r3, c3) = addWithCarry(limbs.3, b.limbs.3, carry: c2)
     return (UInt256(r0, r1, r2, r3), c3)
   }
 
   func subtracting(_ b: UInt256) -> (difference: UInt256, borrow: Bool) {
     let (r0, c0) = limbs.0.subtractingReportingOverflow(b.limbs.0)
-    let (r1, c1) = subtract(limbs.1, b.limbs.1, c0)
-    let (r2, c2) = subtract(limbs.2, b.limbs.2, c1)
-    let (r3, c3) = subtract(limbs.3, b.limbs.3, c2)
+    let (r1, c1) = subtractWithBorrow(limbs.1, b.limbs.1, borrow: c0)
+    let (r2, c2) = subtractWithBorrow(limbs.2, b.limbs.2, borrow: c1)
+    let (r3, c3) = subtractWithBorrow(limbs.3, b.limbs.3, borrow: c2)
     return (UInt256(r0, r1, r2, r3), c3)
   }
 }
 
 @inline(__always)
-private func add(_ a: UInt64, _ b: UInt64, _ carry: Bool) -> (UInt64, Bool) {
+private func addWithCarry(_ a: UInt64, _ b: UInt64, carry: Bool) -> (UInt64, Bool) {
   let (partial, first) = a.addingReportingOverflow(b)
   let (sum, second) = partial.addingReportingOverflow(carry ? 1 : 0)
   return (sum, first || second)
 }
 
 @inline(__always)
-private func subtract(_ a: UInt64, _ b: UInt64, _ borrow: Bool) -> (UInt64, Bool) {
+private func subtractWithBorrow(_ a: UInt64, _ b: UInt64, borrow: Bool) -> (UInt64, Bool) {
   let (partial, first) = a.subtractingReportingOverflow(b)
   let (difference, second) = partial.subtractingReportingOverflow(borrow ? 1 : 0)
   return (difference, first || second)
@@ -93,7 +93,7 @@ struct Modulus256: Sendable {
     inverse = 0 &- found
     one = UInt256.zero.subtracting(value).difference
     var power = one
-    for _ in 0..<256 { power = Modulus256.sum(power, power, value) }
+    for _ in 0..<256 { power = Modulus256.sum(power, power, modulo: value) }
     square = power
   }
 
@@ -103,9 +103,9 @@ struct Modulus256: Sendable {
   /// Reduces a number below 2^256 modulo m.
   func reduced(_ x: UInt256) -> UInt256 { x.isBelow(value) ? x : x.subtracting(value).difference }
 
-  func sum(_ a: UInt256, _ b: UInt256) -> UInt256 { Modulus256.sum(a, b, value) }
+  func sum(_ a: UInt256, _ b: UInt256) -> UInt256 { Modulus256.sum(a, b, modulo: value) }
 
-  private static func sum(_ a: UInt256, _ b: UInt256, _ m: UInt256) -> UInt256 {
+  private static func sum(_ a: UInt256, _ b: UInt256, modulo m: UInt256) -> UInt256 {
     let (sum, carry) = a.adding(b)
     let (less, borrow) = sum.subtracting(m)
     return carry || !borrow ? less : sum
@@ -119,10 +119,10 @@ struct Modulus256: Sendable {
   /// Returns the Montgomery product, `a · b / 2^256 mod m`.
   func product(_ a: UInt256, _ b: UInt256) -> UInt256 {
     var t: (UInt64, UInt64, UInt64, UInt64, UInt64) = (0, 0, 0, 0, 0)
-    accumulate(&t, a, b.limbs.0)
-    accumulate(&t, a, b.limbs.1)
-    accumulate(&t, a, b.limbs.2)
-    accumulate(&t, a, b.limbs.3)
+    accumulateProduct(into: &t, multiplicand: a, digit: b.limbs.0)
+    accumulateProduct(into: &t, multiplicand: a, digit: b.limbs.1)
+    accumulateProduct(into: &t, multiplicand: a, digit: b.limbs.2)
+    accumulateProduct(into: &t, multiplicand: a, digit: b.limbs.3)
     let result = UInt256(t.0, t.1, t.2, t.3)
     let (less, borrow) = result.subtracting(value)
     return t.4 != 0 || !borrow ? less : result
@@ -130,19 +130,19 @@ struct Modulus256: Sendable {
 
   /// Performs one Montgomery multiplication step: `t = (t + a · digit + q · m) / 2^64`, with `q` making it exact.
   @inline(__always)
-  private func accumulate(_ t: inout (UInt64, UInt64, UInt64, UInt64, UInt64), _ a: UInt256, _ digit: UInt64) {
+  private func accumulateProduct(into t: inout (UInt64, UInt64, UInt64, UInt64, UInt64), multiplicand a: UInt256, digit: UInt64) {
     var carry: UInt64 = 0
-    let t0 = multiplyAdd(a.limbs.0, digit, t.0, &carry)
-    let t1 = multiplyAdd(a.limbs.1, digit, t.1, &carry)
-    let t2 = multiplyAdd(a.limbs.2, digit, t.2, &carry)
-    let t3 = multiplyAdd(a.limbs.3, digit, t.3, &carry)
+    let t0 = multiplyAdd(a.limbs.0, digit, addend: t.0, carry: &carry)
+    let t1 = multiplyAdd(a.limbs.1, digit, addend: t.1, carry: &carry)
+    let t2 = multiplyAdd(a.limbs.2, digit, addend: t.2, carry: &carry)
+    let t3 = multiplyAdd(a.limbs.3, digit, addend: t.3, carry: &carry)
     let (t4, over) = t.4.addingReportingOverflow(carry)
     let q = t0 &* inverse
     carry = 0
-    _ = multiplyAdd(value.limbs.0, q, t0, &carry)
-    t.0 = multiplyAdd(value.limbs.1, q, t1, &carry)
-    t.1 = multiplyAdd(value.limbs.2, q, t2, &carry)
-    t.2 = multiplyAdd(value.limbs.3, q, t3, &carry)
+    _ = multiplyAdd(value.limbs.0, q, addend: t0, carry: &carry)
+    t.0 = multiplyAdd(value.limbs.1, q, addend: t1, carry: &carry)
+    t.1 = multiplyAdd(value.limbs.2, q, addend: t2, carry: &carry)
+    t.2 = multiplyAdd(value.limbs.3, q, addend: t3, carry: &carry)
     let (top, second) = t4.addingReportingOverflow(carry)
     t.3 = top
     t.4 = (over ? 1 : 0) &+ (second ? 1 : 0)
@@ -154,7 +154,7 @@ struct Modulus256: Sendable {
     var result = one
     for place in stride(from: 255, through: 0, by: -1) {
       result = product(result, result)
-      if exponent.bit(place) == 1 { result = product(result, x) }
+      if exponent.bit(at: place) == 1 { result = product(result, x) }
     }
     return result
   }
@@ -162,7 +162,7 @@ struct Modulus256: Sendable {
 
 /// Returns the low 64 bits of `a · b + c + carry`, and stores the high 64 bits in `carry`.
 @inline(__always)
-private func multiplyAdd(_ a: UInt64, _ b: UInt64, _ c: UInt64, _ carry: inout UInt64) -> UInt64 {
+private func multiplyAdd(_ a: UInt64, _ b: UInt64, addend c: UInt64, carry: inout UInt64) -> UInt64 {
   let (high, low) = a.multipliedFullWidth(by: b)
   let (first, c1) = low.addingReportingOverflow(c)
   let (second, c2) = first.addingReportingOverflow(carry)

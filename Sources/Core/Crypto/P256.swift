@@ -37,7 +37,7 @@ public enum P256 {
     /// Signs a 32-byte digest. `r` and `s` are 32 bytes each.
     public func signature(ofDigest digest: [UInt8]) -> (r: [UInt8], s: [UInt8]) {
       let message = order.reduced(UInt256(bigEndian: digest))
-      var nonces = NonceSource(key: bytes, digest: message.bigEndianBytes)
+      var nonces = SignatureNonceGenerator(key: bytes, digest: message.bigEndianBytes)
       while true {
         let nonce = UInt256(bigEndian: nonces.next())
         guard !nonce.isZero, nonce.isBelow(order.value) else { continue }
@@ -64,7 +64,7 @@ public enum P256 {
     let message = order.toMontgomery(UInt256(bigEndian: digest))
     let u1 = order.fromMontgomery(order.product(message, inverse))
     let u2 = order.fromMontgomery(order.product(order.toMontgomery(r), inverse))
-    guard let x = (Point.generatorMultiple(times: u1) + key.multiplied(u2)).affine?.x else { return false }
+    guard let x = (Point.generatorMultiple(times: u1) + key.multiplied(by: u2)).affine?.x else { return false }
     return order.reduced(field.fromMontgomery(x)) == r
   }
 
@@ -75,7 +75,7 @@ public enum P256 {
 }
 
 /// Nonces for signatures: HMAC-DRBG over the key and the message's digest. Source: RFC 6979, 3.2.
-private struct NonceSource {
+private struct SignatureNonceGenerator {
   private var k = [UInt8](repeating: 0, count: 32)
   private var v = [UInt8](repeating: 1, count: 32)
 

@@ -94,11 +94,11 @@ extension P256 {
     }
 
     /// Multiplies this point by a scalar, using double-and-add.
-    func multiplied(_ number: UInt256) -> Point {
+    func multiplied(by number: UInt256) -> Point {
       var result = Point.infinity
       for place in stride(from: 255, through: 0, by: -1) {
         result = result.doubled()
-        if number.bit(place) == 1 { result = result + self }
+        if number.bit(at: place) == 1 { result = result + self }
       }
       return result
     }
@@ -130,7 +130,7 @@ extension P256 {
         result = result.doubled()
         var entry = 0
         for tooth in 0..<teeth where place + spacing * tooth < 256 {
-          entry |= number.bit(place + spacing * tooth) << tooth
+          entry |= number.bit(at: place + spacing * tooth) << tooth
         }
         if entry != 0 { result = result + comb[entry] }
       }

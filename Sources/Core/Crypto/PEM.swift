@@ -3,7 +3,7 @@ import SimBase
 /// Encodes and parses PEM blocks. Source: RFC 7468.
 public enum PEM {
   /// Encodes one PEM block, with a trailing newline.
-  public static func encode(_ label: String, _ bytes: [UInt8]) -> String {
+  public static func encode(label: String, bytes: [UInt8]) -> String {
     var lines = ["-----BEGIN \(label)-----"]
     var rest = Base64.encode(bytes)[...]
     while !rest.isEmpty {
@@ -20,9 +20,9 @@ public enum PEM {
     var open: (label: String, body: String)?
     for line in text.split(whereSeparator: \.isNewline) {
       let line = String(line).trimmed()
-      if let label = line.textBetween("-----BEGIN ", "-----") {
+      if let label = line.textBetween(prefix: "-----BEGIN ", suffix: "-----") {
         open = (label, "")
-      } else if let (label, body) = open, line.textBetween("-----END ", "-----") == label {
+      } else if let (label, body) = open, line.textBetween(prefix: "-----END ", suffix: "-----") == label {
         if let bytes = Base64.decode(body) { found.append((label, bytes)) }
         open = nil
       } else if !line.includes(":") {
@@ -36,13 +36,13 @@ public enum PEM {
   ///
   /// Source: moby/swarmkit `ca/certificates.go` (`NormalizePEMs`).
   public static func normalized(_ text: String) -> String {
-    parseBlocks(in: text).map { PEM.encode($0.label, $0.bytes) }.joined()
+    parseBlocks(in: text).map { PEM.encode(label: $0.label, bytes: $0.bytes) }.joined()
   }
 }
 
 extension String {
   /// Returns the text between the prefix and the suffix; nil if either is missing.
-  fileprivate func textBetween(_ prefix: String, _ suffix: String) -> String? {
+  fileprivate func textBetween(prefix: String, suffix: String) -> String? {
     guard hasPrefix(prefix), hasSuffix(suffix), count >= prefix.count + suffix.count else { return nil }
     return String(dropFirst(prefix.count).dropLast(suffix.count))
   }

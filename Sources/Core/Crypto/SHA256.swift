@@ -21,8 +21,8 @@ public struct SHA256: Sendable {
 
   /// Adds bytes to the hash.
   public mutating func update(_ bytes: some Sequence<UInt8>) {
-    if bytes.withContiguousStorageIfAvailable({ absorb($0) }) == nil {
-      Array(bytes).withUnsafeBufferPointer { absorb($0) }
+    if bytes.withContiguousStorageIfAvailable({ compressAndBuffer($0) }) == nil {
+      Array(bytes).withUnsafeBufferPointer { compressAndBuffer($0) }
     }
   }
 
@@ -56,7 +56,7 @@ public struct SHA256: Sendable {
   public static func hexDigest(_ text: String) -> String { hexText(digest(text.utf8)) }
 
   /// Compresses all whole blocks and buffers the remainder.
-  private mutating func absorb(_ bytes: UnsafeBufferPointer<UInt8>) {
+  private mutating func compressAndBuffer(_ bytes: UnsafeBufferPointer<UInt8>) {
     length += UInt64(bytes.count)
     var bytes = bytes[...]
     if !rest.isEmpty {
@@ -84,7 +84,7 @@ public struct SHA256: Sendable {
     constants.withUnsafeBufferPointer { constants in
       withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 64) { words in
         for start in stride(from: 0, to: blocks.count, by: 64) {
-          computeMessageSchedule(blocks, start, constants, words)
+          computeMessageSchedule(of: blocks, blockStart: start, roundConstants: constants, into: words)
           var a = s0
           var b = s1
           var c = s2
@@ -94,14 +94,14 @@ public struct SHA256: Sendable {
           var g = s6
           var h = s7
           for i in stride(from: 0, to: 64, by: 8) {
-            round(a, b, c, &d, e, f, g, &h, words[i])
-            round(h, a, b, &c, d, e, f, &g, words[i &+ 1])
-            round(g, h, a, &b, c, d, e, &f, words[i &+ 2])
-            round(f, g, h, &a, b, c, d, &e, words[i &+ 3])
-            round(e, f, g, &h, a, b, c, &d, words[i &+ 4])
-            round(d, e, f, &g, h, a, b, &c, words[i &+ 5])
-            round(c, d, e, &f, g, h, a, &b, words[i &+ 6])
-            round(b, c, d, &e, f, g, h, &a, words[i &+ 7])
+            performRound(a, b, c, &d, e, f, g, &h, scheduleWord: words[i])
+            performRound(h, a, b, &c, d, e, f, &g, scheduleWord: words[i &+ 1])
+            performRound(g, h, a, &b, c, d, e, &f, scheduleWord: words[i &+ 2])
+            performRound(f, g, h, &a, b, c, d, &e, scheduleWord: words[i &+ 3])
+            performRound(e, f, g, &h, a, b, c, &d, scheduleWord: words[i &+ 4])
+            performRound(d, e, f, &g, h, a, b, &c, scheduleWord: words[i &+ 5])
+            performRound(c, d, e, &f, g, h, a, &b, scheduleWord: words[i &+ 6])
+            performRound(b, c, d, &e, f, g, h, &a, scheduleWord: words[i &+ 7])
           }
           s0 = s0 &+ a
           s1 = s1 &+ b
@@ -120,33 +120,33 @@ public struct SHA256: Sendable {
   /// Computes a block's 64-word message schedule, with the round constants already added.
   @inline(__always)
   private static func computeMessageSchedule(
-    _ blocks: UnsafeBufferPointer<UInt8>, _ start: Int, _ constants: UnsafeBufferPointer<UInt32>,
-    _ words: UnsafeMutableBufferPointer<UInt32>
+    of blocks: UnsafeBufferPointer<UInt8>, blockStart start: Int, roundConstants constants: UnsafeBufferPointer<UInt32>,
+    into words: UnsafeMutableBufferPointer<UInt32>
   ) {
     let block = UnsafeRawBufferPointer(rebasing: UnsafeRawBufferPointer(blocks)[start..<start &+ 64])
     for i in 0..<16 { words[i] = UInt32(bigEndian: block.loadUnaligned(fromByteOffset: i &* 4, as: UInt32.self)) }
     for i in 16..<64 {
       let early = words[i &- 15]
       let late = words[i &- 2]
-      let s0 = rotateRight(early, 7) ^ rotateRight(early, 18) ^ (early &>> 3)
-      let s1 = rotateRight(late, 17) ^ rotateRight(late, 19) ^ (late &>> 10)
+      let s0 = rotateRight(early, by: 7) ^ rotateRight(early, by: 18) ^ (early &>> 3)
+      let s1 = rotateRight(late, by: 17) ^ rotateRight(late, by: 19) ^ (late &>> 10)
       words[i] = words[i &- 16] &+ s0 &+ words[i &- 7] &+ s1
     }
     for i in 0..<64 { words[i] &+= constants[i] }
   }
 
   @inline(__always)
-  private static func round(
+  private static func performRound(
     _ a: UInt32, _ b: UInt32, _ c: UInt32, _ d: inout UInt32, _ e: UInt32, _ f: UInt32, _ g: UInt32,
-    _ h: inout UInt32, _ word: UInt32
+    _ h: inout UInt32, scheduleWord word: UInt32
   ) {
-    let t1 = h &+ (rotateRight(e, 6) ^ rotateRight(e, 11) ^ rotateRight(e, 25)) &+ (g ^ (e & (f ^ g))) &+ word
+    let t1 = h &+ (rotateRight(e, by: 6) ^ rotateRight(e, by: 11) ^ rotateRight(e, by: 25)) &+ (g ^ (e & (f ^ g))) &+ word
     d = d &+ t1
-    h = t1 &+ (rotateRight(a, 2) ^ rotateRight(a, 13) ^ rotateRight(a, 22)) &+ ((a & b) | (c & (a | b)))
+    h = t1 &+ (rotateRight(a, by: 2) ^ rotateRight(a, by: 13) ^ rotateRight(a, by: 22)) &+ ((a & b) | (c & (a | b)))
   }
 
   @inline(__always)
-  private static func rotateRight(_ word: UInt32, _ n: UInt32) -> UInt32 { (word &>> n) | (word &<< (32 &- n)) }
+  private static func rotateRight(_ word: UInt32, by n: UInt32) -> UInt32 { (word &>> n) | (word &<< (32 &- n)) }
 
   private static let constants: [UInt32] = [
     0x428a_2f98, 0x7137_4491, 0xb5c0_fbcf, 0xe9b5_dba5, 0x3956_c25b, 0x59f1_11f1, 0x923f_82a4, 0xab1c_5ed5,

@@ -18,17 +18,17 @@ public enum SealedBox {
   /// Encrypts and authenticates the bytes.
   public static func seal(_ bytes: [UInt8], key: [UInt8]) -> [UInt8] {
     let seal = SHA256.hmac(bytes, key: key + [2])
-    return seal + applyKeystream(bytes[...], key, seal.prefix(nonceSize))
+    return seal + xorWithKeystream(bytes[...], key: key, nonce: seal.prefix(nonceSize))
   }
 
   /// Decrypts the bytes; nil if the key is wrong or the data was modified.
   public static func open(_ sealed: [UInt8], key: [UInt8]) -> [UInt8]? {
     guard sealed.count >= sealSize else { return nil }
-    let bytes = applyKeystream(sealed[sealSize...], key, sealed.prefix(nonceSize))
+    let bytes = xorWithKeystream(sealed[sealSize...], key: key, nonce: sealed.prefix(nonceSize))
     return SHA256.hmac(bytes, key: key + [2])[...] == sealed[..<sealSize] ? bytes : nil
   }
 
-  private static func applyKeystream(_ bytes: ArraySlice<UInt8>, _ key: [UInt8], _ nonce: ArraySlice<UInt8>) -> [UInt8]
+  private static func xorWithKeystream(_ bytes: ArraySlice<UInt8>, key: [UInt8], nonce: ArraySlice<UInt8>) -> [UInt8]
   {
     var result: [UInt8] = []
     result.reserveCapacity(bytes.count)

@@ -17,33 +17,33 @@ extension DockerCertificateAuthority {
   ///
   /// Source: docker-library/docker `dockerd-entrypoint.sh` (`_tls_generate_certs`).
   public func certificateFiles(names: [String], addresses: [IPv4Address]) -> [File] {
-    let all = DockerCertificateAuthority.subjectAlternativeNames(names, addresses)
+    let all = DockerCertificateAuthority.subjectAlternativeNames(names: names, addresses: addresses)
     let called = all.names.map { "DNS:\($0)" } + all.addresses.map { "IP:\($0)" }
     let authority = [File("ca/key.pem", privateKey, mode: 0o600), File("ca/cert.pem", certificate)]
     return authority
       + certificateFiles(
-        "server", serverCredentials(names: names, addresses: addresses),
-        "subjectAltName = " + called.joined(separator: ","))
-      + certificateFiles("client", client, "extendedKeyUsage = clientAuth")
+        role: "server", credentials: serverCredentials(names: names, addresses: addresses),
+        purpose: "subjectAltName = " + called.joined(separator: ","))
+      + certificateFiles(role: "client", credentials: client, purpose: "extendedKeyUsage = clientAuth")
   }
 
-  private func certificateFiles(_ role: String, _ credentials: DockerCredentials, _ purpose: String) -> [File] {
+  private func certificateFiles(role: String, credentials: DockerCredentials, purpose: String) -> [File] {
     [
       // The client key is world-readable so that users can copy it.
       File("\(role)/key.pem", credentials.privateKey, mode: role == "client" ? 0o644 : 0o600),
-      File("\(role)/csr.pem", signingRequest(role)), File("\(role)/openssl.cnf", "[ x509_exts ]\n\(purpose)\n"),
+      File("\(role)/csr.pem", signingRequest(forRole: role)), File("\(role)/openssl.cnf", "[ x509_exts ]\n\(purpose)\n"),
       File("\(role)/cert.pem", credentials.certificate), File("\(role)/ca.pem", credentials.authority),
     ]
   }
 
   /// Returns the certificate signing request for a role. Source: RFC 2986.
-  private func signingRequest(_ role: String) -> String {
-    let key = key(of: role)
+  private func signingRequest(forRole role: String) -> String {
+    let key = derivedKey(forRole: role)
     let body = DER.sequence(
-      DER.integer([]), CertificateDraft.encodeDistinguishedName("docker:dind \(role)"),
-      CertificateDraft.encodePublicKeyInfo(key.publicKey),
+      DER.integer([]), UnsignedCertificate.encodeDistinguishedName("docker:dind \(role)"),
+      UnsignedCertificate.encodePublicKeyInfo(key.publicKey),
       DER.tagged(0xA0, []))
-    return CertificateDraft.signed("CERTIFICATE REQUEST", body, by: key)
+    return UnsignedCertificate.signedPEM(label: "CERTIFICATE REQUEST", body: body, by: key)
   }
 }
 

@@ -26,12 +26,12 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
   /// The authority whose keys come from this source.
   public init(_ source: KeySource) {
     self.source = source
-    key = DockerCertificateAuthority.deriveKey("ca", source)
-    let name = CertificateDraft.encodeDistinguishedName("docker:dind CA")
-    certificate = CertificateDraft(
-      serial: CertificateDraft.serialNumber(of: key.publicKey), issuer: name, subject: name,
+    key = DockerCertificateAuthority.derivePrivateKey(forRole: "ca", from: source)
+    let name = UnsignedCertificate.encodeDistinguishedName("docker:dind CA")
+    certificate = UnsignedCertificate(
+      serial: UnsignedCertificate.serialNumber(of: key.publicKey), issuer: name, subject: name,
       notBefore: DockerCertificateAuthority.start, notAfter: DockerCertificateAuthority.end, publicKey: key.publicKey,
-      extensions: CertificateDraft.authorityExtensions(key.publicKey)
+      extensions: UnsignedCertificate.authorityExtensions(key.publicKey)
     ).signed(by: key)
   }
 
@@ -41,30 +41,30 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
   /// Issues server credentials for `localhost`, `docker`, 127.0.0.1 and the given names and addresses.
   /// `docker --tlsverify` rejects any other address.
   public func serverCredentials(names: [String], addresses: [IPv4Address]) -> DockerCredentials {
-    issueCredentials("server", DockerCertificateAuthority.serverExtension(names, addresses))
+    issueCredentials(role: "server", extensionDER: DockerCertificateAuthority.encodeServerExtension(names: names, addresses: addresses))
   }
 
   /// Client credentials, accepted by every server of this authority.
   public var client: DockerCredentials {
     issueCredentials(
-      "client", DER.sequence(DER.extendedKeyUsage, DER.octetString(DER.sequence(DER.clientAuthentication))))
+      role: "client", extensionDER: DER.sequence(DER.extendedKeyUsage, DER.octetString(DER.sequence(DER.clientAuthentication))))
   }
 
-  private func issueCredentials(_ role: String, _ purpose: [UInt8]) -> DockerCredentials {
-    let own = key(of: role)
-    let draft = CertificateDraft(
-      serial: CertificateDraft.serialNumber(of: own.publicKey + purpose),
-      issuer: CertificateDraft.encodeDistinguishedName("docker:dind CA"),
-      subject: CertificateDraft.encodeDistinguishedName("docker:dind \(role)"),
+  private func issueCredentials(role: String, extensionDER purpose: [UInt8]) -> DockerCredentials {
+    let own = derivedKey(forRole: role)
+    let draft = UnsignedCertificate(
+      serial: UnsignedCertificate.serialNumber(of: own.publicKey + purpose),
+      issuer: UnsignedCertificate.encodeDistinguishedName("docker:dind CA"),
+      subject: UnsignedCertificate.encodeDistinguishedName("docker:dind \(role)"),
       notBefore: DockerCertificateAuthority.start,
       notAfter: DockerCertificateAuthority.end, publicKey: own.publicKey,
       extensions: [
         purpose,
         DER.sequence(
-          DER.subjectKeyIdentifier, DER.octetString(DER.octetString(CertificateDraft.keyIdentifier(own.publicKey)))),
+          DER.subjectKeyIdentifier, DER.octetString(DER.octetString(UnsignedCertificate.keyIdentifier(own.publicKey)))),
         DER.sequence(
           DER.authorityKeyIdentifier,
-          DER.octetString(DER.sequence(DER.tagged(0x80, CertificateDraft.keyIdentifier(key.publicKey))))),
+          DER.octetString(DER.sequence(DER.tagged(0x80, UnsignedCertificate.keyIdentifier(key.publicKey))))),
       ])
     return DockerCredentials(
       authority: certificate, certificate: draft.signed(by: key),
@@ -73,13 +73,13 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
 
   /// Returns the server's subject alternative names.
   static func subjectAlternativeNames(
-    _ names: [String], _ addresses: [IPv4Address]
+    names: [String], addresses: [IPv4Address]
   ) -> (names: [String], addresses: [IPv4Address]) {
     (Set(names + ["docker", "localhost"]).sorted(), Set(addresses + [IPv4Address(127, 0, 0, 1)]).sorted())
   }
 
-  private static func serverExtension(_ names: [String], _ addresses: [IPv4Address]) -> [UInt8] {
-    let (names, addresses) = subjectAlternativeNames(names, addresses)
+  private static func encodeServerExtension(names: [String], addresses: [IPv4Address]) -> [UInt8] {
+    let (names, addresses) = subjectAlternativeNames(names: names, addresses: addresses)
     let all = names.map { DER.tagged(0x82, Array($0.utf8)) } + addresses.map { DER.tagged(0x87, $0.octets) }
     return DER.sequence(DER.subjectAlternativeName, DER.octetString(DER.sequence(all.flatMap { $0 })))
   }
@@ -88,16 +88,16 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
   private static let end = Timestamp(year: 2120, month: 1, day: 1)
 
   /// The private key of the `server` or the `client`.
-  func key(of role: String) -> P256.PrivateKey { DockerCertificateAuthority.deriveKey(role, source) }
+  func derivedKey(forRole role: String) -> P256.PrivateKey { DockerCertificateAuthority.derivePrivateKey(forRole: role, from: source) }
 
-  private static func deriveKey(_ role: String, _ source: KeySource) -> P256.PrivateKey {
+  private static func derivePrivateKey(forRole role: String, from source: KeySource) -> P256.PrivateKey {
     switch source {
     case .seed(let seed):
       var rng = SeededRNG(seed: seed, label: "tls/docker").forked(role)
       return P256.PrivateKey(rng: &rng)
     case .secret(let secret):
       // One digest in four billion is no valid key.
-      return P256.PrivateKey(SHA256.digest("\(role)/\(secret)".utf8)) ?? deriveKey(role + "+", source)
+      return P256.PrivateKey(SHA256.digest("\(role)/\(secret)".utf8)) ?? derivePrivateKey(forRole: role + "+", from: source)
     }
   }
 
@@ -106,8 +106,8 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
     let inner = DER.sequence(
       DER.integer([1]), DER.octetString(key.bytes), DER.tagged(0xA1, DER.bitString(key.publicKey)))
     return PEM.encode(
-      "PRIVATE KEY",
-      DER.sequence(DER.integer([]), DER.sequence(DER.ecPublicKey, DER.prime256v1), DER.octetString(inner)))
+      label: "PRIVATE KEY",
+      bytes: DER.sequence(DER.integer([]), DER.sequence(DER.ecPublicKey, DER.prime256v1), DER.octetString(inner)))
   }
 }
 

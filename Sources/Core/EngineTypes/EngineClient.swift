@@ -77,7 +77,7 @@ public protocol EngineClient: AnyObject {
   /// Sends a request whose answer is a stream: events, logs, and connections that are hijacked (exec, attach).
   func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineStream
   /// Sends requests that need not wait for each other, and waits for all answers; they come in the requests' order.
-  func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachableError>]
+  func send(concurrently requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachableError>]
   /// Waits for the duration. An in-process client advances virtual time instead of blocking.
   func sleep(_ duration: Duration)
   /// The current time on the engine's clock, used to compute ages.
@@ -86,7 +86,7 @@ public protocol EngineClient: AnyObject {
 
 extension EngineClient {
   /// Sends the requests sequentially. This default is correct but not concurrent.
-  public func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachableError>] {
+  public func send(concurrently requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachableError>] {
     requests.map { request in
       do throws(EngineUnreachableError) { return .success(try send(request)) } catch { return .failure(error) }
     }
@@ -101,7 +101,7 @@ public protocol EngineStream: AnyObject {
   func read() -> [UInt8]?
   /// Returns the bytes available now, possibly none, without blocking; nil once the peer has closed. Callers use this
   /// to poll several streams.
-  func readNow() -> [UInt8]?
+  func readWithoutBlocking() -> [UInt8]?
   /// Sends bytes on a hijacked connection.
   func write(_ bytes: [UInt8])
   /// Closes the write side of the connection.
@@ -112,5 +112,5 @@ public protocol EngineStream: AnyObject {
 
 extension EngineStream {
   /// Blocks like `read()`. This default is suitable only for streams that end without the client closing them.
-  public func readNow() -> [UInt8]? { read() }
+  public func readWithoutBlocking() -> [UInt8]? { read() }
 }

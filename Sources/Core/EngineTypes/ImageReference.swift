@@ -127,11 +127,11 @@ public struct ImageReference: Hashable, Sendable {
   }
 
   private static func isValidPathComponent(_ bytes: [UInt8]) -> Bool {
-    func isPlain(_ byte: UInt8) -> Bool { 48...57 ~= byte || 97...122 ~= byte }
-    guard let first = bytes.first, let last = bytes.last, isPlain(first), isPlain(last) else { return false }
+    func isLowercaseOrDigit(_ byte: UInt8) -> Bool { 48...57 ~= byte || 97...122 ~= byte }
+    guard let first = bytes.first, let last = bytes.last, isLowercaseOrDigit(first), isLowercaseOrDigit(last) else { return false }
     var separators: [UInt8] = []
     for byte in bytes {
-      if !isPlain(byte) {
+      if !isLowercaseOrDigit(byte) {
         separators.append(byte)
         continue
       }

@@ -83,7 +83,7 @@ public indirect enum JSON: Sendable, Equatable {
   /// The document on one line, as Go's encoder writes it without HTML escapes.
   public var text: String {
     var writer = JSONWriter()
-    writer.value(self)
+    writer.writeValue(self)
     return String(decoding: writer.bytes, as: UTF8.self)
   }
 }

@@ -70,9 +70,9 @@ private struct JSONParser {
     case UInt8(ascii: "{"): return try parseObject()
     case UInt8(ascii: "["): return try parseArray()
     case UInt8(ascii: "\""): return .string(try parseString())
-    case UInt8(ascii: "t"): return try parseLiteral("true", .bool(true))
-    case UInt8(ascii: "f"): return try parseLiteral("false", .bool(false))
-    case UInt8(ascii: "n"): return try parseLiteral("null", .null)
+    case UInt8(ascii: "t"): return try parseLiteral("true", returning: .bool(true))
+    case UInt8(ascii: "f"): return try parseLiteral("false", returning: .bool(false))
+    case UInt8(ascii: "n"): return try parseLiteral("null", returning: .null)
     case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return try parseNumber()
     default: throw .invalidCharacter(character, context: "looking for beginning of value")
     }
@@ -84,12 +84,12 @@ private struct JSONParser {
     return String(rest.unicodeScalars.first.map { String($0) }?.goQuoted.dropFirst().dropLast() ?? "")
   }
 
-  private mutating func parseLiteral(_ word: String, _ value: JSON) throws(JSONError) -> JSON {
-    for byte in word.utf8 {
+  private mutating func parseLiteral(_ spelling: String, returning value: JSON) throws(JSONError) -> JSON {
+    for byte in spelling.utf8 {
       guard offset < bytes.count else { throw .unexpectedEnd }
       if bytes[offset] != byte {
         let wanted = String(decoding: [byte], as: UTF8.self)
-        throw .invalidCharacter(character, context: "in literal \(word) (expecting '\(wanted)')")
+        throw .invalidCharacter(character, context: "in literal \(spelling) (expecting '\(wanted)')")
       }
       offset += 1
     }

@@ -8,12 +8,12 @@ import SimBase
 ///     }
 public struct JSONWriter: Sendable {
   /// The output so far, with placeholders where dates were written.
-  public private(set) var content = DatedBytes()
+  public private(set) var content = DatePlaceholderBuffer()
   private let escapesHTML: Bool
   private let sortsKeys: Bool
   private var needsComma = false
   /// The buffered fields of the current object, when keys are sorted.
-  private var fields: [(key: String, value: DatedBytes)] = []
+  private var fields: [(key: String, value: DatePlaceholderBuffer)] = []
 
   /// The output so far. Valid only if no dates were written.
   public var bytes: [UInt8] { content.bytes }
@@ -27,11 +27,11 @@ public struct JSONWriter: Sendable {
 
   /// Writes an object whose fields `body` writes.
   public mutating func object(_ body: (inout JSONWriter) -> Void) {
-    if sortsKeys { writeSortedObject(body) } else { writeEnclosed("{", "}", body) }
+    if sortsKeys { writeSortedObject(body) } else { writeEnclosed(opening: "{", closing: "}", body) }
   }
 
   /// Writes an array whose elements `body` writes.
-  public mutating func array(_ body: (inout JSONWriter) -> Void) { writeEnclosed("[", "]", body) }
+  public mutating func array(_ body: (inout JSONWriter) -> Void) { writeEnclosed(opening: "[", closing: "]", body) }
 
   /// Writes an array, calling `element` for each value.
   public mutating func array<S: Sequence>(_ values: S, _ element: (inout JSONWriter, S.Element) -> Void) {
@@ -64,53 +64,53 @@ public struct JSONWriter: Sendable {
     needsComma = true
   }
 
-  public mutating func field(_ key: StaticString, _ value: String) { field(key) { $0.string(value) } }
-  public mutating func field(_ key: StaticString, _ value: Int) { field(key) { $0.int(Int64(value)) } }
-  public mutating func field(_ key: StaticString, _ value: Int64) { field(key) { $0.int(value) } }
+  public mutating func field(_ key: StaticString, _ value: String) { field(key) { $0.writeString(value) } }
+  public mutating func field(_ key: StaticString, _ value: Int) { field(key) { $0.writeInt(Int64(value)) } }
+  public mutating func field(_ key: StaticString, _ value: Int64) { field(key) { $0.writeInt(value) } }
   public mutating func field(_ key: StaticString, _ value: UInt64) { field(key) { $0.writeRaw(String(value)) } }
-  public mutating func field(_ key: StaticString, _ value: Double) { field(key) { $0.double(value) } }
-  public mutating func field(_ key: StaticString, _ value: Bool) { field(key) { $0.bool(value) } }
+  public mutating func field(_ key: StaticString, _ value: Double) { field(key) { $0.writeDouble(value) } }
+  public mutating func field(_ key: StaticString, _ value: Bool) { field(key) { $0.writeBool(value) } }
   /// Writes a date field, which the server later formats as RFC 3339.
-  public mutating func field(_ key: StaticString, _ value: Instant) { field(key) { $0.date(value) } }
-  public mutating func field(_ key: StaticString, _ value: JSON) { field(key) { $0.value(value) } }
+  public mutating func field(_ key: StaticString, _ value: Instant) { field(key) { $0.writeDate(value) } }
+  public mutating func field(_ key: StaticString, _ value: JSON) { field(key) { $0.writeValue(value) } }
   public mutating func field(_ key: StaticString, _ values: [String]) {
-    field(key) { $0.array(values) { $0.string($1) } }
+    field(key) { $0.array(values) { $0.writeString($1) } }
   }
   /// Writes a string map sorted by key, as Go does.
   public mutating func field(_ key: StaticString, _ values: SortedMap<String, String>) {
-    field(key) { $0.map(values) }
+    field(key) { $0.writeStringMap(values) }
   }
   /// Writes a field with the value `null`.
-  public mutating func null(_ key: StaticString) { field(key) { $0.writeRaw("null") } }
+  public mutating func writeNullField(_ key: StaticString) { field(key) { $0.writeRaw("null") } }
 
   /// Writes a string map as an object.
-  public mutating func map(_ values: SortedMap<String, String>) {
+  public mutating func writeStringMap(_ values: SortedMap<String, String>) {
     object { writer in
-      for (name, value) in values { writer.field(named: name) { $0.string(value) } }
+      for (name, value) in values { writer.field(named: name) { $0.writeString(value) } }
     }
   }
 
-  public mutating func string(_ value: String) {
+  public mutating func writeString(_ value: String) {
     writeCommaIfNeeded()
     writeQuoted(value)
     needsComma = true
   }
 
-  public mutating func int(_ value: Int64) { writeRaw(String(value)) }
+  public mutating func writeInt(_ value: Int64) { writeRaw(String(value)) }
 
   /// Writes a number in the shortest form that round-trips. Whole numbers have no decimal point.
-  public mutating func double(_ value: Double) {
+  public mutating func writeDouble(_ value: Double) {
     if let whole = Int64(exactly: value) { writeRaw(String(whole)) } else { writeRaw(value.description) }
   }
 
   /// Writes a date, by default as a quoted RFC 3339 string.
-  public mutating func date(_ instant: Instant, as form: DatedBytes.Form = .quoted) {
+  public mutating func writeDate(_ instant: Instant, as form: DatePlaceholderBuffer.DateFormat = .quoted) {
     writeCommaIfNeeded()
     content.append(instant, as: form)
     needsComma = true
   }
 
-  public mutating func bool(_ value: Bool) { writeRaw(value ? "true" : "false") }
+  public mutating func writeBool(_ value: Bool) { writeRaw(value ? "true" : "false") }
 
   /// Writes text that is already valid JSON.
   public mutating func writeRaw(_ text: String) {
@@ -126,23 +126,23 @@ public struct JSONWriter: Sendable {
   }
 
   /// Writes any JSON value.
-  public mutating func value(_ json: JSON) {
+  public mutating func writeValue(_ json: JSON) {
     switch json {
     case .null: writeRaw("null")
-    case .bool(let value): bool(value)
-    case .int(let value): int(value)
-    case .double(let value): double(value)
-    case .string(let text): string(text)
-    case .array(let elements): array(elements) { $0.value($1) }
+    case .bool(let value): writeBool(value)
+    case .int(let value): writeInt(value)
+    case .double(let value): writeDouble(value)
+    case .string(let text): writeString(text)
+    case .array(let elements): array(elements) { $0.writeValue($1) }
     case .object(let fields):
       object { writer in
-        for field in fields { writer.field(named: field.key) { $0.value(field.value) } }
+        for field in fields { writer.field(named: field.key) { $0.writeValue(field.value) } }
       }
     }
   }
 
   private mutating func writeEnclosed(
-    _ open: Unicode.Scalar, _ close: Unicode.Scalar, _ body: (inout JSONWriter) -> Void
+    opening open: Unicode.Scalar, closing close: Unicode.Scalar, _ body: (inout JSONWriter) -> Void
   ) {
     writeCommaIfNeeded()
     content.append(UInt8(ascii: open))
@@ -162,7 +162,7 @@ public struct JSONWriter: Sendable {
   public mutating func writeSortedObject(_ body: (inout JSONWriter) -> Void) {
     var inner = JSONWriter(escapingHTML: escapesHTML, sortingKeys: true)
     body(&inner)
-    writeEnclosed("{", "}") { writer in
+    writeEnclosed(opening: "{", closing: "}") { writer in
       for field in inner.fields.sorted(by: { $0.key < $1.key }) {
         writer.writeCommaIfNeeded()
         writer.writeQuoted(field.key)

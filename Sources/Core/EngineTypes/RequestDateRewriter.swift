@@ -21,12 +21,12 @@ public enum RequestDateRewriter {
     if let since = ends[0], let until = ends[1], until.unixNanoseconds < since.unixNanoseconds { return request }
     // A `since` before the world began is its beginning, unless the `until` is earlier still.
     let earliest = min(.zero, ends[1].map(epoch.instant) ?? .zero)
-    let parts = sent.map { rewrite(part: $0, epoch, notBefore: earliest) }
+    let parts = sent.map { rewrite(queryParameter: $0, epoch: epoch, notBefore: earliest) }
     request.target = request.target[...mark] + parts.joined(separator: "&")
     return request
   }
 
-  private static func rewrite(part: Substring, _ epoch: Epoch, notBefore earliest: Instant) -> String {
+  private static func rewrite(queryParameter part: Substring, epoch: Epoch, notBefore earliest: Instant) -> String {
     guard let equals = part.firstIndex(of: "=") else { return String(part) }
     let name = part[..<equals]
     let value = part[part.index(after: equals)...]
@@ -35,13 +35,13 @@ public enum RequestDateRewriter {
       let moved = parseUnixSeconds(String(value)).map { max(epoch.instant($0), earliest) }
       return "\(name)=\(moved.map(formatSeconds) ?? String(value))"
     case "filters":
-      return "\(name)=\(rewriteFilters(String(value), epoch) ?? String(value))"
+      return "\(name)=\(rewriteFilters(String(value), epoch: epoch) ?? String(value))"
     default: return String(part)
     }
   }
 
   /// Converts the `until` dates in a `filters` query value to virtual time; nil if the value has no such date.
-  private static func rewriteFilters(_ value: String, _ epoch: Epoch) -> String? {
+  private static func rewriteFilters(_ value: String, epoch: Epoch) -> String? {
     guard let document = try? JSON.parse(PercentEncoding.decode(value.utf8, plusIsSpace: true)),
       case .object(var fields) = document
     else { return nil }
@@ -51,14 +51,14 @@ public enum RequestDateRewriter {
       case .array(let values):
         fields[index].value = .array(
           values.map { value in
-            guard let text = value.string, let moved = virtualSeconds(of: text, epoch) else { return value }
+            guard let text = value.string, let moved = virtualSeconds(of: text, epoch: epoch) else { return value }
             changed = true
             return .string(moved)
           })
       case .object(let values):
         fields[index].value = .object(
           values.map { field in
-            guard let moved = virtualSeconds(of: field.key, epoch) else { return field }
+            guard let moved = virtualSeconds(of: field.key, epoch: epoch) else { return field }
             changed = true
             return JSON.Field(moved, field.value)
           })
@@ -69,7 +69,7 @@ public enum RequestDateRewriter {
   }
 
   /// Converts a filter's absolute date to seconds of virtual time; nil for a duration or an invalid date.
-  private static func virtualSeconds(of value: String, _ epoch: Epoch) -> String? {
+  private static func virtualSeconds(of value: String, epoch: Epoch) -> String? {
     (Timestamp(rfc3339: value) ?? parseUnixSeconds(value)).map { formatSeconds(epoch.instant($0)) }
   }
 

@@ -1,7 +1,7 @@
 import SimBase
 
 /// Formats values like Go's `fmt.Sprintf`. Supports `%v %s %d %q %x %t %f %g %c`, with flags, width and precision.
-public func goFormat(_ format: String, _ arguments: [GoValue]) -> String {
+public func goFormat(_ format: String, arguments: [GoValue]) -> String {
   var result = ""
   var rest = Substring(format)
   var next = 0
@@ -23,7 +23,7 @@ public func goFormat(_ format: String, _ arguments: [GoValue]) -> String {
       result += "%!\(verb)(MISSING)"
       continue
     }
-    result += spec.apply(verb, arguments[next])
+    result += spec.formatPadded(verb: verb, value: arguments[next])
     next += 1
   }
   result += rest
@@ -55,8 +55,8 @@ private struct FormatSpec {
     }
   }
 
-  func apply(_ verb: Character, _ value: GoValue) -> String {
-    guard let text = formatUnpadded(verb, value) else { return "%!\(verb)(\(value.typeName)=\(value.printed))" }
+  func formatPadded(verb: Character, value: GoValue) -> String {
+    guard let text = formatUnpadded(verb: verb, value: value) else { return "%!\(verb)(\(value.typeName)=\(value.printed))" }
     let missing = max(0, width - text.count)
     if flags.contains("-") { return text + String(repeating: " ", count: missing) }
     let isNumber = value.integer != nil || verb == "f"
@@ -68,7 +68,7 @@ private struct FormatSpec {
   }
 
   /// Formats the value for a verb, without padding; nil if the verb does not apply to the value.
-  private func formatUnpadded(_ verb: Character, _ value: GoValue) -> String? {
+  private func formatUnpadded(verb: Character, value: GoValue) -> String? {
     let type = value.typeName
     let value = value.plain
     switch verb {
@@ -77,11 +77,11 @@ private struct FormatSpec {
       // A pointer's target is prefixed with `&`. The `+` flag adds struct field names.
       if case .pointer(_, let target?) = value {
         switch target {
-        case .record, .slice, .map: return "&" + target.formatted(named: flags.contains("+"))
+        case .record, .slice, .map: return "&" + target.formatted(withFieldNames: flags.contains("+"))
         default: break
         }
       }
-      return flags.contains("+") && value.integer == nil ? value.formatted(named: true) : value.printed
+      return flags.contains("+") && value.integer == nil ? value.formatted(withFieldNames: true) : value.printed
     case "s":
       let text: String
       switch value {
@@ -112,7 +112,7 @@ private struct FormatSpec {
     case "b": return value.integer.map { String($0, radix: 2) }
     case "t": if case .bool(let truth) = value { return String(truth) } else { return nil }
     case "c": return value.integer.flatMap { Unicode.Scalar(UInt32(clamping: $0)) }.map { String($0) }
-    case "f": if case .float(let number) = value { return formatFixedPoint(number, precision ?? 6) } else { return nil }
+    case "f": if case .float(let number) = value { return formatFixedPoint(number, decimals: precision ?? 6) } else { return nil }
     case "g": if case .float(let number) = value { return formatGoFloat(number) } else { return nil }
     case "T": return type
     default: return nil
@@ -121,7 +121,7 @@ private struct FormatSpec {
 }
 
 /// Formats a number with exactly `decimals` places, rounding half to even on its binary value like C's `%.*f`.
-public func formatFixedPoint(_ value: Double, _ decimals: Int) -> String {
+public func formatFixedPoint(_ value: Double, decimals: Int) -> String {
   if !value.isFinite { return formatGoFloat(value) }
   var scale = 1.0
   for _ in 0..<decimals { scale *= 10 }

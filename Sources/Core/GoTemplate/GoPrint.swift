@@ -5,8 +5,8 @@ extension GoValue {
   public var printed: String {
     switch self {
     case .none: "<no value>"
-    case .pointer(_, let target): target?.verbV ?? "<nil>"
-    default: verbV
+    case .pointer(_, let target): target?.nestedText ?? "<nil>"
+    default: nestedText
     }
   }
 
@@ -19,10 +19,10 @@ extension GoValue {
   }
 
   /// The value as Go's `%v` prints it when nested in another value.
-  public var verbV: String { formatted(named: false) }
+  public var nestedText: String { formatted(withFieldNames: false) }
 
   /// Formats a nested value like Go's `%v`, or like `%+v` if `withFieldNames` is true.
-  public func formatted(named: Bool) -> String {
+  public func formatted(withFieldNames named: Bool) -> String {
     switch self {
     case .none: "<nil>"
     case .bool(let value): String(value)
@@ -34,22 +34,22 @@ extension GoValue {
     case .time(let date): formatGoTime(date)
     case .duration(let duration): duration.description
     case .fileMode(let bits): formatGoFileMode(bits)
-    case .slice(_, let elements): "[" + (elements ?? []).map { $0.formatted(named: named) }.joined(separator: " ") + "]"
+    case .slice(_, let elements): "[" + (elements ?? []).map { $0.formatted(withFieldNames: named) }.joined(separator: " ") + "]"
     case .map(_, let entries):
-      "map[" + (entries.map { $0.map { "\($0.key):\($0.value.formatted(named: named))" } } ?? []).joined(separator: " ")
+      "map[" + (entries.map { $0.map { "\($0.key):\($0.value.formatted(withFieldNames: named))" } } ?? []).joined(separator: " ")
         + "]"
     // The only struct here that has its own `String` method.
-    case .record(let type, let values) where type.name == "swarm.Version": values.first?.verbV ?? ""
+    case .record(let type, let values) where type.name == "swarm.Version": values.first?.nestedText ?? ""
     case .record(let type, let values):
       "{"
-        + zip(type.fields, values).map { (named ? $0.name + ":" : "") + $1.formatted(named: named) }.joined(
+        + zip(type.fields, values).map { (named ? $0.name + ":" : "") + $1.formatted(withFieldNames: named) }.joined(
           separator: " ")
         + "}"
     // Times and durations use their `String` method even through a pointer.
-    case .pointer(_, let target?) where target.hasStringMethod: target.formatted(named: named)
+    case .pointer(_, let target?) where target.hasStringMethod: target.formatted(withFieldNames: named)
     // Go prints an address that varies between runs; a fixed one is printed instead.
     case .pointer(_, let target): target == nil ? "<nil>" : "0xc000010000"
-    case .named(_, let value): value.formatted(named: named)
+    case .named(_, let value): value.formatted(withFieldNames: named)
     case .object(let object): "{" + object.typeName + "}"
     }
   }
@@ -81,7 +81,7 @@ public func formatGoFloat(_ value: Double, exponentFrom limit: Int = 6) -> Strin
     let first = String(decoding: digits.prefix(1), as: UTF8.self)
     return "\(sign)\(first)\(fraction)e\(exponent < 0 ? "-" : "+")\(power < 10 ? "0" : "")\(power)"
   }
-  return sign + formatPlainDecimal(digits, exponent)
+  return sign + formatPlainDecimal(digits: digits, exponent: exponent)
 }
 
 /// Returns the shortest decimal digits that parse back to `value`, and the decimal exponent of the first digit.
@@ -100,7 +100,7 @@ private func decimalDigits(_ value: Double) -> (digits: [UInt8], exponent: Int) 
   return (digits, exponent)
 }
 
-private func formatPlainDecimal(_ digits: [UInt8], _ exponent: Int) -> String {
+private func formatPlainDecimal(digits: [UInt8], exponent: Int) -> String {
   if exponent < 0 {
     return "0." + String(repeating: "0", count: -exponent - 1) + String(decoding: digits, as: UTF8.self)
   }

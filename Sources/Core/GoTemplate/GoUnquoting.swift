@@ -6,7 +6,7 @@ extension String {
     var bytes: [UInt8] = []
     var rest = Substring(content).unicodeScalars
     func append(_ scalar: Unicode.Scalar) { bytes += Array(String(Character(scalar)).utf8) }
-    func number(digits: Int, radix: UInt32) -> UInt32? {
+    func consumeNumber(digits: Int, radix: UInt32) -> UInt32? {
       guard rest.count >= digits else { return nil }
       var text = String.UnicodeScalarView()
       text.append(contentsOf: rest.prefix(digits))
@@ -33,15 +33,15 @@ extension String {
         guard kind == quote else { return nil }
         append(kind)
       case "x":
-        guard let value = number(digits: 2, radix: 16) else { return nil }
+        guard let value = consumeNumber(digits: 2, radix: 16) else { return nil }
         bytes.append(UInt8(truncatingIfNeeded: value))
       case "u", "U":
-        guard let value = number(digits: kind == "u" ? 4 : 8, radix: 16), let scalar = Unicode.Scalar(value) else {
+        guard let value = consumeNumber(digits: kind == "u" ? 4 : 8, radix: 16), let scalar = Unicode.Scalar(value) else {
           return nil
         }
         append(scalar)
       case "0"..."7":
-        guard let value = number(digits: 2, radix: 8) else { return nil }
+        guard let value = consumeNumber(digits: 2, radix: 8) else { return nil }
         let first = kind.value - 48
         guard first * 64 + value < 256 else { return nil }
         bytes.append(UInt8(first * 64 + value))

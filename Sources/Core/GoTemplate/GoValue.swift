@@ -129,7 +129,7 @@ extension GoValue {
       if case .pointer(let type, nil) = self { return type.zero.member(name) ?? .none }
       return member(name) ?? .none
     }
-    set { precondition(setMember(name, newValue), "no field \(name) in \(typeName)") }
+    set { precondition(setMember(name, to: newValue), "no field \(name) in \(typeName)") }
   }
 
   /// A field of a struct, or nil where the struct has none of this name.
@@ -146,7 +146,7 @@ extension GoValue {
     }
   }
 
-  private mutating func setMember(_ name: String, _ value: GoValue) -> Bool {
+  private mutating func setMember(_ name: String, to value: GoValue) -> Bool {
     switch self {
     case .record(let type, var values):
       if let index = type.index(of: name) {
@@ -160,7 +160,7 @@ extension GoValue {
         return true
       }
       for (index, field) in type.fields.enumerated() where field.isEmbedded {
-        if values[index].setMember(name, value) {
+        if values[index].setMember(name, to: value) {
           self = .record(type, values)
           return true
         }
@@ -168,7 +168,7 @@ extension GoValue {
       return false
     case .pointer(let type, let target):
       var inner = target ?? type.zero
-      guard inner.setMember(name, value) else { return false }
+      guard inner.setMember(name, to: value) else { return false }
       self = .pointer(type, inner)
       return true
     default: return false
@@ -181,7 +181,7 @@ public protocol GoObject: Sendable {
   /// The Go type name. Error messages prefix it with `*`.
   var typeName: String { get }
   /// Returns the named field's value or the named method's result; nil if the object has no such member.
-  func member(_ name: String, _ arguments: [GoValue]) -> GoValue?
+  func member(_ name: String, arguments: [GoValue]) -> GoValue?
 }
 
 extension GoValue: ExpressibleByStringLiteral {

@@ -22,7 +22,7 @@ public struct Template: Sendable {
   }
 
   /// Executes the template on `value` and returns the output. `missingKeyIsError` makes an absent map key an error.
-  public func run(on value: GoValue, missingKeyIsError: Bool = false) throws(TemplateError) -> String {
+  public func execute(on value: GoValue, missingKeyIsError: Bool = false) throws(TemplateError) -> String {
     var run = TemplateExecutor(
       source: text, title: name, name: name, missingKeyIsError: missingKeyIsError, functions: functions,
       definitions: definitions, variables: [("$", value)])
@@ -53,7 +53,7 @@ private struct TemplateExecutor {
   var variables: [(name: String, value: GoValue)]
   var output = ""
   /// The expression being evaluated and its offset, for error messages.
-  var place = (text: "", offset: 0)
+  var errorLocation = (text: "", offset: 0)
   var depth: Int = 0
   var steps: Int = 0
 
@@ -63,7 +63,7 @@ private struct TemplateExecutor {
     depth += 1
     defer { depth -= 1 }
     if depth > InputLimits.nesting { throw executionError("exceeded maximum template depth (\(InputLimits.nesting))") }
-    try countSteps(1 + nodes.count)
+    try countStepsTowardLimit(1 + nodes.count)
     for node in nodes {
       try checkSize(of: output)
       switch node {
@@ -85,10 +85,10 @@ private struct TemplateExecutor {
         if flow != .on { return flow }
       case .range(let pipeline, let body, let otherwise):
         let flow = try withVariableScope { (run: inout TemplateExecutor) throws(TemplateError) -> ControlFlow in
-          try run.executeRange(pipeline, body, otherwise, dot: dot)
+          try run.executeRange(pipeline, body: body, elseBody: otherwise, dot: dot)
         }
         if flow != .on { return flow }
-      case .call(let name, let pipeline, let offset): try invokeTemplate(name, pipeline, offset: offset, dot: dot)
+      case .call(let name, let pipeline, let offset): try invokeTemplate(named: name, pipeline: pipeline, offset: offset, dot: dot)
       case .breakLoop: return .breakLoop
       case .continueLoop: return .continueLoop
       }
@@ -107,10 +107,10 @@ private struct TemplateExecutor {
   }
 
   private mutating func invokeTemplate(
-    _ called: String, _ pipeline: TemplateNode.Pipeline?, offset: Int, dot: GoValue
+    named called: String, pipeline: TemplateNode.Pipeline?, offset: Int, dot: GoValue
   ) throws(TemplateError) {
     let argument = pipeline.map { " " + $0.text } ?? ""
-    place = ("{{template \(called.goQuoted)\(argument)}}", offset)
+    errorLocation = ("{{template \(called.goQuoted)\(argument)}}", offset)
     guard let nodes = definitions[called] else { throw executionError("template \(called.goQuoted) not defined") }
     let value = try pipeline.map { (pipeline) throws(TemplateError) in try evaluate(pipeline, dot: dot) } ?? nil
     let outer = (name, variables)
@@ -120,7 +120,7 @@ private struct TemplateExecutor {
     (name, variables) = outer
   }
 
-  private mutating func countSteps(_ more: Int) throws(TemplateError) {
+  private mutating func countStepsTowardLimit(_ more: Int) throws(TemplateError) {
     steps = steps.saturatingAdd(more)
     if steps > InputLimits.templateSteps {
       throw executionError("takes more than the limit of \(InputLimits.templateSteps) steps")
@@ -134,7 +134,7 @@ private struct TemplateExecutor {
   }
 
   private mutating func executeRange(
-    _ pipeline: TemplateNode.Pipeline, _ body: [TemplateNode], _ otherwise: [TemplateNode], dot: GoValue
+    _ pipeline: TemplateNode.Pipeline, body: [TemplateNode], elseBody otherwise: [TemplateNode], dot: GoValue
   ) throws(TemplateError) -> ControlFlow {
     var head = pipeline
     head.variables = []
@@ -145,7 +145,7 @@ private struct TemplateExecutor {
     case .map(_, let entries): items = entries?.map { (.string($0.key), $0.value) } ?? []
     case .bytes(let bytes): items = bytes.enumerated().map { (.int(Int64($0)), .uint(UInt64($1))) }
     case .int(let count):
-      try countSteps(Int(clamping: max(0, count)))
+      try countStepsTowardLimit(Int(clamping: max(0, count)))
       items = (0..<max(0, count)).map { (.int($0), .int($0)) }
     case .none: break
     default: throw executionError("range can't iterate over \(value.printed)")
@@ -167,10 +167,10 @@ private struct TemplateExecutor {
   private mutating func evaluate(
     _ pipeline: TemplateNode.Pipeline, dot: GoValue
   ) throws(TemplateError) -> GoValue? {
-    place = (pipeline.text, pipeline.offset)
+    errorLocation = (pipeline.text, pipeline.offset)
     var value: GoValue?
     for command in pipeline.commands {
-      value = try evaluate(command, dot: dot, final: value)
+      value = try evaluate(command, dot: dot, pipedValue: value)
       if case .string(let text)? = value { try checkSize(of: text) }
     }
     let result = value ?? .none
@@ -186,38 +186,38 @@ private struct TemplateExecutor {
 
   /// Evaluates a command. `pipedValue` is the previous command's result, which is passed as the last argument.
   private mutating func evaluate(
-    _ command: TemplateNode.Command, dot: GoValue, final: GoValue?
+    _ command: TemplateNode.Command, dot: GoValue, pipedValue: GoValue?
   ) throws(TemplateError) -> GoValue {
     let first = command.words[0]
-    let hasArguments = command.words.count > 1 || final != nil
+    let hasArguments = command.words.count > 1 || pipedValue != nil
     switch first {
     case .function(let name, _):
-      place = (first.text, first.offset)
+      errorLocation = (first.text, first.offset)
       if name == "and" || name == "or" {
-        return try evaluateAndOr(name, command.words.dropFirst(), dot: dot, final: final)
+        return try evaluateAndOr(functionName: name, operands: command.words.dropFirst(), dot: dot, pipedValue: pipedValue)
       }
-      return try callFunction(name, command, dot: dot, final: final)
+      return try callFunction(named: name, command: command, dot: dot, pipedValue: pipedValue)
     case .field(let names, _):
-      place = (first.text, first.offset)
-      return try evaluateFieldChain(names, from: dot, command, dot: dot, final: final)
+      errorLocation = (first.text, first.offset)
+      return try evaluateFieldChain(names, from: dot, command: command, dot: dot, pipedValue: pipedValue)
     case .variable(let names, _):
-      place = (first.text, first.offset)
+      errorLocation = (first.text, first.offset)
       let value = variables.last { $0.name == names[0] }?.value ?? .none
       if names.count == 1 {
         if hasArguments { throw executionError("can't give argument to non-function \(first.text)") }
         return value
       }
-      return try evaluateFieldChain(Array(names.dropFirst()), from: value, command, dot: dot, final: final)
+      return try evaluateFieldChain(Array(names.dropFirst()), from: value, command: command, dot: dot, pipedValue: pipedValue)
     case .nested(let pipeline, let fields, _):
       if fields.isEmpty {
         if hasArguments { throw executionError("can't give argument to non-function \(first.text)") }
         return try evaluate(pipeline, dot: dot) ?? .none
       }
-      place = (first.text, first.offset)
+      errorLocation = (first.text, first.offset)
       let value = try evaluate(pipeline, dot: dot) ?? .none
-      return try evaluateFieldChain(fields, from: value, command, dot: dot, final: final)
+      return try evaluateFieldChain(fields, from: value, command: command, dot: dot, pipedValue: pipedValue)
     case .dot, .null, .constant:
-      place = (first.text, first.offset)
+      errorLocation = (first.text, first.offset)
       if hasArguments { throw executionError("can't give argument to non-function \(first.text)") }
       if case .null = first { throw executionError("nil is not a command") }
       return try evaluate(first, dot: dot)
@@ -226,71 +226,71 @@ private struct TemplateExecutor {
 
   /// Calls a built-in Go template function or one of Docker's template functions.
   private mutating func callFunction(
-    _ name: String, _ command: TemplateNode.Command, dot: GoValue, final: GoValue?
+    named name: String, command: TemplateNode.Command, dot: GoValue, pipedValue: GoValue?
   ) throws(TemplateError) -> GoValue {
     let first = command.words[0]
     var arguments: [GoValue] = []
     for word in command.words.dropFirst() { arguments.append(try evaluate(word, dot: dot)) }
-    if let final { arguments.append(final) }
+    if let pipedValue { arguments.append(pipedValue) }
     do throws(TemplateFunctionError) {
-      let call = TemplateCall(name, arguments, words: command.words.dropFirst().map(\.text))
+      let call = TemplateFunctionCall(name, arguments, words: command.words.dropFirst().map(\.text))
       if TemplateBuiltins.names.contains(name) { return try TemplateBuiltins.result(of: call) }
       return try functions.result(of: call)
     } catch {
       let message = error.fullMessage(calling: name)
       if let number = error.argument, command.words.indices.contains(number + 1) {
         let word = command.words[number + 1]
-        place = (word.text, word.offset)
-        if case .constant = word, let wanted = error.wanted {
+        errorLocation = (word.text, word.offset)
+        if case .constant = word, let wanted = error.expectedLiteral {
           throw self.executionError("expected \(wanted); found \(word.text)")
         }
         throw self.executionError(message)
       }
-      place = error.isCallError ? (command.text, command.offset) : (first.text, first.offset)
+      errorLocation = error.isCallError ? (command.text, command.offset) : (first.text, first.offset)
       throw self.executionError(message)
     }
   }
 
   private mutating func evaluateAndOr(
-    _ name: String, _ words: ArraySlice<TemplateNode.Operand>, dot: GoValue, final: GoValue?
+    functionName name: String, operands: ArraySlice<TemplateNode.Operand>, dot: GoValue, pipedValue: GoValue?
   ) throws(TemplateError) -> GoValue {
-    if words.isEmpty, final == nil { throw executionError("wrong number of args for \(name): want at least 1 got 0") }
+    if operands.isEmpty, pipedValue == nil { throw executionError("wrong number of args for \(name): want at least 1 got 0") }
     var result = GoValue.none
-    for word in words {
+    for word in operands {
       result = try evaluate(word, dot: dot)
       if result.isTrue == (name == "or") { return result }
     }
-    return final ?? result
+    return pipedValue ?? result
   }
 
   /// Evaluates one operand of a template command.
-  private mutating func evaluate(_ word: TemplateNode.Operand, dot: GoValue) throws(TemplateError) -> GoValue {
-    place = (word.text, word.offset)
-    switch word {
+  private mutating func evaluate(_ operand: TemplateNode.Operand, dot: GoValue) throws(TemplateError) -> GoValue {
+    errorLocation = (operand.text, operand.offset)
+    switch operand {
     case .dot: return dot
     case .null: return .none
     case .constant(let value, _, _): return value
     case .nested(let pipeline, let fields, _) where fields.isEmpty:
       return try evaluate(pipeline, dot: dot) ?? .none
     case .field, .variable, .function, .nested:
-      return try evaluate(TemplateNode.Command(words: [word], offset: word.offset), dot: dot, final: nil)
+      return try evaluate(TemplateNode.Command(words: [operand], offset: operand.offset), dot: dot, pipedValue: nil)
     }
   }
 
   /// Evaluates a field chain such as `.Spec.Name`. The last element may be a method with arguments.
   private mutating func evaluateFieldChain(
-    _ names: [String], from start: GoValue, _ command: TemplateNode.Command, dot: GoValue, final: GoValue?
+    _ names: [String], from start: GoValue, command: TemplateNode.Command, dot: GoValue, pipedValue: GoValue?
   ) throws(TemplateError) -> GoValue {
     var value = start
     for name in names.dropLast() { value = try evaluateMember(name, of: value) }
     guard let last = names.last else { return value }
-    guard command.words.count > 1 || final != nil else { return try evaluateMember(last, of: value) }
+    guard command.words.count > 1 || pipedValue != nil else { return try evaluateMember(last, of: value) }
     if case .object(let object) = value.target ?? .none {
-      let here = place
+      let here = errorLocation
       var arguments: [GoValue] = []
       for word in command.words.dropFirst() { arguments.append(try evaluate(word, dot: dot)) }
-      if let final { arguments.append(final) }
-      place = here
+      if let pipedValue { arguments.append(pipedValue) }
+      errorLocation = here
       return try evaluateMember(last, of: .object(object), arguments: arguments)
     }
     _ = try evaluateMember(last, of: value)
@@ -318,7 +318,7 @@ private struct TemplateExecutor {
       }
       return try evaluateMember(name, of: target, arguments: arguments)
     case .object(let object):
-      if let found = object.member(name, arguments) { return found }
+      if let found = object.member(name, arguments: arguments) { return found }
       throw executionError("can't evaluate field \(name) in type \(value.typeName)")
     case .map(_, let entries):
       if let found = entries?[name] { return found }
@@ -334,11 +334,11 @@ private struct TemplateExecutor {
   }
 
   private func executionError(_ message: String) -> TemplateError {
-    let before = source.utf8.prefix(place.offset)
+    let before = source.utf8.prefix(errorLocation.offset)
     let line = 1 + before.count { $0 == UInt8(ascii: "\n") }
     let column = before.lastIndex(of: UInt8(ascii: "\n")).map { before.distance(from: $0, to: before.endIndex) - 1 }
     return TemplateError(
       message:
-        "template: \(title):\(line):\(column ?? place.offset): executing \"\(name)\" at <\(place.text)>: \(message)")
+        "template: \(title):\(line):\(column ?? errorLocation.offset): executing \"\(name)\" at <\(errorLocation.text)>: \(message)")
   }
 }

@@ -9,25 +9,25 @@ enum TemplateBuiltins {
     "html", "js", "urlquery", "call",
   ]
 
-  static func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
+  static func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue {
     let arguments = call.arguments
     switch call.name {
     case "print": return .string(joinLikeGoPrint(arguments))
     case "println": return .string(arguments.map(\.printed).joined(separator: " ") + "\n")
     case "printf":
       guard let format = arguments.first?.string else { throw call.argumentCountError(atLeast: 1) }
-      return .string(goFormat(format, Array(arguments.dropFirst())))
+      return .string(goFormat(format, arguments: Array(arguments.dropFirst())))
     case "not": return .bool(!(try call.singleArgument()).isTrue)
     case "len": return .int(Int64(try length(try call.singleArgument())))
-    case "index": return try index(call)
-    case "slice": return try slice(call)
-    case "eq", "ne", "lt", "le", "gt", "ge": return try compare(call)
+    case "index": return try evaluateIndex(call)
+    case "slice": return try evaluateSlice(call)
+    case "eq", "ne", "lt", "le", "gt", "ge": return try evaluateComparison(call)
     case "html": return .string(escapedHTML(joinLikeGoPrint(arguments)))
     case "js": return .string(joinLikeGoPrint(arguments).replacing("\\", with: "\\\\").replacing("'", with: "\\'"))
     case "urlquery": return .string(queryEscaped(joinLikeGoPrint(arguments)))
     default:
       guard let value = call.arguments.first else { throw call.argumentCountError(atLeast: 1) }
-      let word = call.words.first ?? ""
+      let word = call.argumentTexts.first ?? ""
       throw TemplateFunctionError(message: "non-function \(word) of type \(value.typeName)")
     }
   }
@@ -43,7 +43,7 @@ enum TemplateBuiltins {
     }
   }
 
-  private static func index(_ call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
+  private static func evaluateIndex(_ call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue {
     guard var value = call.arguments.first else { throw call.argumentCountError(atLeast: 1) }
     for key in call.arguments.dropFirst() {
       switch value.target?.plain ?? .none {
@@ -53,9 +53,9 @@ enum TemplateBuiltins {
         }
         value = entries?[key] ?? element.zero
       case .slice(_, let elements):
-        value = try indexedElement(key, of: elements ?? [])
-      case .bytes(let bytes): value = try indexedElement(key, of: bytes.map { .uint(UInt64($0)) })
-      case .string(let text): value = try indexedElement(key, of: text.utf8.map { .uint(UInt64($0)) })
+        value = try element(at: key, of: elements ?? [])
+      case .bytes(let bytes): value = try element(at: key, of: bytes.map { .uint(UInt64($0)) })
+      case .string(let text): value = try element(at: key, of: text.utf8.map { .uint(UInt64($0)) })
       case .none: throw TemplateFunctionError(message: "index of untyped nil")
       default: throw TemplateFunctionError(message: "can't index item of type \(value.typeName)")
       }
@@ -63,7 +63,7 @@ enum TemplateBuiltins {
     return value
   }
 
-  private static func indexedElement(_ key: GoValue, of elements: [GoValue]) throws(TemplateFunctionError) -> GoValue {
+  private static func element(at key: GoValue, of elements: [GoValue]) throws(TemplateFunctionError) -> GoValue {
     guard let place = key.integer else {
       throw TemplateFunctionError(message: "cannot index slice/array with type \(key.typeName)")
     }
@@ -73,10 +73,10 @@ enum TemplateBuiltins {
     return elements[Int(place)]
   }
 
-  private static func slice(_ call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
+  private static func evaluateSlice(_ call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue {
     guard let value = call.arguments.first else { throw call.argumentCountError(atLeast: 1) }
     let bounds = call.arguments.dropFirst().compactMap(\.integer).map(Int.init)
-    func cut(_ size: Int) throws(TemplateFunctionError) -> Range<Int> {
+    func sliceBounds(forLength size: Int) throws(TemplateFunctionError) -> Range<Int> {
       let from = bounds.first ?? 0
       let to = bounds.count > 1 ? bounds[1] : size
       if let bad = bounds.first(where: { $0 < 0 || $0 > size }) {
@@ -88,14 +88,14 @@ enum TemplateBuiltins {
     switch value.plain {
     case .string(let text):
       let bytes = Array(text.utf8)
-      return .string(String(decoding: bytes[try cut(bytes.count)], as: UTF8.self))
+      return .string(String(decoding: bytes[try sliceBounds(forLength: bytes.count)], as: UTF8.self))
     case .slice(let type, let elements):
-      return .slice(type, Array((elements ?? [])[try cut(elements?.count ?? 0)]))
+      return .slice(type, Array((elements ?? [])[try sliceBounds(forLength: elements?.count ?? 0)]))
     default: throw TemplateFunctionError(message: "can't slice item of type \(value.typeName)")
     }
   }
 
-  private static func compare(_ call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
+  private static func evaluateComparison(_ call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue {
     let arguments = call.arguments
     guard arguments.count >= 2 else {
       if arguments.count == 1 && call.name == "eq" {
@@ -109,14 +109,14 @@ enum TemplateBuiltins {
       for other in arguments.dropFirst() where try areEqual(first, other) { return .bool(true) }
       return .bool(false)
     case "ne": return .bool(try !areEqual(first, arguments[1]))
-    case "lt": return .bool(try less(first, arguments[1]))
+    case "lt": return .bool(try isLessThan(first, arguments[1]))
     case "le":
-      let isLess = try less(first, arguments[1])
+      let isLess = try isLessThan(first, arguments[1])
       return .bool(isLess ? true : try areEqual(first, arguments[1]))
     case "gt":
-      let isLess = try less(first, arguments[1])
+      let isLess = try isLessThan(first, arguments[1])
       return .bool(isLess ? false : try !areEqual(first, arguments[1]))
-    default: return .bool(try !less(first, arguments[1]))
+    default: return .bool(try !isLessThan(first, arguments[1]))
     }
   }
 
@@ -133,7 +133,7 @@ enum TemplateBuiltins {
     }
   }
 
-  private static func less(_ a: GoValue, _ b: GoValue) throws(TemplateFunctionError) -> Bool {
+  private static func isLessThan(_ a: GoValue, _ b: GoValue) throws(TemplateFunctionError) -> Bool {
     switch (a.plain, b.plain) {
     case (.string(let a), .string(let b)): return a < b
     case (.float(let a), .float(let b)): return a < b

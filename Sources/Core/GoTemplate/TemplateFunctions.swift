@@ -4,7 +4,7 @@ import SimBase
 public protocol TemplateFunctions: Sendable {
   var names: [String] { get }
   /// Calls one of the functions and returns its result.
-  func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue
+  func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue
 }
 
 /// An error from calling a template function.
@@ -16,38 +16,38 @@ public struct TemplateFunctionError: Error {
   /// The index of the invalid argument; nil if the error concerns the whole call.
   public var argument: Int?
   /// The kind of literal that was expected for that argument, as Go's parser names it.
-  public var wanted: String?
+  public var expectedLiteral: String?
 
   public init(message: String, isCallError: Bool = true, argument: Int? = nil, wanted: String? = nil) {
     self.message = message
     self.isCallError = isCallError
     self.argument = argument
-    self.wanted = wanted
+    self.expectedLiteral = wanted
   }
 
   func fullMessage(calling name: String) -> String { isCallError ? "error calling \(name): \(message)" : message }
 }
 
 /// A call to a template function, with argument accessors that throw Go's errors.
-public struct TemplateCall: Sendable {
+public struct TemplateFunctionCall: Sendable {
   /// The function's name.
   public let name: String
   /// The evaluated arguments. A value piped into the function comes last.
   public let arguments: [GoValue]
   /// The source text of each argument, not including a value piped into the function.
-  let words: [String]
+  let argumentTexts: [String]
 
   init(_ name: String, _ arguments: [GoValue], words: [String]) {
     self.name = name
     self.arguments = arguments
-    self.words = words
+    self.argumentTexts = words
   }
 
   /// The only argument.
-  public func singleArgument() throws(TemplateFunctionError) -> GoValue { try requireArguments(1)[0] }
+  public func singleArgument() throws(TemplateFunctionError) -> GoValue { try requireArguments(count: 1)[0] }
 
   /// Returns the arguments, or throws unless there are exactly `n`.
-  public func requireArguments(_ n: Int) throws(TemplateFunctionError) -> [GoValue] {
+  public func requireArguments(count n: Int) throws(TemplateFunctionError) -> [GoValue] {
     if arguments.count == n { return arguments }
     throw TemplateFunctionError(
       message: "wrong number of args for \(name): want \(n) got \(arguments.count)", isCallError: false)
@@ -60,21 +60,21 @@ public struct TemplateCall: Sendable {
   }
 
   /// Returns the error for an argument of the wrong type.
-  public func wrongTypeError(_ wanted: String, at place: Int) -> TemplateFunctionError {
+  public func wrongTypeError(expected wanted: String, at index: Int) -> TemplateFunctionError {
     TemplateFunctionError(
-      message: "wrong type for value; expected \(wanted); got \(arguments[place].typeName)", isCallError: false,
-      argument: place, wanted: wanted == "int" ? "integer" : wanted)
+      message: "wrong type for value; expected \(wanted); got \(arguments[index].typeName)", isCallError: false,
+      argument: index, wanted: wanted == "int" ? "integer" : wanted)
   }
 
   /// Returns a string argument, or throws if it has another type.
-  public func stringArgument(_ place: Int = 0) throws(TemplateFunctionError) -> String {
-    guard case .string(let text) = arguments[place] else { throw wrongTypeError("string", at: place) }
+  public func stringArgument(at index: Int = 0) throws(TemplateFunctionError) -> String {
+    guard case .string(let text) = arguments[index] else { throw wrongTypeError(expected: "string", at: index) }
     return text
   }
 
   /// Returns an integer argument, clamped to zero or more. Throws if it has another type.
-  public func nonNegativeInteger(_ place: Int) throws(TemplateFunctionError) -> Int {
-    guard case .int(let number) = arguments[place] else { throw wrongTypeError("int", at: place) }
+  public func nonNegativeIntegerArgument(at index: Int) throws(TemplateFunctionError) -> Int {
+    guard case .int(let number) = arguments[index] else { throw wrongTypeError(expected: "int", at: index) }
     return Int(max(0, number))
   }
 }

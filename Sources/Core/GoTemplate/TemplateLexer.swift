@@ -58,7 +58,7 @@ struct TemplateLexer: Sendable {
   }
 
   /// Returns the 1-based line number of a byte offset.
-  func lineNumber(of place: Int) -> Int { 1 + bytes[..<min(place, bytes.count)].count { $0 == UInt8(ascii: "\n") } }
+  func lineNumber(at byteOffset: Int) -> Int { 1 + bytes[..<min(byteOffset, bytes.count)].count { $0 == UInt8(ascii: "\n") } }
 
   // MARK: Text
 
@@ -68,17 +68,17 @@ struct TemplateLexer: Sendable {
     while offset < bytes.count, !nextBytesMatch("{{") { offset += 1 }
     if offset >= bytes.count, start == offset { return makeToken(.end) }
     var end = offset
-    if trimsLeft(after: offset + 2) { while end > start, isSpace(bytes[end - 1]) { end -= 1 } }
+    if hasLeftTrimMarker(after: offset + 2) { while end > start, isSpace(bytes[end - 1]) { end -= 1 } }
     guard end > start else { return nil }
-    return TemplateToken(kind: .text, text: text(start..<end), offset: start)
+    return TemplateToken(kind: .text, text: text(in: start..<end), offset: start)
   }
 
-  private func trimsLeft(after place: Int) -> Bool {
-    place + 1 < bytes.count && bytes[place] == UInt8(ascii: "-") && isSpace(bytes[place + 1])
+  private func hasLeftTrimMarker(after byteOffset: Int) -> Bool {
+    byteOffset + 1 < bytes.count && bytes[byteOffset] == UInt8(ascii: "-") && isSpace(bytes[byteOffset + 1])
   }
 
   private mutating func scanLeftDelimiter() -> TemplateToken? {
-    let marker = trimsLeft(after: offset + 2) ? 2 : 0
+    let marker = hasLeftTrimMarker(after: offset + 2) ? 2 : 0
     let inside = offset + 2 + marker
     if bytes[min(inside, bytes.count)...].starts(with: "/*".utf8) {
       offset = inside + 2
@@ -138,17 +138,17 @@ struct TemplateLexer: Sendable {
       offset += 1
       return makeToken(.declare)
     case UInt8(ascii: "|"): return makeToken(.pipe)
-    case UInt8(ascii: "\""): return scanQuoted(byte, .string, "unterminated quoted string")
-    case UInt8(ascii: "'"): return scanQuoted(byte, .characterConstant, "unterminated character constant")
+    case UInt8(ascii: "\""): return scanQuoted(quote: byte, kind: .string, unterminatedMessage: "unterminated quoted string")
+    case UInt8(ascii: "'"): return scanQuoted(quote: byte, kind: .characterConstant, unterminatedMessage: "unterminated character constant")
     case UInt8(ascii: "`"):
       while offset < bytes.count, bytes[offset] != byte { offset += 1 }
       guard offset < bytes.count else { return errorToken("unterminated raw quoted string") }
       offset += 1
       return makeToken(.rawString)
-    case UInt8(ascii: "$"): return scanFieldOrVariable(.variable, alone: .variable)
+    case UInt8(ascii: "$"): return scanFieldOrVariable(.variable, kindIfUnnamed: .variable)
     case UInt8(ascii: "."):
       // A dot that is not followed by a digit is a field or a lone dot, except at the end of the text.
-      if offset < bytes.count, !(48...57).contains(bytes[offset]) { return scanFieldOrVariable(.field, alone: .dot) }
+      if offset < bytes.count, !(48...57).contains(bytes[offset]) { return scanFieldOrVariable(.field, kindIfUnnamed: .dot) }
       offset -= 1
       return scanNumber()
     case UInt8(ascii: "("):
@@ -174,7 +174,7 @@ struct TemplateLexer: Sendable {
   private mutating func scanIdentifier() -> TemplateToken {
     skipName()
     guard isAtTerminator else { return errorToken("bad character \(describeCodePoint(at: offset))") }
-    let word = text(start..<offset)
+    let word = text(in: start..<offset)
     if TemplateLexer.keywords.contains(word) { return makeToken(.keyword) }
     switch word {
     case "nil": return makeToken(.null)
@@ -184,7 +184,7 @@ struct TemplateLexer: Sendable {
   }
 
   // Scans the name after a dot or a dollar sign.
-  private mutating func scanFieldOrVariable(_ kind: TemplateToken.Kind, alone: TemplateToken.Kind) -> TemplateToken {
+  private mutating func scanFieldOrVariable(_ kind: TemplateToken.Kind, kindIfUnnamed alone: TemplateToken.Kind) -> TemplateToken {
     if isAtTerminator { return makeToken(alone) }
     skipName()
     guard isAtTerminator else { return errorToken("bad character \(describeCodePoint(at: offset))") }
@@ -192,32 +192,32 @@ struct TemplateLexer: Sendable {
   }
 
   private mutating func scanNumber() -> TemplateToken {
-    accept("+-")
+    consumeCharacter(oneOf: "+-")
     var digits = "0123456789_"
-    if accept("0") {
-      if accept("xX") {
+    if consumeCharacter(oneOf: "0") {
+      if consumeCharacter(oneOf: "xX") {
         digits = "0123456789abcdefABCDEF_"
-      } else if accept("oO") {
+      } else if consumeCharacter(oneOf: "oO") {
         digits = "01234567_"
-      } else if accept("bB") {
+      } else if consumeCharacter(oneOf: "bB") {
         digits = "01_"
       }
     }
-    while accept(digits) {}
-    if accept(".") { while accept(digits) {} }
-    if digits.utf8.count == 11, accept("eE") {
-      accept("+-")
-      while accept("0123456789_") {}
+    while consumeCharacter(oneOf: digits) {}
+    if consumeCharacter(oneOf: ".") { while consumeCharacter(oneOf: digits) {} }
+    if digits.utf8.count == 11, consumeCharacter(oneOf: "eE") {
+      consumeCharacter(oneOf: "+-")
+      while consumeCharacter(oneOf: "0123456789_") {}
     }
-    accept("i")
+    consumeCharacter(oneOf: "i")
     if offset < bytes.count, isLetter(bytes[offset]) {
       offset += 1
-      return errorToken("bad number syntax: \(text(start..<offset).goQuoted)")
+      return errorToken("bad number syntax: \(text(in: start..<offset).goQuoted)")
     }
     return makeToken(.number)
   }
 
-  private mutating func scanQuoted(_ quote: UInt8, _ kind: TemplateToken.Kind, _ message: String) -> TemplateToken {
+  private mutating func scanQuoted(quote: UInt8, kind: TemplateToken.Kind, unterminatedMessage message: String) -> TemplateToken {
     while offset < bytes.count, bytes[offset] != quote, bytes[offset] != UInt8(ascii: "\n") {
       if bytes[offset] == UInt8(ascii: "\\"), offset + 1 < bytes.count, bytes[offset + 1] != UInt8(ascii: "\n") {
         offset += 1
@@ -232,7 +232,7 @@ struct TemplateLexer: Sendable {
   // MARK: Bytes
 
   private func makeToken(_ kind: TemplateToken.Kind) -> TemplateToken {
-    TemplateToken(kind: kind, text: text(start..<offset), offset: start)
+    TemplateToken(kind: kind, text: text(in: start..<offset), offset: start)
   }
 
   private mutating func errorToken(_ message: String) -> TemplateToken {
@@ -240,12 +240,12 @@ struct TemplateLexer: Sendable {
     return TemplateToken(kind: .error, text: message, offset: start)
   }
 
-  private func text(_ range: Range<Int>) -> String { String(decoding: bytes[range], as: UTF8.self) }
+  private func text(in range: Range<Int>) -> String { String(decoding: bytes[range], as: UTF8.self) }
 
   private func nextBytesMatch(_ text: String) -> Bool { bytes[min(offset, bytes.count)...].starts(with: text.utf8) }
 
   @discardableResult
-  private mutating func accept(_ characters: String) -> Bool {
+  private mutating func consumeCharacter(oneOf characters: String) -> Bool {
     guard offset < bytes.count, characters.utf8.contains(bytes[offset]) else { return false }
     offset += 1
     return true
@@ -260,8 +260,8 @@ struct TemplateLexer: Sendable {
     return isSpace(bytes[offset]) || ".,|:()".utf8.contains(bytes[offset]) || nextBytesMatch("}}")
   }
 
-  private func describeCodePoint(at place: Int) -> String {
-    let rest = String(decoding: bytes[min(place, bytes.count)...], as: UTF8.self)
+  private func describeCodePoint(at byteOffset: Int) -> String {
+    let rest = String(decoding: bytes[min(byteOffset, bytes.count)...], as: UTF8.self)
     guard let scalar = rest.unicodeScalars.first else { return "U+FFFFFFFFFFFFFFFF" }
     let digits = String(scalar.value, radix: 16, uppercase: true)
     return "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits + " '\(Character(scalar))'"

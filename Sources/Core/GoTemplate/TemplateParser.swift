@@ -84,9 +84,9 @@ struct TemplateParser {
     return token
   }
 
-  private mutating func expect(_ kind: TemplateToken.Kind, _ context: String) throws(TemplateError) {
+  private mutating func expect(_ kind: TemplateToken.Kind, context: String) throws(TemplateError) {
     let token = nextNonSpace()
-    if token.kind != kind { throw unexpectedTokenError(token, context) }
+    if token.kind != kind { throw unexpectedTokenError(token, context: context) }
   }
 
   private mutating func enterNestingLevel() throws(TemplateError) {
@@ -95,12 +95,12 @@ struct TemplateParser {
   }
 
   private func parseError(_ message: String) -> TemplateError {
-    TemplateError(message: "template: \(title):\(lexer.lineNumber(of: lastOffset)): \(message)")
+    TemplateError(message: "template: \(title):\(lexer.lineNumber(at: lastOffset)): \(message)")
   }
 
-  private func unexpectedTokenError(_ token: TemplateToken, _ context: String) -> TemplateError {
+  private func unexpectedTokenError(_ token: TemplateToken, context: String) -> TemplateError {
     guard token.kind == .error else { return parseError("unexpected \(token.quoted) in \(context)") }
-    guard let actionLine, actionLine != lexer.lineNumber(of: token.offset) else { return parseError(token.text) }
+    guard let actionLine, actionLine != lexer.lineNumber(at: token.offset) else { return parseError(token.text) }
     let started = " started at \(title):\(actionLine)"
     return parseError(token.text + (token.text.hasSuffix(" action") ? started : " in action" + started))
   }
@@ -109,8 +109,8 @@ struct TemplateParser {
 
   private mutating func parseDefinition() throws(TemplateError) {
     let context = "define clause"
-    let name = try parseTemplateName(context)
-    try expect(.rightDelimiter, context)
+    let name = try parseTemplateName(context: context)
+    try expect(.rightDelimiter, context: context)
     let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in
       try parser.parseNodeList()
     }
@@ -133,9 +133,9 @@ struct TemplateParser {
     return try read(&self)
   }
 
-  private mutating func parseTemplateName(_ context: String) throws(TemplateError) -> String {
+  private mutating func parseTemplateName(context: String) throws(TemplateError) -> String {
     let token = nextNonSpace()
-    guard token.kind == .string || token.kind == .rawString else { throw unexpectedTokenError(token, context) }
+    guard token.kind == .string || token.kind == .rawString else { throw unexpectedTokenError(token, context: context) }
     return try unquoted(token)
   }
 
@@ -156,10 +156,10 @@ struct TemplateParser {
     switch token.kind {
     case .text: return .node(.text(token.text))
     case .leftDelimiter:
-      actionLine = lexer.lineNumber(of: token.offset)
+      actionLine = lexer.lineNumber(at: token.offset)
       defer { actionLine = nil }
       return try parseAction()
-    default: throw unexpectedTokenError(token, "input")
+    default: throw unexpectedTokenError(token, context: "input")
     }
   }
 
@@ -167,86 +167,86 @@ struct TemplateParser {
     let token = nextNonSpace()
     switch token.kind == .keyword ? token.text : "" {
     case "end":
-      try expect(.rightDelimiter, "end")
+      try expect(.rightDelimiter, context: "end")
       return .ending(.end)
     case "else":
       let following = peekNonSpace()
       let isChain = following.kind == .keyword && (following.text == "if" || following.text == "with")
-      if !isChain { try expect(.rightDelimiter, "else") }
+      if !isChain { try expect(.rightDelimiter, context: "else") }
       return .ending(.otherwise)
-    case "if": return .node(try parseControlStructure("if") { .branch($0, then: $1, otherwise: $2) })
-    case "with": return .node(try parseControlStructure("with") { .with($0, then: $1, otherwise: $2) })
-    case "range": return .node(try parseControlStructure("range") { .range($0, body: $1, otherwise: $2) })
+    case "if": return .node(try parseControlStructure(keyword: "if") { .branch($0, then: $1, otherwise: $2) })
+    case "with": return .node(try parseControlStructure(keyword: "with") { .with($0, then: $1, otherwise: $2) })
+    case "range": return .node(try parseControlStructure(keyword: "range") { .range($0, body: $1, otherwise: $2) })
     case "break", "continue":
       let end = nextNonSpace()
-      if end.kind != .rightDelimiter { throw unexpectedTokenError(end, "{{\(token.text)}}") }
+      if end.kind != .rightDelimiter { throw unexpectedTokenError(end, context: "{{\(token.text)}}") }
       if rangeDepth == 0 { throw parseError("{{\(token.text)}} outside {{range}}") }
       return .node(token.text == "break" ? .breakLoop : .continueLoop)
     case "template": return .node(try parseTemplateCall())
     case "block": return .node(try parseBlock(at: token.offset))
     default:
       ahead.append(token)
-      return .node(.action(try parsePipeline("command", end: .rightDelimiter)))
+      return .node(.action(try parsePipeline(context: "command", end: .rightDelimiter)))
     }
   }
 
   private mutating func parseControlStructure(
-    _ word: String, _ make: (TemplateNode.Pipeline, [TemplateNode], [TemplateNode]) -> TemplateNode
+    keyword: String, _ makeNode: (TemplateNode.Pipeline, [TemplateNode], [TemplateNode]) -> TemplateNode
   ) throws(TemplateError) -> TemplateNode {
     try enterNestingLevel()
     defer { depth -= 1 }
     let scope = variables.count
     defer { variables.removeSubrange(scope...) }
-    let head = try parsePipeline(word, end: .rightDelimiter)
-    if word == "range" { rangeDepth += 1 }
+    let head = try parsePipeline(context: keyword, end: .rightDelimiter)
+    if keyword == "range" { rangeDepth += 1 }
     let (body, ending) = try parseNodeList()
-    if word == "range" { rangeDepth -= 1 }
-    guard ending == .otherwise else { return make(head, body, []) }
-    if word != "range", peek().kind == .keyword, peek().text == word {
+    if keyword == "range" { rangeDepth -= 1 }
+    guard ending == .otherwise else { return makeNode(head, body, []) }
+    if keyword != "range", peek().kind == .keyword, peek().text == keyword {
       _ = next()
-      let inner = try parseControlStructure(word) {
-        word == "if" ? .branch($0, then: $1, otherwise: $2) : .with($0, then: $1, otherwise: $2)
+      let inner = try parseControlStructure(keyword: keyword) {
+        keyword == "if" ? .branch($0, then: $1, otherwise: $2) : .with($0, then: $1, otherwise: $2)
       }
-      return make(head, body, [inner])
+      return makeNode(head, body, [inner])
     }
     let (other, last) = try parseNodeList()
     if last != .end { throw parseError("expected end; found {{else}}") }
-    return make(head, body, other)
+    return makeNode(head, body, other)
   }
 
   private mutating func parseTemplateCall() throws(TemplateError) -> TemplateNode {
     let context = "template clause"
     let place = peekNonSpace().offset
-    let name = try parseTemplateName(context)
+    let name = try parseTemplateName(context: context)
     guard peekNonSpace().kind != .rightDelimiter else {
       _ = nextNonSpace()
       return .call(name, nil, offset: place)
     }
-    return .call(name, try parsePipeline(context, end: .rightDelimiter), offset: place)
+    return .call(name, try parsePipeline(context: context, end: .rightDelimiter), offset: place)
   }
 
-  private mutating func parseBlock(at place: Int) throws(TemplateError) -> TemplateNode {
+  private mutating func parseBlock(at byteOffset: Int) throws(TemplateError) -> TemplateNode {
     try enterNestingLevel()
     defer { depth -= 1 }
     let context = "block clause"
-    let name = try parseTemplateName(context)
-    let argument = try parsePipeline(context, end: .rightDelimiter)
+    let name = try parseTemplateName(context: context)
+    let argument = try parsePipeline(context: context, end: .rightDelimiter)
     let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in
       try parser.parseNodeList()
     }
     if ending != .end { throw parseError("unexpected {{else}} in \(context)") }
     definitions[name] = nodes
-    return .call(name, argument, offset: place)
+    return .call(name, argument, offset: byteOffset)
   }
 
   // MARK: Pipelines
 
   /// Parses a pipeline. `context` names the enclosing construct in error messages.
   private mutating func parsePipeline(
-    _ context: String, end: TemplateToken.Kind
+    context: String, end: TemplateToken.Kind
   ) throws(TemplateError) -> TemplateNode.Pipeline {
     var result = TemplateNode.Pipeline(offset: peekNonSpace().offset)
-    try parseDeclarations(context, into: &result)
+    try parseDeclarations(context: context, into: &result)
     while true {
       let token = nextNonSpace()
       switch token.kind {
@@ -260,13 +260,13 @@ struct TemplateParser {
         .leftParen:
         ahead.append(token)
         result.commands.append(try parseCommand())
-      default: throw unexpectedTokenError(token, context)
+      default: throw unexpectedTokenError(token, context: context)
       }
     }
   }
 
   private mutating func parseDeclarations(
-    _ context: String, into result: inout TemplateNode.Pipeline
+    context: String, into result: inout TemplateNode.Pipeline
   ) throws(TemplateError) {
     while peekNonSpace().kind == .variable {
       let variable = nextNonSpace()
@@ -308,7 +308,7 @@ struct TemplateParser {
       case .space: continue
       case .rightDelimiter, .rightParen: ahead.append(token)
       case .pipe: break
-      default: throw unexpectedTokenError(token, "operand")
+      default: throw unexpectedTokenError(token, context: "operand")
       }
       if result.words.isEmpty { throw parseError("empty command") }
       return result
@@ -356,7 +356,7 @@ struct TemplateParser {
     case .leftParen:
       try enterNestingLevel()
       defer { depth -= 1 }
-      let inner = try parsePipeline("parenthesized pipeline", end: .rightParen)
+      let inner = try parsePipeline(context: "parenthesized pipeline", end: .rightParen)
       return .nested(inner, fields: [], offset: place)
     default:
       ahead.append(token)

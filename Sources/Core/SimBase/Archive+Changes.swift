@@ -4,7 +4,7 @@ extension Archive {
   /// This lets a store on disk be a snapshot plus deltas; a whole map is its delta from an empty one. `value` writes an
   /// entry's difference from its old value (or `blankValue`), and reads it into the existing entry (or a blank one).
   public mutating func mapChanges<K, V>(
-    of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, _ blankKey: K, _ blank: V,
+    of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, blankKey: K, blankValue blank: V,
     isSame: (V, V) -> Bool, key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V, V) -> Void
   ) {
     var changed: [(key: K, old: V?, new: V?)] = []
@@ -14,7 +14,7 @@ extension Archive {
         changed.append((key, old, new))
       }
     }
-    list(&changed, (blankKey, nil, nil)) { archive, entry in
+    list(&changed, blank: (blankKey, nil, nil)) { archive, entry in
       key(&archive, &entry.key)
       var isThere = entry.new != nil
       archive.field(&isThere)
@@ -32,10 +32,10 @@ extension Archive {
 
   /// Archives a map's changes, writing each changed value in full.
   public mutating func mapChanges<K, V: Equatable>(
-    of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, _ blankKey: K, _ blank: V,
+    of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, blankKey: K, blankValue blank: V,
     key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V) -> Void
   ) {
-    mapChanges(of: &table, since: old, blankKey, blank, isSame: ==, key: key) { archive, entry, _ in
+    mapChanges(of: &table, since: old, blankKey: blankKey, blankValue: blank, isSame: ==, key: key) { archive, entry, _ in
       value(&archive, &entry)
     }
   }

@@ -76,7 +76,7 @@ public struct Archive: Sendable {
   }
 
   /// Marks the data being read as corrupt. Types call this when their own validation fails.
-  public mutating func markBroken() { isBroken = true }
+  public mutating func markCorrupt() { isBroken = true }
 
   /// Archives an unsigned integer as LEB128.
   public mutating func field(_ value: inout UInt64) {
@@ -202,7 +202,7 @@ public struct Archive: Sendable {
   }
 
   public mutating func field<T: Archivable>(_ value: inout T?) {
-    optional(&value, T()) { $0.field(&$1) }
+    optional(&value, blank: T()) { $0.field(&$1) }
   }
   public mutating func field<T: Archivable>(_ value: inout Shared<T>?) {
     var isPresent = value != nil
@@ -217,17 +217,17 @@ public struct Archive: Sendable {
     }
   }
 
-  public mutating func field(_ value: inout String?) { optional(&value, "") { $0.field(&$1) } }
-  public mutating func field(_ value: inout Duration?) { optional(&value, .zero) { $0.field(&$1) } }
-  public mutating func field(_ value: inout Instant?) { optional(&value, .zero) { $0.field(&$1) } }
-  public mutating func field(_ value: inout UInt64?) { optional(&value, 0) { $0.field(&$1) } }
-  public mutating func field(_ value: inout Int64?) { optional(&value, 0) { $0.field(&$1) } }
-  public mutating func field(_ value: inout Bool?) { optional(&value, false) { $0.field(&$1) } }
-  public mutating func field<Tag>(_ value: inout ID<Tag>?) { optional(&value, ID(raw: 0)) { $0.field(&$1) } }
+  public mutating func field(_ value: inout String?) { optional(&value, blank: "") { $0.field(&$1) } }
+  public mutating func field(_ value: inout Duration?) { optional(&value, blank: .zero) { $0.field(&$1) } }
+  public mutating func field(_ value: inout Instant?) { optional(&value, blank: .zero) { $0.field(&$1) } }
+  public mutating func field(_ value: inout UInt64?) { optional(&value, blank: 0) { $0.field(&$1) } }
+  public mutating func field(_ value: inout Int64?) { optional(&value, blank: 0) { $0.field(&$1) } }
+  public mutating func field(_ value: inout Bool?) { optional(&value, blank: false) { $0.field(&$1) } }
+  public mutating func field<Tag>(_ value: inout ID<Tag>?) { optional(&value, blank: ID(raw: 0)) { $0.field(&$1) } }
 
   /// Archives an optional, using `body` for the wrapped value.
   public mutating func optional<T>(
-    _ value: inout T?, _ blank: @autoclosure () -> T, _ body: (inout Archive, inout T) -> Void
+    _ value: inout T?, blank: @autoclosure () -> T, _ body: (inout Archive, inout T) -> Void
   ) {
     var present = value != nil
     field(&present)
@@ -240,14 +240,14 @@ public struct Archive: Sendable {
     value = inner
   }
 
-  public mutating func field<T: Archivable>(_ values: inout [T]) { list(&values, T()) { $0.field(&$1) } }
-  public mutating func field(_ values: inout [String]) { list(&values, "") { $0.field(&$1) } }
-  public mutating func field<Tag>(_ values: inout [ID<Tag>]) { list(&values, ID(raw: 0)) { $0.field(&$1) } }
-  public mutating func field(_ values: inout [UInt64]) { list(&values, 0) { $0.field(&$1) } }
+  public mutating func field<T: Archivable>(_ values: inout [T]) { list(&values, blank: T()) { $0.field(&$1) } }
+  public mutating func field(_ values: inout [String]) { list(&values, blank: "") { $0.field(&$1) } }
+  public mutating func field<Tag>(_ values: inout [ID<Tag>]) { list(&values, blank: ID(raw: 0)) { $0.field(&$1) } }
+  public mutating func field(_ values: inout [UInt64]) { list(&values, blank: 0) { $0.field(&$1) } }
 
   /// Archives an array, using `body` for each element.
   public mutating func list<T>(
-    _ values: inout [T], _ blank: @autoclosure () -> T, _ body: (inout Archive, inout T) -> Void
+    _ values: inout [T], blank: @autoclosure () -> T, _ body: (inout Archive, inout T) -> Void
   ) {
     var count = UInt64(values.count)
     field(&count)
@@ -270,16 +270,16 @@ public struct Archive: Sendable {
 
   /// Archives a string map, such as labels or options.
   public mutating func field(_ table: inout SortedMap<String, String>) {
-    self.table(&table, "", "", key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    self.table(&table, blankKey: "", blankValue: "", key: { $0.field(&$1) }, value: { $0.field(&$1) })
   }
 
   /// Archives a map, using `key` and `value` for each entry.
   public mutating func table<K, V>(
-    _ table: inout SortedMap<K, V>, _ blankKey: K, _ blankValue: V,
+    _ table: inout SortedMap<K, V>, blankKey: K, blankValue: V,
     key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V) -> Void
   ) {
     var pairs = isReading ? [] : table.map { ($0.key, $0.value) }
-    list(&pairs, (blankKey, blankValue)) { archive, pair in
+    list(&pairs, blank: (blankKey, blankValue)) { archive, pair in
       key(&archive, &pair.0)
       value(&archive, &pair.1)
     }

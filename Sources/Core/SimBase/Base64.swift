@@ -42,7 +42,7 @@ public enum Base64 {
   /// A base64 decoding error.
   public struct CorruptInputError: Error, Equatable {
     /// The byte offset of the invalid input.
-    public let place: Int
+    public let byteOffset: Int
   }
 
   /// Decodes padded base64 in the standard alphabet only, skipping line breaks. Truncated input is reported at the
@@ -72,20 +72,20 @@ public enum Base64 {
         }
         continue
       }
-      guard digit == pad, held >= 2 else { throw CorruptInputError(place: next - 1) }
+      guard digit == pad, held >= 2 else { throw CorruptInputError(byteOffset: next - 1) }
       if held == 2 {
         while next < text.count, isBreak(text[next]) { next += 1 }
-        if next == text.count { throw CorruptInputError(place: next) }
-        if text[next] != pad { throw CorruptInputError(place: next - 1) }
+        if next == text.count { throw CorruptInputError(byteOffset: next) }
+        if text[next] != pad { throw CorruptInputError(byteOffset: next - 1) }
         next += 1
       }
       while next < text.count, isBreak(text[next]) { next += 1 }
-      if next < text.count { throw CorruptInputError(place: next) }
+      if next < text.count { throw CorruptInputError(byteOffset: next) }
       bytes.append(UInt8(truncatingIfNeeded: held == 2 ? word >> 4 : word >> 10))
       if held == 3 { bytes.append(UInt8(truncatingIfNeeded: word >> 2)) }
       return bytes
     }
-    if held > 0 { throw CorruptInputError(place: next - held) }
+    if held > 0 { throw CorruptInputError(byteOffset: next - held) }
     return bytes
   }
 

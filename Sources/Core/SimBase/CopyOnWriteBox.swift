@@ -5,13 +5,13 @@
 /// state contains no class of ours.
 public struct CopyOnWriteBox<Value: Sendable>: Sendable {
   /// The heap storage, which always holds exactly one element.
-  private var place: ContiguousArray<Value>
+  private var storage: ContiguousArray<Value>
 
-  public init(_ value: Value) { place = [value] }
+  public init(_ value: Value) { storage = [value] }
 
   /// The boxed value, read and mutated in place without copying.
   public var value: Value {
-    _read { yield place[0] }
-    _modify { yield &place[0] }
+    _read { yield storage[0] }
+    _modify { yield &storage[0] }
   }
 }

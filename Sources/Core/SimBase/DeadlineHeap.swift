@@ -29,7 +29,7 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
     generation += 1
     live[key] = (instant, generation)
     heap.append(Entry(instant: instant, key: key, generation: generation))
-    siftUp(heap.count - 1)
+    siftUp(from: heap.count - 1)
     dropStale()
   }
 
@@ -57,7 +57,7 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
       let last = heap.removeLast()
       if !heap.isEmpty {
         heap[0] = last
-        siftDown(0)
+        siftDown(from: 0)
       }
     }
   }
@@ -68,7 +68,7 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
     return a.generation < b.generation
   }
 
-  private mutating func siftUp(_ start: Int) {
+  private mutating func siftUp(from start: Int) {
     var child = start
     while child > 0 {
       let parent = (child - 1) / 2
@@ -78,7 +78,7 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
     }
   }
 
-  private mutating func siftDown(_ start: Int) {
+  private mutating func siftDown(from start: Int) {
     var parent = start
     while true {
       var least = parent

@@ -26,7 +26,7 @@ public struct DecodedTextFile: Sendable, Equatable {
   public init(_ bytes: [UInt8]) {
     let (form, mark) = TextEncoding.detectEncoding(by: bytes)
     self.mark = mark
-    for (saved, end) in DecodedTextFile.splitLines(bytes[mark.count...], form) {
+    for (saved, end) in DecodedTextFile.splitLines(bytes[mark.count...], encoding: form) {
       var text = form.decodeText(of: saved)
       if form.encodeText(of: text) != saved {
         firstGuessedLine = firstGuessedLine ?? lines.count + 1
@@ -59,19 +59,19 @@ public struct DecodedTextFile: Sendable, Equatable {
   }
 
   /// Splits lines by bytes, because Swift treats `\r\n` as one `Character` that differs from `\n`.
-  private static func splitLines(_ bytes: ArraySlice<UInt8>, _ form: TextEncoding) -> [(bytes: [UInt8], end: String)] {
+  private static func splitLines(_ bytes: ArraySlice<UInt8>, encoding form: TextEncoding) -> [(bytes: [UInt8], end: String)] {
     let feed = form.encodeText(of: "\n") ?? []
     let back = form.encodeText(of: "\r") ?? []
     let width = feed.count
-    func places(of unit: [UInt8]) -> [Int] {
+    func offsets(of unit: [UInt8]) -> [Int] {
       stride(from: bytes.startIndex, through: bytes.endIndex - width, by: width).filter {
         bytes[$0] == unit[0] && bytes[$0 + width - 1] == unit[width - 1]
       }
     }
-    let feeds = places(of: feed)
+    let feeds = offsets(of: feed)
     var lines: [(bytes: [UInt8], end: String)] = []
     var start = bytes.startIndex
-    for place in (feeds.isEmpty ? places(of: back) : feeds) + [bytes.endIndex] where start < bytes.endIndex {
+    for place in (feeds.isEmpty ? offsets(of: back) : feeds) + [bytes.endIndex] where start < bytes.endIndex {
       var line = bytes[start..<place]
       var end = if place == bytes.endIndex { "" } else if feeds.isEmpty { "\r" } else { "\n" }
       while line.suffix(width).elementsEqual(back) {

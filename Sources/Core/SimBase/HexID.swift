@@ -27,8 +27,8 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
   /// Creates an ID from its raw bytes. Precondition: there are exactly 32 bytes.
   public init(bytes: [UInt8]) {
     precondition(bytes.count == 32, "an ID has 32 bytes, not \(bytes.count)")
-    func word(_ start: Int) -> UInt64 { bytes[start..<start + 8].reduce(0) { $0 << 8 | UInt64($1) } }
-    self.init(word(0), word(8), word(16), word(24))
+    func readUInt64(at start: Int) -> UInt64 { bytes[start..<start + 8].reduce(0) { $0 << 8 | UInt64($1) } }
+    self.init(readUInt64(at: 0), readUInt64(at: 8), readUInt64(at: 16), readUInt64(at: 24))
   }
 
   /// The ID with this text; nil unless it is 64 lower-case hexadecimal digits.
@@ -59,7 +59,7 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
   }
 
   /// Derives another ID from this one and a number, so that the derived ID need not be stored.
-  public func derived<Other>(_ number: UInt64) -> HexID<Other> {
+  public func derivedID<Other>(salt number: UInt64) -> HexID<Other> {
     var rng = SeededRNG(seed: a ^ d ^ number, label: "derived")
     return HexID<Other>(drawnFrom: &rng)
   }

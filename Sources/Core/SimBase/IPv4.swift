@@ -123,7 +123,7 @@ extension IPv4Subnet: Archivable {
     a.field(&base)
     a.field(&prefixLength)
     if !(0...32).contains(prefixLength) {
-      a.markBroken()
+      a.markCorrupt()
       prefixLength = 0
     }
     base = IPv4Subnet(containing: base, prefixLength: prefixLength).base

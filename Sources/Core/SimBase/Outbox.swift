@@ -10,7 +10,7 @@ public struct Outbox<Order: Sendable>: Sendable {
   public var isEmpty: Bool { actions.isEmpty }
 
   /// Appends an action.
-  public mutating func post(_ order: Order) { actions.append(order) }
+  public mutating func post(_ action: Order) { actions.append(action) }
 
   /// Removes and returns all actions, oldest first.
   public mutating func drain() -> [Order] {

@@ -43,7 +43,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
       let place = locateKey(key)
       switch (newValue, place.found) {
       case (let value?, true): chunks[place.chunk][place.index].value = value
-      case (let value?, false): insert(key, value, chunk: place.chunk, index: place.index)
+      case (let value?, false): insert(key: key, value: value, chunk: place.chunk, index: place.index)
       case (nil, true): remove(chunk: place.chunk, index: place.index)
       case (nil, false): break
       }
@@ -78,7 +78,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     _modify {
       var place = locateKey(key)
       if !place.found {
-        insert(key, initial(), chunk: place.chunk, index: place.index)
+        insert(key: key, value: initial(), chunk: place.chunk, index: place.index)
         place = locateKey(key)
       }
       yield &chunks[place.chunk][place.index].value
@@ -127,7 +127,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   }
 
   /// Returns the entries whose keys are at least `key`, in ascending order, for prefix scans.
-  public func from(_ key: Key) -> Entries {
+  public func entries(from key: Key) -> Entries {
     let place = locateKey(key)
     return Entries(table: self, chunk: place.chunk, index: place.index)
   }
@@ -152,7 +152,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     return (chunk, low, low < end && chunks[chunk][low].key == key)
   }
 
-  private mutating func insert(_ key: Key, _ value: Value, chunk: Int, index: Int) {
+  private mutating func insert(key: Key, value: Value, chunk: Int, index: Int) {
     count += 1
     if chunks.isEmpty {
       chunks.append([(key, value)])

@@ -97,9 +97,9 @@ extension StringProtocol {
 
 /// Returns the first of the `known` words that is closest to `word`, ignoring case; nil if none is within the given
 /// edit distance.
-public func closestMatch(to word: String, among known: [String], within letters: Int = 2) -> String? {
+public func closestMatch(to word: String, among known: [String], within maxEditDistance: Int = 2) -> String? {
   let near = known.map { (distance: editDistance(from: $0.lowercased(), to: word.lowercased()), word: $0) }
-  return near.min { $0.distance < $1.distance }.flatMap { $0.distance <= letters ? $0.word : nil }
+  return near.min { $0.distance < $1.distance }.flatMap { $0.distance <= maxEditDistance ? $0.word : nil }
 }
 
 /// Returns the Levenshtein distance: the number of insertions, deletions and substitutions between two strings.

@@ -47,19 +47,19 @@ public struct Timestamp: Hashable, Comparable, Sendable {
   }
 
   /// RFC 3339 in UTC with up to nine decimals, trailing zeros cut: `2026-11-21T03:06:55.18226918Z`.
-  public var rfc3339: String { formatDate("T", .shortest) + "Z" }
+  public var rfc3339: String { formatDate(separator: "T", precision: .shortest) + "Z" }
 
   /// The date as Go prints it in UTC: `2026-11-21 03:06:55.18226918 +0000 UTC`.
-  public var goText: String { formatDate(" ", .shortest) + " +0000 UTC" }
+  public var goText: String { formatDate(separator: " ", precision: .shortest) + " +0000 UTC" }
 
   /// RFC 3339 in UTC with exactly nine decimals, as log lines and `docker events` show it.
-  public var rfc3339Nano: String { formatDate("T", .nine) + "Z" }
+  public var rfc3339Nano: String { formatDate(separator: "T", precision: .nine) + "Z" }
 
   /// Formats the date like `2026-11-21 03:06:55`, with `separator` between the day and the time.
-  public func dateAndTime(_ separator: String) -> String { formatDate(separator, .none) }
+  public func dateAndTime(separator: String) -> String { formatDate(separator: separator, precision: .none) }
 
   /// How many decimals of a second are written.
-  public enum Decimals: Sendable {
+  public enum SecondsPrecision: Sendable {
     /// No fractional seconds.
     case none
     /// Fractional seconds without trailing zeros; none for a whole second.
@@ -68,15 +68,15 @@ public struct Timestamp: Hashable, Comparable, Sendable {
     case nine
   }
 
-  private func formatDate(_ separator: String, _ decimals: Decimals) -> String {
+  private func formatDate(separator: String, precision decimals: SecondsPrecision) -> String {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(32)
-    write(separator, decimals, to: &bytes)
+    write(separator: separator, precision: decimals, to: &bytes)
     return String(decoding: bytes, as: UTF8.self)
   }
 
   /// Appends `2026-11-21 03:06:55.18226918` to a buffer. This avoids a string for each of a response's many dates.
-  public func write(_ separator: String, _ decimals: Decimals, to bytes: inout [UInt8]) {
+  public func write(separator: String, precision decimals: SecondsPrecision, to bytes: inout [UInt8]) {
     let c = calendar
     bytes.append(number: c.year, digits: 4)
     for part in [c.month, c.day] {
@@ -98,11 +98,11 @@ public struct Timestamp: Hashable, Comparable, Sendable {
   /// Reads RFC 3339, with `Z` or an offset; nil for anything else.
   public init?(rfc3339 text: String) {
     let bytes = Array(text.utf8)
-    func number(_ from: Int, _ count: Int) -> Int? {
+    func parseDigits(at from: Int, count: Int) -> Int? {
       from + count <= bytes.count ? Int(String(decoding: bytes[from..<from + count], as: UTF8.self)) : nil
     }
-    guard bytes.count >= 20, let year = number(0, 4), let month = number(5, 2), let day = number(8, 2),
-      let hour = number(11, 2), let minute = number(14, 2), let second = number(17, 2),
+    guard bytes.count >= 20, let year = parseDigits(at: 0, count: 4), let month = parseDigits(at: 5, count: 2), let day = parseDigits(at: 8, count: 2),
+      let hour = parseDigits(at: 11, count: 2), let minute = parseDigits(at: 14, count: 2), let second = parseDigits(at: 17, count: 2),
       (1...12).contains(month), Timestamp(year: year, month: month, day: day).calendar.day == day
     else { return nil }
     var place = 19
@@ -119,7 +119,7 @@ public struct Timestamp: Hashable, Comparable, Sendable {
     guard place < bytes.count else { return nil }
     var offsetMinutes = 0
     if bytes[place] != UInt8(ascii: "Z") {
-      guard let hours = number(place + 1, 2), let minutes = number(place + 4, 2) else { return nil }
+      guard let hours = parseDigits(at: place + 1, count: 2), let minutes = parseDigits(at: place + 4, count: 2) else { return nil }
       offsetMinutes = (hours * 60 + minutes) * (bytes[place] == UInt8(ascii: "-") ? -1 : 1)
     }
     self.init(year: year, month: month, day: day, hour: hour, minute: minute, second: second, nanosecond: nanosecond)

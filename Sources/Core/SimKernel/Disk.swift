@@ -25,7 +25,7 @@ public struct Disk: Sendable {
   public init(syncTime: Duration) { self.syncTime = syncTime }
 
   /// Returns all records of a file, including unsynced ones; empty if the file does not exist.
-  public func records(_ name: String) -> [[UInt8]] { files[name]?.records.elements(from: 0) ?? [] }
+  public func records(inFile name: String) -> [[UInt8]] { files[name]?.records.elements(from: 0) ?? [] }
 
   /// Adds a record at the end of a file.
   public mutating func append(_ record: [UInt8], to name: String) {
@@ -56,7 +56,7 @@ public struct Disk: Sendable {
   }
 
   /// How many records a file has.
-  public func recordCount(_ name: String) -> Int { files[name]?.records.count ?? 0 }
+  public func recordCount(inFile name: String) -> Int { files[name]?.records.count ?? 0 }
 
   /// Simulates a power loss, discarding all unsynced writes.
   public mutating func losePower() {
@@ -67,7 +67,7 @@ public struct Disk: Sendable {
   }
 
   /// Returns whether any file contains this record. Up to storage format 4, large records were stored separately.
-  public func hasRecord(_ record: [UInt8]) -> Bool { files.keys.contains { records($0).contains(record) } }
+  public func hasRecord(_ record: [UInt8]) -> Bool { files.keys.contains { records(inFile: $0).contains(record) } }
 
   private mutating func nextEdition() -> UInt64 {
     lastEdition += 1
@@ -82,7 +82,7 @@ extension Disk {
   /// Archives the writes since an earlier copy. When reading, applies them as already synced.
   public mutating func archiveChanges(_ a: inout Archive, since old: Disk) {
     a.mapChanges(
-      of: &files, since: old.files, "", File(edition: 0),
+      of: &files, since: old.files, blankKey: "", blankValue: File(edition: 0),
       isSame: { $0.edition == $1.edition && $0.records.count == $1.records.count }, key: { $0.field(&$1) }
     ) { a, file, former in
       // A file that only grew is written as its new records; any other is written in full.
@@ -91,7 +91,7 @@ extension Disk {
       if a.isReading && isNew { file.records = ChunkedList() }
       var added = a.isReading ? [] : file.records.elements(from: isNew ? 0 : former.records.count)
       // Not shared: a lab stores fields twice, and one lost record would cost a manager its whole swarm.
-      a.list(&added, []) { $0.field(&$1) }
+      a.list(&added, blank: []) { $0.field(&$1) }
       if a.isReading {
         for record in added { file.records.append(record) }
         file.synced = file.records.count

@@ -25,7 +25,7 @@ public struct Firewall: Sendable, Equatable {
       self.source = source
     }
 
-    public func covers(_ port: UInt16, datagrams: Bool) -> Bool {
+    public func matches(port: UInt16, isUDP datagrams: Bool) -> Bool {
       ports.contains(port) && isForDatagrams ?? datagrams == datagrams
     }
   }
@@ -38,20 +38,20 @@ public struct Firewall: Sendable, Equatable {
     self.fallback = fallback
   }
 
-  func action(on port: UInt16, datagrams: Bool, from source: IPv4Address?) -> Action {
+  func action(onPort port: UInt16, isUDP datagrams: Bool, from source: IPv4Address?) -> Action {
     rules.first { rule in
-      rule.covers(port, datagrams: datagrams) && rule.source.map { source.map($0.contains) ?? false } ?? true
+      rule.matches(port: port, isUDP: datagrams) && rule.source.map { source.map($0.contains) ?? false } ?? true
     }?.action ?? fallback
   }
 }
 
 extension SimNetwork.Connectivity {
-  func action(on port: UInt16, at host: HostID, datagrams: Bool, from source: IPv4Address?) -> Firewall.Action {
-    firewalls[host]?.map { $0.action(on: port, datagrams: datagrams, from: source) }.first { $0 != .allow } ?? .allow
+  func firewallAction(onPort port: UInt16, at host: HostID, isUDP datagrams: Bool, from source: IPv4Address?) -> Firewall.Action {
+    firewalls[host]?.map { $0.action(onPort: port, isUDP: datagrams, from: source) }.first { $0 != .allow } ?? .allow
   }
 
-  func action(on port: UInt16, from a: HostID, to b: HostID, datagrams: Bool) -> Firewall.Action {
-    firewalls.isEmpty || a == b ? .allow : action(on: port, at: b, datagrams: datagrams, from: addresses[a])
+  func firewallAction(onPort port: UInt16, from a: HostID, to b: HostID, isUDP datagrams: Bool) -> Firewall.Action {
+    firewalls.isEmpty || a == b ? .allow : firewallAction(onPort: port, at: b, isUDP: datagrams, from: addresses[a])
   }
 }
 
@@ -63,13 +63,13 @@ extension SimNetwork {
   }
 
   /// Returns whether host `b`'s firewalls allow traffic from host `a` to a port.
-  public func admits(_ port: UInt16, from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
-    connectivity.action(on: port, from: a, to: b, datagrams: datagrams) == .allow
+  public func firewallsAllow(port: UInt16, from a: HostID, to b: HostID, isUDP datagrams: Bool) -> Bool {
+    connectivity.firewallAction(onPort: port, from: a, to: b, isUDP: datagrams) == .allow
   }
 
-  public func firewallAction(on port: UInt16, at host: HostID, datagrams: Bool, from source: IPv4Address?)
+  public func firewallAction(onPort port: UInt16, at host: HostID, isUDP datagrams: Bool, from source: IPv4Address?)
     -> Firewall.Action
   {
-    connectivity.action(on: port, at: host, datagrams: datagrams, from: source)
+    connectivity.firewallAction(onPort: port, at: host, isUDP: datagrams, from: source)
   }
 }

@@ -44,7 +44,7 @@ extension SimNetwork {
     /// The number of messages lost on each degraded host's link.
     var lost = SortedMap<HostID, UInt64>()
 
-    mutating func sampleLatency(_ a: HostID, _ b: HostID) -> Duration {
+    mutating func sampleLatency(between a: HostID, and b: HostID) -> Duration {
       let spread = link.jitter
       let usual = link.latency + rng.duration(in: Duration.zero - spread..<spread)
       if impairments.isEmpty || a == b { return usual }
@@ -52,15 +52,15 @@ extension SimNetwork {
     }
 
     mutating func sampleLatency(on connection: Connection) -> Duration {
-      sampleLatency(connection.dialler.host, connection.acceptor.host)
+      sampleLatency(between: connection.dialler.host, and: connection.acceptor.host)
     }
 
     /// Returns a degraded link's extra delay: its added latency plus TCP's doubling retransmission timeouts.
     private mutating func extraDelay(at host: HostID) -> Duration {
       guard let cable = impairments[host] else { return .zero }
-      var extra = cable.slowness
+      var extra = cable.addedLatency
       var wait = SimNetwork.resendDelay
-      while cable.lossPercent > 0, wait < SimNetwork.resendLimit, rng.chance(cable.lossPercent, in: 100) {
+      while cable.lossPercent > 0, wait < SimNetwork.resendLimit, rng.isTrue(withOdds: cable.lossPercent, in: 100) {
         lost[host, default: 0] += 1
         extra += wait
         wait = wait * 2
@@ -69,31 +69,31 @@ extension SimNetwork {
     }
 
     mutating func transmit(
-      _ message: Message, on id: ConnectionID, _ side: inout ConnectionEnd, to other: HostID, fromDialler: Bool,
+      _ message: Message, on id: ConnectionID, from side: inout ConnectionEnd, to other: HostID, fromDialler: Bool,
       at now: Instant
     ) {
       let place = messages.insert(message)
-      let arrival = Swift.max(now + sampleLatency(side.host, other), side.lastArrival)
+      let arrival = Swift.max(now + sampleLatency(between: side.host, and: other), side.lastArrival)
       side.lastArrival = arrival
       side.inFlight += 1
       schedule.append((.deliver(id, message: place, toDialler: !fromDialler), arrival))
     }
 
     /// Sends one side's queued messages until the send window is full.
-    mutating func flush(
-      _ id: ConnectionID, _ connection: inout Connection, fromDialler: Bool, through cables: Connectivity,
+    mutating func sendQueuedMessages(
+      on id: ConnectionID, connection: inout Connection, fromDialler: Bool, through connectivity: Connectivity,
       at now: Instant
     ) {
       while !connection[fromDialler].waiting.isEmpty, connection[fromDialler].inFlight < SimNetwork.window,
-        cables.allowsTraffic(connection), connection.isEstablished || !fromDialler
+        connectivity.allowsTraffic(connection), connection.isEstablished || !fromDialler
       {
         let message = connection[fromDialler].waiting.removeFirst()
         let other = connection[!fromDialler].host
-        transmit(message, on: id, &connection[fromDialler], to: other, fromDialler: fromDialler, at: now)
+        transmit(message, on: id, from: &connection[fromDialler], to: other, fromDialler: fromDialler, at: now)
       }
     }
 
-    mutating func startTimer(_ id: ConnectionID, _ connection: inout Connection, at now: Instant) {
+    mutating func startTimeoutTimer(for id: ConnectionID, connection: inout Connection, at now: Instant) {
       if connection.hasTimer { return }
       connection.hasTimer = true
       schedule.append((.timeout(id, generation: connection.generation), now + SimNetwork.timeout))

@@ -6,7 +6,7 @@ extension SimNetwork {
   public mutating func clearSchedule() { transport.schedule.removeAll(keepingCapacity: true) }
 
   /// Handles a network event. Returns the host to notify and the notification, if any.
-  public mutating func handle(
+  public mutating func handleEvent(
     _ event: NetworkEvent, at now: Instant
   ) -> (host: HostID, notice: NetworkNotice<Message>)? {
     switch event {
@@ -15,23 +15,23 @@ extension SimNetwork {
       guard let dialler = connections[id]?.dialler, !dialler.isClosed else { return nil }
       connections[existing: id].isEstablished = true
       connections[existing: id].generation += 1
-      transport.flush(id, &connections[existing: id], fromDialler: true, through: connectivity, at: now)
+      transport.sendQueuedMessages(on: id, connection: &connections[existing: id], fromDialler: true, through: connectivity, at: now)
       return (dialler.host, .connected(id))
     case .refused(let id):
       guard let connection = removeConnection(id), !connection.dialler.isClosed else { return nil }
       return (connection.dialler.host, .failed(id, connection.isRoutable ? .refused : .noRoute))
     case .deliver(let id, let place, let toDialler):
-      let message = transport.messages.remove(place)
+      let message = transport.messages.remove(at: place)
       guard connections.contains(id) else { return nil }
       let host = SimNetwork.deliverMessage(
-        message, on: id, &connections[existing: id], toDialler: toDialler, &connectivity, &transport, poweredOffHosts,
+        message, on: id, connection: &connections[existing: id], toDialler: toDialler, connectivity: &connectivity, transport: &transport, poweredOffHosts: poweredOffHosts,
         at: now)
       return host.map { ($0, .received(id, message)) }
     case .reset(let id, let toDialler):
       guard let connection = removeConnection(id) else { return nil }
       let side = connection[toDialler]
       return side.isClosed ? nil : (side.host, .closed(id))
-    case .timeout(let id, let generation): return handleTimeout(id, generation, at: now)
+    case .timeout(let id, let generation): return handleConnectionTimeout(id, generation: generation, at: now)
     }
   }
 
@@ -60,32 +60,32 @@ extension SimNetwork {
   ///
   /// The method is static so that the connection is looked up once and passed `inout` with the network's other parts.
   private static func deliverMessage(
-    _ message: Message, on id: ConnectionID, _ connection: inout Connection, toDialler: Bool,
-    _ cables: inout Connectivity, _ wires: inout Transport, _ darkHosts: SortedMap<HostID, Bool>, at now: Instant
+    _ message: Message, on id: ConnectionID, connection: inout Connection, toDialler: Bool,
+    connectivity: inout Connectivity, transport: inout Transport, poweredOffHosts: SortedMap<HostID, Bool>, at now: Instant
   ) -> HostID? {
     connection[!toDialler].inFlight -= 1
     // A link cut while the message was in flight loses it; TCP retransmits after the link heals.
-    guard cables.allowsTraffic(connection) else {
-      cables.recordBlockedTraffic(connection.dialler.host, connection.acceptor.host)
+    guard connectivity.allowsTraffic(connection) else {
+      connectivity.recordBlockedTraffic(between: connection.dialler.host, and: connection.acceptor.host)
       connection[!toDialler].waiting.insert(message, at: 0)
-      wires.startTimer(id, &connection, at: now)
+      transport.startTimeoutTimer(for: id, connection: &connection, at: now)
       return nil
     }
     let host = connection[toDialler].host
     if connection[toDialler].isClosed {
       // The receiver has closed. A powered-off host stays silent, so the sender times out; any other sends a reset.
-      if !darkHosts.contains(host) {
-        wires.schedule.append((.reset(id, toDialler: !toDialler), now + wires.sampleLatency(on: connection)))
+      if !poweredOffHosts.contains(host) {
+        transport.schedule.append((.reset(id, toDialler: !toDialler), now + transport.sampleLatency(on: connection)))
       }
       return nil
     }
     connection.generation += 1
-    wires.flush(id, &connection, fromDialler: !toDialler, through: cables, at: now)
+    transport.sendQueuedMessages(on: id, connection: &connection, fromDialler: !toDialler, through: connectivity, at: now)
     return host
   }
 
-  private mutating func handleTimeout(
-    _ id: ConnectionID, _ generation: UInt32, at now: Instant
+  private mutating func handleConnectionTimeout(
+    _ id: ConnectionID, generation: UInt32, at now: Instant
   ) -> (host: HostID, notice: NetworkNotice<Message>)? {
     guard let connection = connections[id] else { return nil }
     connections[existing: id].hasTimer = false
@@ -94,7 +94,7 @@ extension SimNetwork {
       || connection.dialler.isClosed || connection.acceptor.isClosed
     if !isStuck { return nil }
     if connection.generation != generation {
-      transport.startTimer(id, &connections[existing: id], at: now)
+      transport.startTimeoutTimer(for: id, connection: &connections[existing: id], at: now)
       return nil
     }
     removeConnection(id)
@@ -126,19 +126,19 @@ extension SimNetwork {
       return
     }
     for fromDialler in [true, false] {
-      transport.flush(id, &connections[existing: id], fromDialler: fromDialler, through: connectivity, at: now)
+      transport.sendQueuedMessages(on: id, connection: &connections[existing: id], fromDialler: fromDialler, through: connectivity, at: now)
     }
   }
 
   @discardableResult
   mutating func removeConnection(_ id: ConnectionID) -> Connection? {
     guard let connection = connections.removeValue(id) else { return nil }
-    removeFromHostIndex(id, connection.dialler.host)
-    removeFromHostIndex(id, connection.acceptor.host)
+    removeFromHostIndex(id, host: connection.dialler.host)
+    removeFromHostIndex(id, host: connection.acceptor.host)
     return connection
   }
 
-  mutating func removeFromHostIndex(_ id: ConnectionID, _ host: HostID) {
+  mutating func removeFromHostIndex(_ id: ConnectionID, host: HostID) {
     byHost.update(host) { $0[id] = nil }
   }
 }

@@ -26,24 +26,24 @@ extension SimNetwork {
     }
 
     /// Returns whether host `a` can open a connection to host `b`.
-    func canInitiate(_ a: HostID, _ b: HostID) -> Bool {
-      isConnected(a, b) && (blockedOneWay.isEmpty || !blockedOneWay.contains(directedPairKey(a, b)))
+    func canInitiateConnection(from a: HostID, to b: HostID) -> Bool {
+      isConnected(a, b) && (blockedOneWay.isEmpty || !blockedOneWay.contains(directedPairKey(from: a, to: b)))
     }
 
-    func directedPairKey(_ a: HostID, _ b: HostID) -> UInt64 { UInt64(a.number) << 32 | UInt64(b.number) }
+    func directedPairKey(from a: HostID, to b: HostID) -> UInt64 { UInt64(a.number) << 32 | UInt64(b.number) }
 
     func allowsTraffic(_ connection: Connection) -> Bool {
       let from = connection.dialler.host
       let to = connection.acceptor.host
       let port = connection.address.port
-      if !canInitiate(from, to) || action(on: port, from: from, to: to, datagrams: false) != .allow { return false }
+      if !canInitiateConnection(from: from, to: to) || firewallAction(onPort: port, from: from, to: to, isUDP: false) != .allow { return false }
       return blockedPorts.isEmpty
-        || !(blockedPorts.contains(portKey(to, port)) || blockedPorts.contains(portKey(from, port)))
+        || !(blockedPorts.contains(portKey(host: to, port: port)) || blockedPorts.contains(portKey(host: from, port: port)))
     }
 
-    mutating func recordBlockedTraffic(_ a: HostID, _ b: HostID) { stopped[pairKey(a, b), default: 0] += 1 }
+    mutating func recordBlockedTraffic(between a: HostID, and b: HostID) { stopped[pairKey(a, b), default: 0] += 1 }
 
-    func portKey(_ host: HostID, _ port: UInt16) -> UInt64 { UInt64(host.number) << 16 | UInt64(port) }
+    func portKey(host: HostID, port: UInt16) -> UInt64 { UInt64(host.number) << 16 | UInt64(port) }
 
     func pairKey(_ a: HostID, _ b: HostID) -> UInt64 {
       UInt64(Swift.min(a.number, b.number)) << 32 | UInt64(Swift.max(a.number, b.number))
@@ -53,7 +53,7 @@ extension SimNetwork {
   /// The added latency and packet loss of a link that still delivers eventually.
   struct LinkImpairment: Sendable, Equatable {
     /// The added latency in each direction.
-    var slowness = Duration.zero
+    var addedLatency = Duration.zero
     /// The percentage of messages lost in each direction.
     var lossPercent: UInt64 = 0
   }
@@ -69,7 +69,7 @@ extension SimNetwork {
         guard let connection = connections[id] else { continue }
         if connection.dialler.host == host { connections[existing: id].dialler.isClosed = true }
         if connection.acceptor.host == host { connections[existing: id].acceptor.isClosed = true }
-        transport.startTimer(id, &connections[existing: id], at: now)
+        transport.startTimeoutTimer(for: id, connection: &connections[existing: id], at: now)
       } else {
         close(id, from: host, at: now)
       }
@@ -81,28 +81,28 @@ extension SimNetwork {
   public mutating func powerOn(_ host: HostID) { poweredOffHosts[host] = nil }
 
   /// Disconnects a host from the network.
-  public mutating func cut(_ host: HostID) { connectivity.cutHosts[host] = true }
+  public mutating func disconnect(_ host: HostID) { connectivity.cutHosts[host] = true }
 
   /// Reconnects a host and resumes its stalled connections.
-  public mutating func heal(_ host: HostID, at now: Instant) {
+  public mutating func reconnect(_ host: HostID, at now: Instant) {
     connectivity.cutHosts[host] = nil
     scheduleRetransmissions(at: now)
     for id in byHost[host]?.keys ?? [] { resumeConnection(id, at: now) }
   }
 
   /// Blocks traffic between two hosts in both directions.
-  public mutating func block(_ a: HostID, _ b: HostID) { connectivity.blocked[connectivity.pairKey(a, b)] = true }
+  public mutating func blockTraffic(between a: HostID, and b: HostID) { connectivity.blocked[connectivity.pairKey(a, b)] = true }
 
   /// Unblocks traffic between two hosts.
-  public mutating func unblock(_ a: HostID, _ b: HostID, at now: Instant) {
+  public mutating func unblockTraffic(between a: HostID, and b: HostID, at now: Instant) {
     connectivity.blocked[connectivity.pairKey(a, b)] = nil
     scheduleRetransmissions(at: now)
     for id in byHost[a]?.keys ?? [] { resumeConnection(id, at: now) }
   }
 
   /// Blocks or unblocks connections initiated by `a` to `b`, like a stateful firewall.
-  public mutating func blockOneWay(from a: HostID, to b: HostID, _ isBlocked: Bool, at now: Instant) {
-    connectivity.blockedOneWay[connectivity.directedPairKey(a, b)] = isBlocked ? true : nil
+  public mutating func setOneWayBlock(from a: HostID, to b: HostID, isBlocked: Bool, at now: Instant) {
+    connectivity.blockedOneWay[connectivity.directedPairKey(from: a, to: b)] = isBlocked ? true : nil
     if !isBlocked {
       for id in byHost[a]?.keys ?? [] where connections[id]?.dialler.host == a { resumeConnection(id, at: now) }
     }
@@ -113,25 +113,25 @@ extension SimNetwork {
 
   /// Blocks a host's TCP port, so that connections to that port carry no traffic in either direction.
   public mutating func blockPort(_ port: UInt16, of host: HostID, rejecting: Bool = false) {
-    connectivity.rejectingPorts[connectivity.portKey(host, port)] = rejecting ? true : nil
-    connectivity.blockedPorts[connectivity.portKey(host, port)] = true
+    connectivity.rejectingPorts[connectivity.portKey(host: host, port: port)] = rejecting ? true : nil
+    connectivity.blockedPorts[connectivity.portKey(host: host, port: port)] = true
   }
 
   /// Unblocks a host's port.
   public mutating func unblockPort(_ port: UInt16, of host: HostID, at now: Instant) {
-    connectivity.blockedPorts[connectivity.portKey(host, port)] = nil
-    connectivity.rejectingPorts[connectivity.portKey(host, port)] = nil
+    connectivity.blockedPorts[connectivity.portKey(host: host, port: port)] = nil
+    connectivity.rejectingPorts[connectivity.portKey(host: host, port: port)] = nil
     for id in byHost[host]?.keys ?? [] where connections[id]?.address.port == port { resumeConnection(id, at: now) }
   }
 
   /// Blocks or unblocks UDP traffic to and from a host's port.
-  public mutating func blockDatagrams(_ port: UInt16, of host: HostID, _ isBlocked: Bool) {
-    connectivity.blockedDatagrams[connectivity.portKey(host, port)] = isBlocked ? true : nil
+  public mutating func setUDPBlock(onPort port: UInt16, of host: HostID, isBlocked: Bool) {
+    connectivity.blockedDatagrams[connectivity.portKey(host: host, port: port)] = isBlocked ? true : nil
   }
 
   /// Adds latency and packet loss to a host's link, in both directions.
-  public mutating func degradeLink(of host: HostID, by slowness: Duration, lossPercent: Int) {
-    let cable = LinkImpairment(slowness: slowness, lossPercent: UInt64(Swift.max(0, Swift.min(lossPercent, 100))))
+  public mutating func degradeLink(of host: HostID, addedLatency slowness: Duration, lossPercent: Int) {
+    let cable = LinkImpairment(addedLatency: slowness, lossPercent: UInt64(Swift.max(0, Swift.min(lossPercent, 100))))
     transport.impairments[host] = cable == LinkImpairment() ? nil : cable
   }
 

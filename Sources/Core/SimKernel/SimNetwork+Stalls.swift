@@ -28,7 +28,7 @@ extension SimNetwork {
     else {
       return
     }
-    stalls[connectivity.directedPairKey(a.host, b.host)] = StalledConnection(
+    stalls[connectivity.directedPairKey(from: a.host, to: b.host)] = StalledConnection(
       dialler: a.host, acceptor: b.host, since: now - Self.timeout)
   }
 
@@ -49,7 +49,7 @@ extension SimNetwork {
 
   /// Returns when a connection request reaches the listener. A request that was blocked is retried at 1, 3, 7 and 15 s.
   mutating func connectArrivalTime(on connection: Connection, at now: Instant) -> Instant {
-    let key = connectivity.directedPairKey(connection.dialler.host, connection.acceptor.host)
+    let key = connectivity.directedPairKey(from: connection.dialler.host, to: connection.acceptor.host)
     if let stall = stalls[key], stall.end ?? now <= now { stalls[key] = nil }
     let tries = [0, 1, 3, 7, 15].map { connection.dialledAt + .seconds($0) }
     let departure = max(tries.first { $0 >= now } ?? now, stalls[key]?.end ?? now)

@@ -4,20 +4,20 @@ import SimBase
 extension SimNetwork {
   /// Returns whether TCP or UDP traffic from `a` reaches a port of `b`. A blocked port applies in both directions, so
   /// blocking it on either host stops the traffic.
-  public func isOpen(_ port: UInt16, from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
-    connectivity.canInitiate(a, b) && !isBlocked(port, at: a, datagrams: datagrams)
-      && !isBlocked(port, at: b, datagrams: datagrams)
+  public func isPortReachable(_ port: UInt16, from a: HostID, to b: HostID, isUDP datagrams: Bool) -> Bool {
+    connectivity.canInitiateConnection(from: a, to: b) && !isPortBlocked(port, at: a, isUDP: datagrams)
+      && !isPortBlocked(port, at: b, isUDP: datagrams)
   }
 
   /// Returns whether a host's port is blocked.
-  public func isBlocked(_ port: UInt16, at host: HostID, datagrams: Bool) -> Bool {
-    (datagrams ? connectivity.blockedDatagrams : connectivity.blockedPorts).contains(connectivity.portKey(host, port))
+  public func isPortBlocked(_ port: UInt16, at host: HostID, isUDP datagrams: Bool) -> Bool {
+    (datagrams ? connectivity.blockedDatagrams : connectivity.blockedPorts).contains(connectivity.portKey(host: host, port: port))
   }
 
   /// Returns whether a connection attempt reaches a firewall that rejects it. `a` is nil for an external client.
-  public func rejects(_ port: UInt16, from a: HostID?, at b: HostID) -> Bool {
-    connectivity.rejectingPorts.contains(connectivity.portKey(b, port))
-      && a.map { connectivity.canInitiate($0, b) } ?? !connectivity.cutHosts.contains(b)
+  public func rejectsConnection(toPort port: UInt16, from a: HostID?, at b: HostID) -> Bool {
+    connectivity.rejectingPorts.contains(connectivity.portKey(host: b, port: port))
+      && a.map { connectivity.canInitiateConnection(from: $0, to: b) } ?? !connectivity.cutHosts.contains(b)
   }
 
   /// Returns the packet loss percentage of a host's link.
@@ -28,22 +28,22 @@ extension SimNetwork {
   public mutating func travelTime(from a: HostID, to b: HostID, rng: inout SeededRNG) -> Duration {
     swap(&transport.rng, &rng)
     defer { swap(&transport.rng, &rng) }
-    return transport.sampleLatency(a, b)
+    return transport.sampleLatency(between: a, and: b)
   }
 
   /// Returns the injected one-way latency between two hosts.
-  public func addedLatency(between a: HostID, _ b: HostID) -> Duration {
+  public func addedLatency(between a: HostID, and b: HostID) -> Duration {
     addedLatency(at: a) + addedLatency(at: b)
   }
 
   /// Returns the injected one-way latency of a host's link.
-  public func addedLatency(at host: HostID) -> Duration { transport.impairments[host]?.slowness ?? .zero }
+  public func addedLatency(at host: HostID) -> Duration { transport.impairments[host]?.addedLatency ?? .zero }
 
   /// Whether a single packet between two hosts is lost.
   public mutating func losesPacket(from a: HostID, to b: HostID, rng: inout SeededRNG) -> Bool {
     for host in a == b ? [] : [a, b] {
       guard let cable = transport.impairments[host], cable.lossPercent > 0 else { continue }
-      if rng.chance(cable.lossPercent, in: 100) {
+      if rng.isTrue(withOdds: cable.lossPercent, in: 100) {
         transport.lost[host, default: 0] += 1
         return true
       }
@@ -52,5 +52,5 @@ extension SimNetwork {
   }
 
   /// Counts blocked traffic between two hosts, so that a fault's effect can be reported.
-  public mutating func recordBlockedTraffic(_ a: HostID, _ b: HostID) { connectivity.recordBlockedTraffic(a, b) }
+  public mutating func recordBlockedTraffic(between a: HostID, and b: HostID) { connectivity.recordBlockedTraffic(between: a, and: b) }
 }

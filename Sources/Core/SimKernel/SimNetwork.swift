@@ -104,16 +104,16 @@ public struct SimNetwork<Message: Sendable>: Sendable {
       let arrival = connectArrivalTime(on: connection, at: now)
       transport.schedule.append((.arrive(id), arrival))
     } else {
-      connectivity.recordBlockedTraffic(from, to)
+      connectivity.recordBlockedTraffic(between: from, and: to)
       let action =
-        connectivity.canInitiate(from, to)
-        ? connectivity.action(on: address.port, from: from, to: to, datagrams: false) : .drop
-      if rejects(address.port, from: from, at: to) || action == .refuse || action == .prohibit {
+        connectivity.canInitiateConnection(from: from, to: to)
+        ? connectivity.firewallAction(onPort: address.port, from: from, to: to, isUDP: false) : .drop
+      if rejectsConnection(toPort: address.port, from: from, at: to) || action == .refuse || action == .prohibit {
         connection.isRoutable = action == .refuse
         transport.schedule.append((.refused(id), now + transport.sampleLatency(on: connection)))
       }
     }
-    transport.startTimer(id, &connection, at: now)
+    transport.startTimeoutTimer(for: id, connection: &connection, at: now)
     connections[id] = connection
     return id
   }
@@ -129,30 +129,30 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// Sends a message from one side of a connection; it is dropped if the connection is gone.
   public mutating func send(_ message: Message, on id: ConnectionID, from host: HostID, at now: Instant) {
     guard connections.contains(id) else { return }
-    SimNetwork.sendOrQueue(message, on: id, &connections[existing: id], from: host, &connectivity, &transport, at: now)
+    SimNetwork.sendOrQueue(message, on: id, connection: &connections[existing: id], from: host, connectivity: &connectivity, transport: &transport, at: now)
   }
 
   private static func sendOrQueue(
-    _ message: Message, on id: ConnectionID, _ connection: inout Connection, from host: HostID,
-    _ cables: inout Connectivity, _ wires: inout Transport, at now: Instant
+    _ message: Message, on id: ConnectionID, connection: inout Connection, from host: HostID,
+    connectivity: inout Connectivity, transport: inout Transport, at now: Instant
   ) {
     let fromDialler = connection.dialler.host == host
     if connection[fromDialler].isClosed { return }
     let isOpen = connection.isEstablished || !fromDialler
-    let isStopped = !cables.allowsTraffic(connection)
-    if isStopped { cables.recordBlockedTraffic(connection.dialler.host, connection.acceptor.host) }
+    let isStopped = !connectivity.allowsTraffic(connection)
+    if isStopped { connectivity.recordBlockedTraffic(between: connection.dialler.host, and: connection.acceptor.host) }
     let isFull = connection[fromDialler].inFlight >= window || !connection[fromDialler].waiting.isEmpty
     if !isOpen || isFull || isStopped {
       connection[fromDialler].waiting.append(message)
-      wires.startTimer(id, &connection, at: now)
+      transport.startTimeoutTimer(for: id, connection: &connection, at: now)
     } else {
       let other = connection[!fromDialler].host
-      wires.transmit(message, on: id, &connection[fromDialler], to: other, fromDialler: fromDialler, at: now)
+      transport.transmit(message, on: id, from: &connection[fromDialler], to: other, fromDialler: fromDialler, at: now)
     }
   }
 
   /// Returns how many of a host's messages are queued on a connection and not yet sent.
-  public func backlog(_ id: ConnectionID, from host: HostID) -> Int {
+  public func queuedMessageCount(on id: ConnectionID, from host: HostID) -> Int {
     guard let connection = connections[id] else { return 0 }
     return connection[connection.dialler.host == host].waiting.count
   }
@@ -162,14 +162,14 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     guard let connection = connections[id] else { return }
     let isDialler = connection.dialler.host == host
     connections[existing: id][isDialler].isClosed = true
-    removeFromHostIndex(id, host)
+    removeFromHostIndex(id, host: host)
     if connectivity.allowsTraffic(connection), connection.isEstablished || isDialler {
       let last = connection[isDialler].lastArrival
       transport.schedule.append(
         (.reset(id, toDialler: !isDialler), Swift.max(last, now + transport.sampleLatency(on: connection))))
     } else {
       // The peer is unreachable and will time out by itself.
-      transport.startTimer(id, &connections[existing: id], at: now)
+      transport.startTimeoutTimer(for: id, connection: &connections[existing: id], at: now)
     }
   }
 }

@@ -18,9 +18,9 @@ public struct Slab<Element: Sendable>: Sendable {
   }
 
   /// Removes and returns the element in a slot. Traps if the slot is empty, because each event owns its message.
-  public mutating func remove(_ place: UInt32) -> Element {
-    guard let element = places[Int(place)].take() else { preconditionFailure("slab place \(place) is empty") }
-    free.append(place)
+  public mutating func remove(at slot: UInt32) -> Element {
+    guard let element = places[Int(slot)].take() else { preconditionFailure("slab place \(slot) is empty") }
+    free.append(slot)
     return element
   }
 }

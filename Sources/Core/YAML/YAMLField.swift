@@ -11,7 +11,7 @@ package struct YAMLField {
   package static func parseDocuments(of text: String, file: String) throws(YAMLFileError) -> [YAMLField] {
     var documents: [YAMLField] = []
     do throws(YAMLError) {
-      var stream = try YAMLStream(Array(text.utf8))
+      var stream = try YAMLDocumentParser(Array(text.utf8))
       while let node = try stream.next() { documents.append(YAMLField(node: node, path: "", file: file)) }
     } catch {
       throw YAMLFileError(file, line: error.line, "not YAML: \(error.problem).")
@@ -151,7 +151,7 @@ package struct YAMLField {
   }
 
   /// Returns the error for an unknown key, listing the valid keys.
-  package func unknownKeyError(_ known: [String]) -> YAMLFileError {
+  package func unknownKeyError(validKeys known: [String]) -> YAMLFileError {
     validationError("there is no such key; there are \(known.joined(separator: ", ")).")
   }
 }

@@ -89,24 +89,24 @@ public enum YAMLScalar: Sendable, Equatable {
 
   /// Returns whether the text is a YAML float: `[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?`.
   private static func isFloatLiteral(_ text: String) -> Bool {
-    func digits(_ rest: inout Substring) -> Int {
+    func skipDigits(_ rest: inout Substring) -> Int {
       let run = rest.prefix { ("0"..."9").contains($0) }.count
       rest = rest.dropFirst(run)
       return run
     }
-    func sign(_ rest: inout Substring) { if rest.first == "-" || rest.first == "+" { rest.removeFirst() } }
+    func skipSign(_ rest: inout Substring) { if rest.first == "-" || rest.first == "+" { rest.removeFirst() } }
     var rest = text[...]
-    sign(&rest)
-    var count = digits(&rest)
+    skipSign(&rest)
+    var count = skipDigits(&rest)
     if rest.first == "." {
       rest.removeFirst()
-      count += digits(&rest)
+      count += skipDigits(&rest)
     }
     guard count > 0 else { return false }
     if rest.first == "e" || rest.first == "E" {
       rest.removeFirst()
-      sign(&rest)
-      guard digits(&rest) > 0 else { return false }
+      skipSign(&rest)
+      guard skipDigits(&rest) > 0 else { return false }
     }
     return rest.isEmpty
   }
@@ -125,10 +125,10 @@ public enum YAMLScalar: Sendable, Equatable {
       return nil
     }
     let clock = time.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
-    func two(_ digits: Substring) -> String { digits.count == 1 ? "0" + digits : String(digits) }
+    func twoDigitText(_ digits: Substring) -> String { digits.count == 1 ? "0" + digits : String(digits) }
     guard clock.count == 3 else { return nil }
     let second = clock[2].dropFirst().first?.isNumber == true ? String(clock[2]) : "0" + clock[2]
     return Timestamp(
-      rfc3339: "\(numbers[0])-\(two(numbers[1]))-\(two(numbers[2]))T\(two(clock[0])):\(two(clock[1])):\(second)")
+      rfc3339: "\(numbers[0])-\(twoDigitText(numbers[1]))-\(twoDigitText(numbers[2]))T\(twoDigitText(clock[0])):\(twoDigitText(clock[1])):\(second)")
   }
 }

@@ -8,7 +8,7 @@ private struct FoldedWhitespace {
   var hasBreak = false
 
   mutating func consume(from source: inout YAMLSourceReader) {
-    if source.isBreak() {
+    if source.isLineBreak() {
       if hasBreak {
         moreBreaks += source.skipBreak()
       } else {
@@ -17,9 +17,9 @@ private struct FoldedWhitespace {
         hasBreak = true
       }
     } else if hasBreak {
-      source.skip()
+      source.skipCharacter()
     } else {
-      source.copy(to: &blanks)
+      source.copyCharacter(to: &blanks)
     }
   }
 
@@ -44,11 +44,11 @@ extension YAMLScanner {
       while !source.isBlankOrLineEnd(), !endsPlainScalar {
         text += gap.folded
         gap = FoldedWhitespace()
-        source.copy(to: &text)
+        source.copyCharacter(to: &text)
         end = source.mark
       }
-      guard source.isBlank() || source.isBreak() else { break }
-      while source.isBlank() || source.isBreak() {
+      guard source.isBlank() || source.isLineBreak() else { break }
+      while source.isBlank() || source.isLineBreak() {
         if gap.hasBreak, source.mark.column <= indent, source[0] == UInt8(ascii: "\t") {
           throw scanError("found a tab character that violates indentation", since: start)
         }
@@ -64,7 +64,7 @@ extension YAMLScanner {
 
   private var endsPlainScalar: Bool {
     switch Unicode.Scalar(source[0]) {
-    case ":": source.isBlankOrLineEnd(1)
+    case ":": source.isBlankOrLineEnd(ahead: 1)
     case ",", "?", "[", "]", "{", "}": isInFlow
     default: false
     }
@@ -75,7 +75,7 @@ extension YAMLScanner {
   mutating func scanQuotedScalar() throws(YAMLError) -> YAMLToken {
     let start = source.mark
     let quote = source[0]
-    source.skip()
+    source.skipCharacter()
     var text: [UInt8] = []
     while true {
       if source.isAtDocumentMark("-") || source.isAtDocumentMark(".") {
@@ -86,26 +86,26 @@ extension YAMLScanner {
       while !source.isBlankOrLineEnd() {
         if source[0] == quote {
           guard quote == UInt8(ascii: "'"), source[1] == quote else { break }
-          source.skip()
-          source.copy(to: &text)
+          source.skipCharacter()
+          source.copyCharacter(to: &text)
         } else if source[0] == UInt8(ascii: "\\"), quote == UInt8(ascii: "\"") {
-          if source.isBreak(1) {
+          if source.isLineBreak(ahead: 1) {
             // An escaped line break joins the lines without a space.
-            source.skip()
+            source.skipCharacter()
             source.skipBreak()
             gap.hasBreak = true
             break
           }
           try scanEscape(to: &text, since: start)
         } else {
-          source.copy(to: &text)
+          source.copyCharacter(to: &text)
         }
       }
       if source[0] == quote { break }
-      while source.isBlank() || source.isBreak() { gap.consume(from: &source) }
+      while source.isBlank() || source.isLineBreak() { gap.consume(from: &source) }
       text += gap.folded
     }
-    source.skip()
+    source.skipCharacter()
     return YAMLToken(
       kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: false), start: start, end: source.mark)
   }
@@ -120,18 +120,18 @@ extension YAMLScanner {
     let letter = Unicode.Scalar(source[1])
     if let meaning = YAMLScanner.escapes[letter] {
       text += Array(String(meaning).utf8)
-      source.skip()
-      source.skip()
+      source.skipCharacter()
+      source.skipCharacter()
       return
     }
     guard let length = ["x": 2, "u": 4, "U": 8][letter] else {
       throw scanError("found unknown escape character", since: start)
     }
-    source.skip()
-    source.skip()
+    source.skipCharacter()
+    source.skipCharacter()
     var value: UInt32 = 0
     for place in 0..<length {
-      guard let digit = source.digit(place, radix: 16) else {
+      guard let digit = source.digitValue(ahead: place, radix: 16) else {
         throw scanError("did not find expected hexdecimal number", since: start)
       }
       value = value << 4 | UInt32(digit)
@@ -140,7 +140,7 @@ extension YAMLScanner {
       throw scanError("found invalid Unicode character escape code", since: start)
     }
     text += Array(String(character).utf8)
-    for _ in 0..<length { source.skip() }
+    for _ in 0..<length { source.skipCharacter() }
   }
 
   // MARK: In blocks
@@ -149,7 +149,7 @@ extension YAMLScanner {
   /// trailing breaks, and a digit for the indentation.
   mutating func scanBlockScalar(folds: Bool) throws(YAMLError) -> YAMLToken {
     let start = source.mark
-    source.skip()
+    source.skipCharacter()
     let (chomping, depth) = try scanBlockHeader(since: start)
     var column = depth.map { max(indent, 0) + $0 }
     var text: [UInt8] = []
@@ -165,7 +165,7 @@ extension YAMLScanner {
       }
       text += moreBreaks
       wasIndented = isIndented
-      while !source.isLineEnd() { source.copy(to: &text) }
+      while !source.isLineEnd() { source.copyCharacter(to: &text) }
       firstBreak = source.skipBreak()
       (moreBreaks, end) = try scanBlockBreaks(column: &column, since: start)
     }
@@ -181,13 +181,13 @@ extension YAMLScanner {
     for _ in 0..<2 {
       if chomping == nil, source[0] == UInt8(ascii: "+") || source[0] == UInt8(ascii: "-") {
         chomping = source[0]
-      } else if depth == nil, let digit = source.digit() {
+      } else if depth == nil, let digit = source.digitValue() {
         if digit == 0 { throw scanError("found an indentation indicator equal to 0", since: start) }
         depth = digit
       } else {
         break
       }
-      source.skip()
+      source.skipCharacter()
     }
     source.skipBlanks()
     source.skipComment()
@@ -204,12 +204,12 @@ extension YAMLScanner {
     var end = source.mark
     var deepest = 0
     while true {
-      while source[0] == UInt8(ascii: " "), source.mark.column < column ?? .max { source.skip() }
+      while source[0] == UInt8(ascii: " "), source.mark.column < column ?? .max { source.skipCharacter() }
       deepest = max(deepest, source.mark.column)
       if source[0] == UInt8(ascii: "\t"), source.mark.column < column ?? .max {
         throw scanError("found a tab character where an indentation space is expected", since: start)
       }
-      guard source.isBreak() else { break }
+      guard source.isLineBreak() else { break }
       breaks += source.skipBreak()
       end = source.mark
     }

@@ -5,7 +5,7 @@ extension YAMLScanner {
   mutating func scanAnchorOrAlias() throws(YAMLError) -> YAMLToken {
     let start = source.mark
     let isAlias = source[0] == UInt8(ascii: "*")
-    source.skip()
+    source.skipCharacter()
     let name = scanWord()
     guard !name.isEmpty, source.isBlankOrLineEnd() || "?:,]}%@`".utf8.contains(source[0]) else {
       throw scanError("did not find expected alphabetic or numeric character", since: start)
@@ -15,7 +15,7 @@ extension YAMLScanner {
 
   private mutating func scanWord() -> String {
     var text: [UInt8] = []
-    while source.isWordCharacter { source.copy(to: &text) }
+    while source.isWordCharacter { source.copyCharacter(to: &text) }
     return String(decoding: text, as: UTF8.self)
   }
 
@@ -27,11 +27,11 @@ extension YAMLScanner {
     var handle = ""
     var suffix: String
     if source[1] == UInt8(ascii: "<") {
-      source.skip()
-      source.skip()
+      source.skipCharacter()
+      source.skipCharacter()
       suffix = try scanTagURI(since: start)
       if source[0] != UInt8(ascii: ">") { throw scanError("did not find the expected '>'", since: start) }
-      source.skip()
+      source.skipCharacter()
     } else {
       handle = try scanTagHandle(since: start)
       if handle.count > 1, handle.hasSuffix("!") {
@@ -47,10 +47,10 @@ extension YAMLScanner {
 
   private mutating func scanTagHandle(since start: YAMLPosition) throws(YAMLError) -> String {
     if source[0] != UInt8(ascii: "!") { throw scanError("did not find expected '!'", since: start) }
-    source.skip()
+    source.skipCharacter()
     let name = scanWord()
     guard source[0] == UInt8(ascii: "!") else { return "!" + name }
-    source.skip()
+    source.skipCharacter()
     return "!\(name)!"
   }
 
@@ -61,14 +61,14 @@ extension YAMLScanner {
     var text = Array(head.utf8)
     while source.isWordCharacter || ";/?:@&=+$,.!~*'()[]%".utf8.contains(source[0]), source[0] != 0 {
       guard source[0] == UInt8(ascii: "%") else {
-        source.copy(to: &text)
+        source.copyCharacter(to: &text)
         continue
       }
-      guard let high = source.digit(1, radix: 16), let low = source.digit(2, radix: 16) else {
+      guard let high = source.digitValue(ahead: 1, radix: 16), let low = source.digitValue(ahead: 2, radix: 16) else {
         throw scanError("did not find URI escaped octet", since: start)
       }
       text.append(UInt8(high << 4 | low))
-      for _ in 0..<3 { source.skip() }
+      for _ in 0..<3 { source.skipCharacter() }
     }
     if text.isEmpty, !isOptional { throw scanError("did not find expected tag URI", since: start) }
     return String(decoding: text, as: UTF8.self)
@@ -79,7 +79,7 @@ extension YAMLScanner {
   /// Scans a YAML directive: `%YAML 1.1` or `%TAG handle prefix`.
   mutating func scanDirective() throws(YAMLError) -> YAMLToken {
     let start = source.mark
-    source.skip()
+    source.skipCharacter()
     let name = scanWord()
     if name.isEmpty { throw scanError("could not find expected directive name", since: start) }
     if !source.isBlankOrLineEnd() { throw scanError("found unexpected non-alphabetical character", since: start) }
@@ -91,7 +91,7 @@ extension YAMLScanner {
       if source[0] != UInt8(ascii: ".") {
         throw scanError("did not find expected digit or '.' character", since: start)
       }
-      source.skip()
+      source.skipCharacter()
       kind = .version(major: major, minor: try scanVersionNumber(since: start))
     case "TAG":
       let handle = try scanTagHandle(since: start)
@@ -113,11 +113,11 @@ extension YAMLScanner {
   private mutating func scanVersionNumber(since start: YAMLPosition) throws(YAMLError) -> Int {
     var number = 0
     var length = 0
-    while let digit = source.digit() {
+    while let digit = source.digitValue() {
       length += 1
       if length > 2 { throw scanError("found extremely long version number", since: start) }
       number = number * 10 + digit
-      source.skip()
+      source.skipCharacter()
     }
     if length == 0 { throw scanError("did not find expected version number", since: start) }
     return number

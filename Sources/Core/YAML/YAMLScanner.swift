@@ -53,7 +53,7 @@ struct YAMLScanner {
   private mutating func needsMoreTokens() throws(YAMLError) -> Bool {
     if tokens.count - head <= 2 { return true }
     guard let place = possibleKeys.firstIndex(where: { $0.isPossible && $0.token == taken }) else { return false }
-    return try isKeyStillPossible(place)
+    return try isKeyStillPossible(atFlowLevel: place)
   }
 
   // MARK: Finding tokens
@@ -85,9 +85,9 @@ struct YAMLScanner {
       try dropPossibleKey()
       mayBeginKey = true
       return consumeToken(.flowEntry)
-    case "-" where source.isBlankOrLineEnd(1): return try scanBlockEntry()
-    case "?" where isInFlow || source.isBlankOrLineEnd(1): return try scanExplicitKey()
-    case ":" where isInFlow || source.isBlankOrLineEnd(1): return try scanValueIndicator()
+    case "-" where source.isBlankOrLineEnd(ahead: 1): return try scanBlockEntry()
+    case "?" where isInFlow || source.isBlankOrLineEnd(ahead: 1): return try scanExplicitKey()
+    case ":" where isInFlow || source.isBlankOrLineEnd(ahead: 1): return try scanValueIndicator()
     case "*", "&", "!":
       try savePossibleKey()
       mayBeginKey = false
@@ -115,8 +115,8 @@ struct YAMLScanner {
   /// Whether a plain scalar starts here. Indicators cannot start one, except `-`, `?` and `:` before a non-space.
   private var beginsPlainScalar: Bool {
     switch Unicode.Scalar(source[0]) {
-    case "-": !source.isBlank(1)
-    case "?", ":": !isInFlow && !source.isBlankOrLineEnd(1)
+    case "-": !source.isBlank(ahead: 1)
+    case "?", ":": !isInFlow && !source.isBlankOrLineEnd(ahead: 1)
     case ",", "[", "]", "{", "}", "#", "&", "*", "!", "|", ">", "'", "\"", "%", "@", "`": false
     default: !source.isBlankOrLineEnd()
     }
@@ -125,9 +125,9 @@ struct YAMLScanner {
   /// Skips whitespace, comments and line breaks. A tab may not indent a block.
   private mutating func skipToToken() {
     while true {
-      while source[0] == UInt8(ascii: " ") || source.isBlank() && (isInFlow || !mayBeginKey) { source.skip() }
+      while source[0] == UInt8(ascii: " ") || source.isBlank() && (isInFlow || !mayBeginKey) { source.skipCharacter() }
       source.skipComment()
-      guard source.isBreak() else { return }
+      guard source.isLineBreak() else { return }
       source.skipBreak()
       if !isInFlow { mayBeginKey = true }
     }
@@ -135,7 +135,7 @@ struct YAMLScanner {
 
   private mutating func consumeToken(_ kind: YAMLToken.Kind, length: Int = 1) {
     let start = source.mark
-    for _ in 0..<length { source.skip() }
+    for _ in 0..<length { source.skipCharacter() }
     tokens.append(YAMLToken(kind: kind, start: start, end: source.mark))
   }
 
@@ -187,12 +187,12 @@ struct YAMLScanner {
   // MARK: Keys and entries
 
   /// Returns whether a candidate key is still valid: a key must fit on one line and within 1,024 characters.
-  private mutating func isKeyStillPossible(_ place: Int) throws(YAMLError) -> Bool {
-    let key = possibleKeys[place]
+  private mutating func isKeyStillPossible(atFlowLevel flowLevel: Int) throws(YAMLError) -> Bool {
+    let key = possibleKeys[flowLevel]
     guard key.isPossible else { return false }
     if key.mark.line == source.mark.line, key.mark.index + 1024 >= source.mark.index { return true }
     if key.isRequired { throw scanError("could not find expected ':'", since: key.mark) }
-    possibleKeys[place].isPossible = false
+    possibleKeys[flowLevel].isPossible = false
     return false
   }
 
@@ -235,7 +235,7 @@ struct YAMLScanner {
   /// Scans a `:`, turning the preceding candidate into a key.
   private mutating func scanValueIndicator() throws(YAMLError) {
     let place = possibleKeys.count - 1
-    if try isKeyStillPossible(place) {
+    if try isKeyStillPossible(atFlowLevel: place) {
       let key = possibleKeys[place]
       tokens.insert(YAMLToken(kind: .key, start: key.mark, end: key.mark), at: head + key.token - taken)
       openBlock(.blockMappingStart, at: key.mark, before: key.token)

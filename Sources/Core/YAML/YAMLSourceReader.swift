@@ -39,10 +39,10 @@ struct YAMLSourceReader {
   // MARK: Lookahead
 
   /// Returns whether the byte at the offset is a space or tab.
-  func isBlank(_ ahead: Int = 0) -> Bool { self[ahead] == UInt8(ascii: " ") || self[ahead] == UInt8(ascii: "\t") }
+  func isBlank(ahead: Int = 0) -> Bool { self[ahead] == UInt8(ascii: " ") || self[ahead] == UInt8(ascii: "\t") }
 
   /// Returns whether a line break is at the offset, including YAML 1.1's Unicode line breaks.
-  func isBreak(_ ahead: Int = 0) -> Bool {
+  func isLineBreak(ahead: Int = 0) -> Bool {
     switch self[ahead] {
     case 0x0A, 0x0D: true
     case 0xC2: self[ahead + 1] == 0x85
@@ -52,10 +52,10 @@ struct YAMLSourceReader {
   }
 
   /// Returns whether a line break or the end of the text is at the offset.
-  func isLineEnd(_ ahead: Int = 0) -> Bool { self[ahead] == 0 || isBreak(ahead) }
+  func isLineEnd(ahead: Int = 0) -> Bool { self[ahead] == 0 || isLineBreak(ahead: ahead) }
 
   /// Returns whether whitespace, a line break or the end of the text is at the offset.
-  func isBlankOrLineEnd(_ ahead: Int = 0) -> Bool { isBlank(ahead) || isLineEnd(ahead) }
+  func isBlankOrLineEnd(ahead: Int = 0) -> Bool { isBlank(ahead: ahead) || isLineEnd(ahead: ahead) }
 
   /// Whether the current character is a letter, a digit, `_` or `-`.
   var isWordCharacter: Bool {
@@ -68,48 +68,48 @@ struct YAMLSourceReader {
   }
 
   /// Returns the value of the digit at the offset; nil if it is not a digit in this radix.
-  func digit(_ ahead: Int = 0, radix: Int = 10) -> Int? {
+  func digitValue(ahead: Int = 0, radix: Int = 10) -> Int? {
     Character(Unicode.Scalar(self[ahead])).hexDigitValue.flatMap { $0 < radix ? $0 : nil }
   }
 
   /// Returns whether the current line starts with a document marker: `---` or `...`, depending on `character`.
   func isAtDocumentMark(_ character: Unicode.Scalar) -> Bool {
     let byte = UInt8(ascii: character)
-    return mark.column == 0 && self[0] == byte && self[1] == byte && self[2] == byte && isBlankOrLineEnd(3)
+    return mark.column == 0 && self[0] == byte && self[1] == byte && self[2] == byte && isBlankOrLineEnd(ahead: 3)
   }
 
   // MARK: Advancing
 
   /// Skips one character, which must not be a line break.
-  mutating func skip() {
-    offset += YAMLSourceReader.utf8SequenceLength(bytes[offset])
+  mutating func skipCharacter() {
+    offset += YAMLSourceReader.utf8SequenceLength(leadByte: bytes[offset])
     mark.index += 1
     mark.column += 1
   }
 
   /// Consumes and copies one character, which must not be a line break.
-  mutating func copy(to text: inout [UInt8]) {
-    let width = YAMLSourceReader.utf8SequenceLength(bytes[offset])
+  mutating func copyCharacter(to text: inout [UInt8]) {
+    let width = YAMLSourceReader.utf8SequenceLength(leadByte: bytes[offset])
     text += bytes[offset..<offset + width]
-    skip()
+    skipCharacter()
   }
 
   /// Skips a line break and returns its normalized bytes.
   @discardableResult
   mutating func skipBreak() -> [UInt8] {
-    guard isBreak() else { return [] }
-    let width = YAMLSourceReader.utf8SequenceLength(self[0])
+    guard isLineBreak() else { return [] }
+    let width = YAMLSourceReader.utf8SequenceLength(leadByte: self[0])
     let meaning = width == 3 ? Array(bytes[offset..<offset + 3]) : [0x0A]
     offset += width
     mark = YAMLPosition(index: mark.index + 1, line: mark.line + 1, column: 0)
     return meaning
   }
 
-  mutating func skipBlanks() { while isBlank() { skip() } }
+  mutating func skipBlanks() { while isBlank() { skipCharacter() } }
 
   /// Skips to the end of the line if a comment starts here.
   mutating func skipComment() {
-    if self[0] == UInt8(ascii: "#") { while !isLineEnd() { skip() } }
+    if self[0] == UInt8(ascii: "#") { while !isLineEnd() { skipCharacter() } }
   }
 
   /// Moves to the next line, as if the text ended with a line break.
@@ -119,7 +119,7 @@ struct YAMLSourceReader {
 
   // MARK: Bytes
 
-  private static func utf8SequenceLength(_ lead: UInt8) -> Int {
+  private static func utf8SequenceLength(leadByte lead: UInt8) -> Int {
     switch lead {
     case ..<0x80: 1
     case ..<0xE0: 2
@@ -135,7 +135,7 @@ struct YAMLSourceReader {
     while place < bytes.count {
       let lead = bytes[place]
       if lead & 0xC0 == 0x80 || lead >= 0xF8 { throw YAMLError("invalid leading UTF-8 octet", line: line) }
-      let width = utf8SequenceLength(lead)
+      let width = utf8SequenceLength(leadByte: lead)
       if place + width > bytes.count { throw YAMLError("incomplete UTF-8 octet sequence", line: line) }
       var value = width == 1 ? UInt32(lead) : UInt32(lead) & (0x7F >> UInt32(width))
       for octet in bytes[place + 1..<place + width] {

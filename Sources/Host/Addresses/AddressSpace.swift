@@ -198,19 +198,19 @@ public struct AddressSpace: Sendable {
     }
     if usable.isEmpty { throw .invalidPool }
     let blocked = avoiding.isEmpty ? pools.keys : (pools.keys + avoiding).sorted()
-    guard let free = AddressSpace.lowestFreeSubnet(in: usable, besides: blocked) else { throw .noMoreSubnets }
+    guard let free = AddressSpace.lowestFreeSubnet(in: usable, avoiding: blocked) else { throw .noMoreSubnets }
     pools[free] = AddressSpace.makeEmptyPool(free)
     return PoolID(subnet: free, range: nil)
   }
 
   /// Returns the first subnet of these pools that overlaps nothing in the sorted list `blocked`; nil if there is none.
-  public static func lowestFreeSubnet(in pools: [PredefinedPool], besides blocked: [IPv4Subnet]) -> IPv4Subnet? {
-    for pool in pools { if let free = lowestFreeSubnet(in: pool, besides: blocked) { return free } }
+  public static func lowestFreeSubnet(in pools: [PredefinedPool], avoiding blocked: [IPv4Subnet]) -> IPv4Subnet? {
+    for pool in pools { if let free = lowestFreeSubnet(in: pool, avoiding: blocked) { return free } }
     return nil
   }
 
   /// Returns the lowest subnet of a pool that overlaps nothing in the sorted list `blocked`.
-  private static func lowestFreeSubnet(in pool: PredefinedPool, besides blocked: [IPv4Subnet]) -> IPv4Subnet? {
+  private static func lowestFreeSubnet(in pool: PredefinedPool, avoiding blocked: [IPv4Subnet]) -> IPv4Subnet? {
     var candidate = IPv4Subnet(containing: pool.block.base, prefixLength: pool.subnetLength)
     for used in blocked where used.last >= candidate.base {
       if used.base > candidate.last { break }

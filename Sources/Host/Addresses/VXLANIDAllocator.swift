@@ -19,7 +19,7 @@ public struct VXLANIDAllocator: Sendable {
   /// Allocates an ID for each of `count` subnets, using the IDs listed in the option `text` first and then free ones.
   ///
   /// If any allocation fails, none takes effect.
-  public mutating func allocate(_ count: Int, preferring text: String?) throws(VXLANError) -> [UInt32] {
+  public mutating func allocate(count: Int, preferring text: String?) throws(VXLANError) -> [UInt32] {
     var wanted: [UInt32] = []
     for part in text?.split(separator: ",", omittingEmptySubsequences: false) ?? [] {
       guard let id = UInt32(part) else { throw .invalid(String(part)) }
@@ -43,8 +43,8 @@ public struct VXLANIDAllocator: Sendable {
   }
 
   /// Releases VXLAN IDs for reuse.
-  public mutating func release(_ taken: [UInt32]) {
-    for id in taken { ids.release(id) }
+  public mutating func release(_ vxlanIDs: [UInt32]) {
+    for id in vxlanIDs { ids.release(id) }
   }
 }
 

@@ -3,7 +3,7 @@ import SimBase
 import SimSockets
 
 /// A network as a container's DNS resolver sees it.
-public struct NamedNetwork: Sendable {
+public struct DNSSearchNetwork: Sendable {
   /// The network's name, which can be used as a domain suffix, as in `web.frontend`.
   public var name: String
   /// The endpoints that the node knows on the network.
@@ -25,7 +25,7 @@ public enum EmbeddedDNSResolver {
   ///
   /// - Parameter networks: the container's networks, in the order in which they are searched.
   public static func answer(
-    _ question: DNSLookup, on networks: [NamedNetwork], rng: inout SeededRNG
+    _ question: DNSLookup, on networks: [DNSSearchNetwork], rng: inout SeededRNG
   ) -> DNSLookupResult? {
     switch question.kind {
     case .host, .a:
@@ -33,9 +33,9 @@ public enum EmbeddedDNSResolver {
       rng.shuffle(&addresses)
       return .addresses(addresses)
     // A known name has no AAAA record, and the query is not forwarded.
-    case .aaaa: return resolveName(of: question.name, on: networks) == nil ? nil : .nothing
+    case .aaaa: return resolveName(of: question.name, on: networks) == nil ? nil : .noRecords
     case .other(let type):
-      return type.uppercased() == "MX" && resolveName(of: question.name, on: networks) != nil ? .nothing : nil
+      return type.uppercased() == "MX" && resolveName(of: question.name, on: networks) != nil ? .noRecords : nil
     case .pointer:
       guard let address = IPv4Address(question.name) else { return nil }
       for network in networks {
@@ -46,7 +46,7 @@ public enum EmbeddedDNSResolver {
   }
 
   /// Looks up the full name on every network, and then as `NAME.NETWORK` on the network that the suffix names.
-  private static func resolveName(of name: String, on networks: [NamedNetwork]) -> [IPv4Address]? {
+  private static func resolveName(of name: String, on networks: [DNSSearchNetwork]) -> [IPv4Address]? {
     let name = name.hasSuffix(".") ? String(name.dropLast()) : name
     for network in networks {
       if let found = network.view.addresses(of: name) { return found }

@@ -67,19 +67,19 @@ public struct EndpointTable: Sendable {
     lastChange = now
     switch event {
     case .joined(let record):
-      markEndpointLeft(record.network, record.container, of: owner, at: now)
+      markEndpointLeft(on: record.network, container: record.container, of: owner, at: now)
       entries[record.network, default: []].append(Entry(owner: owner, record: record, joined: now))
     case .disabled(let container):
       for network in entries.keys {
-        updateEntries(network, container, of: owner) { if $0.disabled == nil { $0.disabled = now } }
+        updateEntries(on: network, container: container, of: owner) { if $0.disabled == nil { $0.disabled = now } }
       }
     case .left(let container, let network):
-      for network in network.map({ [$0] }) ?? entries.keys { markEndpointLeft(network, container, of: owner, at: now) }
+      for network in network.map({ [$0] }) ?? entries.keys { markEndpointLeft(on: network, container: container, of: owner, at: now) }
     }
   }
 
   /// Marks all endpoints of a node that has restarted as having left.
-  public mutating func removeEndpoints(_ owner: HostID, at now: Instant) {
+  public mutating func markAllEndpointsLeft(of owner: HostID, at now: Instant) {
     revision += 1
     lastChange = now
     for network in entries.keys {
@@ -92,9 +92,9 @@ public struct EndpointTable: Sendable {
   }
 
   private mutating func markEndpointLeft(
-    _ network: EngineNetworkID, _ container: ContainerID, of owner: HostID, at now: Instant
+    on network: EngineNetworkID, container: ContainerID, of owner: HostID, at now: Instant
   ) {
-    updateEntries(network, container, of: owner) { if $0.left == nil { $0.left = now } }
+    updateEntries(on: network, container: container, of: owner) { if $0.left == nil { $0.left = now } }
     entries.update(network) { list in
       list.removeAll { $0.left.map { now - $0 > EndpointTable.retention } ?? false }
     }
@@ -102,7 +102,7 @@ public struct EndpointTable: Sendable {
   }
 
   private mutating func updateEntries(
-    _ network: EngineNetworkID, _ container: ContainerID, of owner: HostID, _ body: (inout Entry) -> Void
+    on network: EngineNetworkID, container: ContainerID, of owner: HostID, _ body: (inout Entry) -> Void
   ) {
     entries.update(network) { list in
       for index in list.indices where list[index].owner == owner && list[index].record.container == container {

@@ -54,9 +54,9 @@ public struct GossipModel: Sendable {
   /// How well one node can reach another's gossip port.
   public enum GossipReachability: Sendable, Equatable {
     /// Both UDP and TCP get through.
-    case whole
+    case udpAndTCP
     /// Only TCP gets through.
-    case withoutDatagrams
+    case tcpOnly
     /// Neither UDP nor TCP gets through.
     case none
   }
@@ -69,8 +69,8 @@ public struct GossipModel: Sendable {
   public mutating func updateConnectivity(
     _ hosts: [HostID], at now: Instant, reach: (HostID, HostID) -> GossipReachability
   ) {
-    let whole = GossipModel.connectedComponents(hosts) { reach($0, $1) == .whole }
-    let any = GossipModel.connectedComponents(hosts) { reach($0, $1) != .none }
+    let whole = GossipModel.connectedComponents(of: hosts) { reach($0, $1) == .udpAndTCP }
+    let any = GossipModel.connectedComponents(of: hosts) { reach($0, $1) != .none }
     // The first node to declare a member dead broadcasts that, and its peers drop the member at once.
     var verdicts = SortedMap<NodePair, Instant>()
     for observer in hosts {
@@ -83,8 +83,8 @@ public struct GossipModel: Sendable {
         let next: PeerState? =
           if !hears {
             unreachableState(
-              pair, known: hosts.count, peers: peers.count, place: place, at: now,
-              verdict: &verdicts[NodePair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture]
+              of: pair, memberCount: hosts.count, reachablePeerCount: peers.count, detectionOrder: place, at: now,
+              declaredDeadAt: &verdicts[NodePair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture]
             )
           } else if whole[owner.index] != whole[observer.index] {
             bulkOnlyState(pair, at: now)
@@ -100,7 +100,7 @@ public struct GossipModel: Sendable {
   }
 
   /// Sets whether a node can bulk-sync a network's table when it joins. Returns whether the setting changed.
-  public mutating func set(_ host: HostID, getsBulk: Bool, at now: Instant) -> Bool {
+  public mutating func setBulkSync(of host: HostID, isEnabled getsBulk: Bool, at now: Instant) -> Bool {
     if getsBulk != withoutBulk.contains(host) { return false }
     withoutBulk[host] = getsBulk ? nil : now
     revision += 1
@@ -108,14 +108,14 @@ public struct GossipModel: Sendable {
   }
 
   /// Sets a node's packet loss, which delays updates to and from it because they must be retransmitted.
-  public mutating func set(_ host: HostID, lossPercent: Int) {
+  public mutating func setPacketLoss(of host: HostID, percent lossPercent: Int) {
     if losses[host] ?? 0 == lossPercent { return }
     losses[host] = lossPercent == 0 ? nil : lossPercent
     revision += 1
   }
 
   /// Records that a node left gracefully, so that connected peers drop it without waiting for failure detection.
-  public mutating func recordGracefulLeave(_ host: HostID, _ others: [HostID], at now: Instant) {
+  public mutating func recordGracefulLeave(of host: HostID, peers others: [HostID], at now: Instant) {
     for other in others where other != host && !peerStates.contains(NodePair(observer: other, owner: host)) {
       peerStates[NodePair(observer: other, owner: host)] = .silent(since: now, forgets: now + GossipModel.longestDelay)
     }
@@ -129,12 +129,12 @@ public struct GossipModel: Sendable {
   }
 
   /// Returns whether `observer` still considers `owner` a live member.
-  public func considersAlive(_ observer: HostID, _ owner: HostID, at now: Instant) -> Bool {
+  public func considersAlive(observer: HostID, owner: HostID, at now: Instant) -> Bool {
     knowledgeCutoff(of: observer, on: owner, salt: 0, at: now) != nil
   }
 
   /// Returns whether gossip from `owner` to `observer` is neither disrupted nor lossy.
-  public func isUndisturbed(_ observer: HostID, _ owner: HostID) -> Bool {
+  public func isGossipHealthy(observer: HostID, owner: HostID) -> Bool {
     peerStates[NodePair(observer: observer, owner: owner)] == nil && !losses.contains(observer)
       && !losses.contains(owner)
   }
@@ -164,11 +164,11 @@ public struct GossipModel: Sendable {
       }
     }
     let loss = losses.isEmpty ? 0 : min(max(losses[observer] ?? 0, losses[owner] ?? 0), GossipModel.fatalLoss)
-    return now - propagationDelay(observer, salt) - GossipModel.longestDelay * Int64(loss) / Int64(100 - loss)
+    return now - propagationDelay(to: observer, salt: salt) - GossipModel.longestDelay * Int64(loss) / Int64(100 - loss)
   }
 
   /// Returns the delay of one update to a node, which models waiting for the sender's next gossip tick.
-  private func propagationDelay(_ observer: HostID, _ salt: UInt64) -> Duration {
+  private func propagationDelay(to observer: HostID, salt: UInt64) -> Duration {
     var word = (salt &+ UInt64(observer.number) &* 0x9E37_79B9_7F4A_7C15) ^ (salt >> 29)
     word = (word ^ (word >> 30)) &* 0xBF58_476D_1CE4_E5B9
     return .milliseconds(Int64(word >> 32) % 190 + 10)
@@ -177,7 +177,7 @@ public struct GossipModel: Sendable {
   // MARK: Failure detection
 
   private mutating func unreachableState(
-    _ pair: NodePair, known: Int, peers: Int, place: Int, at now: Instant, verdict: inout Instant
+    of pair: NodePair, memberCount known: Int, reachablePeerCount peers: Int, detectionOrder: Int, at now: Instant, declaredDeadAt verdict: inout Instant
   ) -> PeerState {
     if let hearing = peerStates[pair] {
       if case .silent = hearing { return hearing }
@@ -187,9 +187,9 @@ public struct GossipModel: Sendable {
     // An isolated node detects the others' failures one at a time, and increasingly slowly.
     let probe: Duration =
       peers == 0
-      ? .milliseconds([1_900, 4_800, 11_300][min(place, 3) - 1] + Int64(max(0, place - 3)) * 8_000)
+      ? .milliseconds([1_900, 4_800, 11_300][min(detectionOrder, 3) - 1] + Int64(max(0, detectionOrder - 3)) * 8_000)
       : .seconds(1) + rng.duration(in: .zero ..< .seconds(1))
-    verdict = now + probe + GossipModel.suspicionTimeout(known: known, confirmations: peers)
+    verdict = now + probe + GossipModel.suspicionTimeout(memberCount: known, confirmations: peers)
     return .silent(since: now, forgets: verdict)
   }
 
@@ -198,9 +198,9 @@ public struct GossipModel: Sendable {
   /// - Parameters:
   ///   - memberCount: the number of members, including unresponsive ones.
   ///   - confirmations: the number of other members that can confirm the suspicion.
-  static func suspicionTimeout(known: Int, confirmations: Int) -> Duration {
-    let shortest = Duration.milliseconds(4 * max(1_000, thousandthsOfLog10(known)))
-    if known < 4 { return shortest }
+  static func suspicionTimeout(memberCount: Int, confirmations: Int) -> Duration {
+    let shortest = Duration.milliseconds(4 * max(1_000, thousandthsOfLog10(memberCount)))
+    if memberCount < 4 { return shortest }
     // Two confirmations are expected. The timeout shrinks towards the minimum with the logarithm of the number
     // received.
     let left: Int64 = [1_000, 369, 0][min(confirmations, 2)]
@@ -247,7 +247,7 @@ public struct GossipModel: Sendable {
   }
 
   /// Returns the number of each node's connected component, indexed by host.
-  private static func connectedComponents(_ hosts: [HostID], _ reach: (HostID, HostID) -> Bool) -> [Int] {
+  private static func connectedComponents(of hosts: [HostID], canReach reach: (HostID, HostID) -> Bool) -> [Int] {
     var groups = Array(repeating: -1, count: (hosts.last?.index ?? -1) + 1)
     for (number, first) in hosts.enumerated() where groups[first.index] < 0 {
       var found = [first]

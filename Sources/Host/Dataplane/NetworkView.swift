@@ -18,13 +18,13 @@ public struct NetworkView: Sendable {
   }
 
   /// The known endpoints, in the node's load-balancing order.
-  public private(set) var places: [KnownEndpoint] = []
+  public private(set) var endpoints: [KnownEndpoint] = []
 
   public init() {}
 
   /// Computes the endpoints of a network that node `observer` has learned of through gossip by `now`.
   public init(
-    of network: EngineNetworkID, from observer: HostID, _ table: EndpointTable, _ gossip: GossipModel, at now: Instant
+    of network: EngineNetworkID, from observer: HostID, table: EndpointTable, gossip: GossipModel, at now: Instant
   ) {
     let entries = table.entries[network] ?? []
     // A node that joined without a bulk sync knows only the endpoints that joined after it.
@@ -35,26 +35,26 @@ public struct NetworkView: Sendable {
     for entry in entries where entry.joined >= arrival ?? .zero || entry.record.service?.ports.isEmpty == false {
       // Each change propagates independently, with its own delay.
       let salt = entry.record.container.leadingNumber
-      func hasHeard(of change: Instant?, _ number: UInt64) -> Bool {
+      func hasReceivedChange(madeAt change: Instant?, saltOffset number: UInt64) -> Bool {
         guard let change else { return false }
         return gossip.knowledgeCutoff(of: observer, on: entry.owner, salt: salt &+ number, at: now).map { change <= $0 }
           ?? false
       }
-      if !hasHeard(of: entry.joined, 0) || hasHeard(of: entry.left, 1) { continue }
-      places.append(
-        KnownEndpoint(owner: entry.owner, record: entry.record, isDisabled: hasHeard(of: entry.disabled, 2)))
+      if !hasReceivedChange(madeAt: entry.joined, saltOffset: 0) || hasReceivedChange(madeAt: entry.left, saltOffset: 1) { continue }
+      endpoints.append(
+        KnownEndpoint(owner: entry.owner, record: entry.record, isDisabled: hasReceivedChange(madeAt: entry.disabled, saltOffset: 2)))
     }
     // A real node orders endpoints as it learns of them, its own first, and sends the first connection to the last.
     // Gossip order is unpredictable, so this approximates it by the distance between node indexes.
-    func distance(_ place: KnownEndpoint) -> Int { abs(place.owner.index - observer.index) }
-    places.sort { a, b in
-      (distance(a), a.owner, a.record.address) > (distance(b), b.owner, b.record.address)
+    func nodeIndexDistance(to endpoint: KnownEndpoint) -> Int { abs(endpoint.owner.index - observer.index) }
+    endpoints.sort { a, b in
+      (nodeIndexDistance(to: a), a.owner, a.record.address) > (nodeIndexDistance(to: b), b.owner, b.record.address)
     }
   }
 
   /// Creates the view of a local network, which is always up to date.
   public init(_ records: [EndpointRecord], on host: HostID) {
-    places = records.map { KnownEndpoint(owner: host, record: $0, isDisabled: false) }
+    endpoints = records.map { KnownEndpoint(owner: host, record: $0, isDisabled: false) }
   }
 
   // MARK: DNS
@@ -64,52 +64,52 @@ public struct NetworkView: Sendable {
     let name = name.lowercased()
     let isForTasks = name.hasPrefix("tasks.")
     let service = isForTasks ? String(name.dropFirst(6)) : name
-    let tasks = places.filter { $0.record.service?.hasName(service) ?? false }
+    let tasks = endpoints.filter { $0.record.service?.hasName(service) ?? false }
     if !isForTasks, let address = tasks.lazy.compactMap({ $0.record.service?.virtualAddress }).first {
       // The service name resolves as long as any task exists, even one that is stopping.
       return [address]
     }
     var found = tasks.filter { !$0.isDisabled }.map(\.record.address)
     if found.isEmpty && !isForTasks {
-      found = places.filter { !$0.isDisabled && $0.record.hasName(name) }.map(\.record.address)
+      found = endpoints.filter { !$0.isDisabled && $0.record.hasName(name) }.map(\.record.address)
     }
     return found.isEmpty ? nil : found
   }
 
   /// Returns the reverse DNS name of an address; nil for a virtual IP or an unknown address.
   public func reverseDNSName(of address: IPv4Address) -> String? {
-    places.first { $0.record.address == address && !$0.isDisabled }?.record.names.first
+    endpoints.first { $0.record.address == address && !$0.isDisabled }?.record.names.first
   }
 
   // MARK: Load balancing
 
   /// Returns the known endpoint that has this address, if any.
-  public func endpoint(at address: IPv4Address) -> KnownEndpoint? { places.first { $0.record.address == address } }
+  public func endpoint(at address: IPv4Address) -> KnownEndpoint? { endpoints.first { $0.record.address == address } }
 
   /// Returns the tasks behind a virtual IP; nil if the virtual IP is unknown.
   public func tasks(behind address: IPv4Address) -> ServiceBackends? {
-    let tasks = places.filter { $0.record.service?.virtualAddress == address }
-    return tasks.first?.record.service.map { ServiceBackends(service: $0.id, places: tasks) }
+    let tasks = endpoints.filter { $0.record.service?.virtualAddress == address }
+    return tasks.first?.record.service.map { ServiceBackends(service: $0.id, endpoints: tasks) }
   }
 
   /// Returns the tasks and target port behind a routing mesh port; nil if no service publishes the port.
   public func tasks(behind port: UInt16, over transport: TransportProtocol) -> (
     rotation: ServiceBackends, port: UInt16
   )? {
-    func matchingMeshPort(_ place: KnownEndpoint) -> MeshPort? {
-      place.record.service?.ports.first { $0.published == port && $0.transport == transport }
+    func matchingMeshPort(of endpoint: KnownEndpoint) -> MeshPort? {
+      endpoint.record.service?.ports.first { $0.published == port && $0.transport == transport }
     }
-    guard let first = places.first(where: { matchingMeshPort($0) != nil }), let service = first.record.service else {
+    guard let first = endpoints.first(where: { matchingMeshPort(of: $0) != nil }), let service = first.record.service else {
       return nil
     }
-    let tasks = places.filter { $0.record.service?.id == service.id && matchingMeshPort($0) != nil }
-    return (ServiceBackends(service: service.id, places: tasks), matchingMeshPort(first)?.target ?? port)
+    let tasks = endpoints.filter { $0.record.service?.id == service.id && matchingMeshPort(of: $0) != nil }
+    return (ServiceBackends(service: service.id, endpoints: tasks), matchingMeshPort(of: first)?.target ?? port)
   }
 
   /// The distinct routing mesh ports that services publish, sorted.
   public var meshPorts: [MeshPort] {
     var ports = SortedMap<UInt32, MeshPort>()
-    for place in places where !place.isDisabled {
+    for place in endpoints where !place.isDisabled {
       for port in place.record.service?.ports ?? [] {
         ports[UInt32(port.transport.rawValue) << 16 | UInt32(port.published)] = port
       }

@@ -7,7 +7,7 @@ public struct ServiceBackends: Sendable {
   /// The service's ID.
   public let service: String
   /// The service's tasks, in round-robin order.
-  public let places: [NetworkView.KnownEndpoint]
+  public let endpoints: [NetworkView.KnownEndpoint]
 }
 
 /// The round-robin (IPVS) load balancer. Each node keeps its own position for each service and network.
@@ -31,12 +31,12 @@ public struct RoundRobinBalancer: Sendable {
   public init() {}
 
   /// Returns the backend for a node's next connection to a service; nil if no backend is enabled.
-  public mutating func nextBackend(of rotation: ServiceBackends, on network: EngineNetworkID, at node: HostID)
+  public mutating func nextBackend(of backends: ServiceBackends, on network: EngineNetworkID, at node: HostID)
     -> NetworkView
     .KnownEndpoint?
   {
-    let key = CursorKey(node: node, network: network, service: rotation.service)
-    let places = rotation.places
+    let key = CursorKey(node: node, network: network, service: backends.service)
+    let places = backends.endpoints
     let start = last[key].flatMap { last in places.firstIndex { $0.record.container == last } }.map { $0 + 1 } ?? 0
     for step in places.indices {
       let place = places[(start + step) % places.count]
@@ -48,7 +48,7 @@ public struct RoundRobinBalancer: Sendable {
   }
 
   /// Resets the round-robin positions of a node that has restarted.
-  public mutating func reset(_ node: HostID) {
+  public mutating func resetPositions(of node: HostID) {
     for key in last.keys where key.node == node { last[key] = nil }
   }
 }

@@ -44,7 +44,7 @@ public struct BuildCache: Sendable {
   }
 
   /// Adds a cache entry, evicting the least recently used entries to stay within the size limit.
-  public mutating func insert(_ content: Content, as key: String, _ description: String, at now: Instant) {
+  public mutating func insert(_ content: Content, as key: String, description: String, at now: Instant) {
     let size: UInt64 =
       switch content {
       case .layer(let layer): layer.size

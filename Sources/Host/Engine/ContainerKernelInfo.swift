@@ -31,7 +31,7 @@ struct ContainerKernelInfo: Sendable {
       for (folder, files) in folders {
         for (name, text) in files {
           try? tree.makeDirectory(FileTree.parentDirectory(of: folder + name), parents: true, at: now)
-          try? tree.write(folder + name, Array(text.utf8) + (text.hasSuffix("\0") ? [] : [10]), at: now)
+          try? tree.write(folder + name, contents: Array(text.utf8) + (text.hasSuffix("\0") ? [] : [10]), at: now)
         }
       }
       return tree
@@ -55,7 +55,7 @@ struct ContainerKernelInfo: Sendable {
     let bound = host.value.capabilities
     let held = ["", "0", "root"].contains(config.value.user.prefix { $0 != ":" }) ? bound : []
     let sets: [(String, Capabilities)] = [("Inh", []), ("Prm", held), ("Eff", held), ("Bnd", bound), ("Amb", [])]
-    let powers = sets.map { "\nCap\($0):\t" + String($1.rawValue, radix: 16).rightAligned(16, with: "0") }
+    let powers = sets.map { "\nCap\($0):\t" + String($1.rawValue, radix: 16).rightAligned(toWidth: 16, with: "0") }
     return [
       "cgroup": "3:pids:/docker/\(id)\n2:memory:/docker/\(id)\n1:cpu:/docker/\(id)",
       "cmdline": words.map { $0 + "\0" }.joined(), "comm": name,
@@ -80,8 +80,8 @@ struct ContainerKernelInfo: Sendable {
 
   private var controlGroups: SortedMap<String, String> {
     let host = host.value
-    func formatLimit(_ asked: Int64, else usual: Int64 = 9_223_372_036_854_771_712) -> String {
-      String(asked > 0 ? asked : usual)
+    func formatLimit(_ limit: Int64, else defaultLimit: Int64 = 9_223_372_036_854_771_712) -> String {
+      String(limit > 0 ? limit : defaultLimit)
     }
     return [
       "cpu/cpu.cfs_period_us": formatLimit(host.cpuPeriod, else: 100_000),
@@ -98,19 +98,19 @@ struct ContainerKernelInfo: Sendable {
 
 extension Engine {
   /// Returns the data from which a container's `/proc`, `/sys` and mount table are generated.
-  func kernelInfo(of number: ContainerNumber, at now: Instant) -> ContainerKernelInfo {
-    let container = disk.containers[existing: number]
+  func kernelInfo(of containerNumber: ContainerNumber, at now: Instant) -> ContainerKernelInfo {
+    let container = disk.containers[existing: containerNumber]
     return ContainerKernelInfo(
       id: container.id, hostname: container.hostname, config: container.config, host: container.host,
-      hasInit: hasInit(container), mounts: container.mounts, injectedFiles: memory.injectedFiles[number] ?? [],
-      cpus: config.cpus, memory: config.memory, isDiskFull: machineCondition(in: container.id).isDiskFull,
+      hasInit: hasInit(container), mounts: container.mounts, injectedFiles: memory.injectedFiles[containerNumber] ?? [],
+      cpus: config.cpus, memory: config.memory, isDiskFull: machineFaults(in: container.id).isDiskFull,
       now: now)
   }
 }
 
 extension String {
   /// Returns the string right-aligned in a column of `width` characters.
-  package func rightAligned(_ width: Int, with filler: Character = " ") -> String {
+  package func rightAligned(toWidth width: Int, with filler: Character = " ") -> String {
     String(repeating: filler, count: Swift.max(0, width - count)) + self
   }
 }

@@ -90,7 +90,7 @@ public struct ContainerLog: Sendable {
   }
 
   /// Returns the number of the first line written at or after `instant`. Lines are in chronological order.
-  func firstNumber(notBefore instant: Instant) -> Int {
+  func firstLineNumber(notBefore instant: Instant) -> Int {
     var low = firstNumber
     var high = endNumber
     while low < high {

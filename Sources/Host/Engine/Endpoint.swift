@@ -79,16 +79,16 @@ public struct Endpoint: Equatable, Sendable {
   }
 
   /// Returns the IPv6 address while the endpoint is up. The address is only displayed and carries no traffic.
-  public func ipv6Address(on record: NetworkRecord?) -> NetworkAddress? {
+  public func ipv6Address(on record: NetworkRecord?) -> DualStackIPAddress? {
     guard isUp, let block = record?.ipv6Config else { return nil }
-    return NetworkAddress(settings?.value.address6 ?? "") ?? block.subnet.address(at: Int(ipv6Offset))
+    return DualStackIPAddress(settings?.value.address6 ?? "") ?? block.subnet.address(at: Int(ipv6Offset))
   }
 
   /// Returns the endpoint's ID, or nil if the endpoint is down.
   ///
   /// - Parameter container: the container that owns the endpoint.
   public func id(in container: ContainerID) -> EndpointID? {
-    isUp ? container.derived(generation &* 0x9E37_79B9 &+ networkHash) : nil
+    isUp ? container.derivedID(salt: generation &* 0x9E37_79B9 &+ networkHash) : nil
   }
 
   /// Returns the endpoint's MAC address. If none was requested, an endpoint that is up has one derived from its IP

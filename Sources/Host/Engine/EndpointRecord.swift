@@ -90,7 +90,7 @@ extension Engine {
     for endpoint in disk.containers[existing: number].endpoints {
       guard let service = services[endpoint.network] else { continue }
       listenOnTargetPorts(service.ports, of: number)
-      announceEndpoint(endpoint, of: number, service)
+      announceEndpoint(endpoint, of: number, service: service)
     }
   }
 
@@ -98,15 +98,15 @@ extension Engine {
   public mutating func deactivateServiceBinding(_ id: ContainerID) { queueEndpointEvent(.disabled(id)) }
 
   /// Announces a standalone container's endpoint, which needs no readiness check. Does nothing for a task.
-  mutating func announceIfStandalone(_ endpoint: Endpoint, of number: ContainerNumber) {
-    if disk.containers[existing: number].task == nil { announceEndpoint(endpoint, of: number, nil) }
+  mutating func announceIfStandalone(_ endpoint: Endpoint, of containerNumber: ContainerNumber) {
+    if disk.containers[existing: containerNumber].task == nil { announceEndpoint(endpoint, of: containerNumber, service: nil) }
   }
 
-  private mutating func announceEndpoint(_ endpoint: Endpoint, of number: ContainerNumber, _ service: ServiceRecord?) {
+  private mutating func announceEndpoint(_ endpoint: Endpoint, of containerNumber: ContainerNumber, service: ServiceRecord?) {
     guard endpoint.isUp, let address = endpoint.address, let record = disk.networks[endpoint.network],
       record.hasSwarmAddresses
     else { return }
-    let container = disk.containers[existing: number]
+    let container = disk.containers[existing: containerNumber]
     let names = container.dnsNames(on: endpoint)
     queueEndpointEvent(
       .joined(

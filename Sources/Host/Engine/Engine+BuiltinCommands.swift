@@ -31,13 +31,13 @@ struct BuiltinCommandResult {
 
 extension Engine {
   /// Returns the persona (simulated image behaviour) of a container without updating the persona cache.
-  func lookUpPersona(of number: ContainerNumber) -> Persona {
-    let image = disk.containers[existing: number].image
+  func lookUpPersona(of containerNumber: ContainerNumber) -> Persona {
+    let image = disk.containers[existing: containerNumber].image
     return memory.personas[image]?.value ?? computePersona(ofImage: image)
   }
 
   /// Returns a container's processes, starting with PID 1.
-  public func processes(of key: ContainerKey) throws(EngineError) -> [ProcessRow] {
+  public func processes(of key: ContainerReference) throws(EngineError) -> [ProcessRow] {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
     guard let run = memory.running[number], container.state.isRunning else { throw .notRunning(container.id) }
@@ -76,11 +76,11 @@ extension Engine {
     return rows
   }
 
-  mutating func runBuiltinCommand(_ command: ExternalCommand, of number: ContainerNumber, at now: Instant)
+  mutating func runBuiltinCommand(_ command: ExternalCommand, of containerNumber: ContainerNumber, at now: Instant)
     -> BuiltinCommandResult?
   {
     let words = command.arguments
-    let container = disk.containers[existing: number]
+    let container = disk.containers[existing: containerNumber]
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
     switch name {
     case "hostname":
@@ -92,10 +92,10 @@ extension Engine {
       return BuiltinCommandResult(
         output: words.contains("-i") || words.contains("-I")
           ? addresses.joined(separator: " ") + "\n" : container.hostname + "\n")
-    case "ps": return runPsCommand(container)
+    case "ps": return runPsCommand(in: container)
     case "top":
       // Print only the first screen: later refreshes would differ only in the time.
-      var page = runPsCommand(container)
+      var page = runPsCommand(in: container)
       page.hasExited = words.contains { $0.hasPrefix("-") && $0.includes("n") }
       return page
     case "pgrep":
@@ -106,16 +106,16 @@ extension Engine {
     case "uptime":
       let minutes = now.nanoseconds / 60_000_000_000
       return BuiltinCommandResult(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
-    case "df": return BuiltinCommandResult(output: MountTable(kernelInfo(of: number, at: now)).formatDfOutput(command))
+    case "df": return BuiltinCommandResult(output: MountTable(kernelInfo(of: containerNumber, at: now)).formatDfOutput(command))
     case "free": return BuiltinCommandResult(output: formatFreeOutput())
     case "mount" where words.contains(where: { $0.contains("/") && $0 != words[0] }):
       let reason =
         container.host.value.isPrivileged ? "not modelled; use a Docker volume" : "permission denied (are you root?)"
       return BuiltinCommandResult(code: 1, error: "mount: \(reason)\n")
-    case "mount": return BuiltinCommandResult(output: MountTable(kernelInfo(of: number, at: now)).text)
+    case "mount": return BuiltinCommandResult(output: MountTable(kernelInfo(of: containerNumber, at: now)).text)
     case "ping":
       // Busybox's ping needs a raw socket.
-      guard lookUpPersona(of: number).name == "busybox", !container.host.value.capabilities.contains(.rawSockets) else {
+      guard lookUpPersona(of: containerNumber).name == "busybox", !container.host.value.capabilities.contains(.rawSockets) else {
         return nil
       }
       return BuiltinCommandResult(code: 1, error: "ping: permission denied (are you root?)\n")
@@ -123,27 +123,27 @@ extension Engine {
       if words.contains(where: ["del", "purge", "remove"].contains) {
         return BuiltinCommandResult(error: "swarmlab: removing packages is not modelled; they stay\n")
       }
-      var files = checkOutFiles(number, at: now)
-      defer { checkInFiles(files, number, at: now) }
+      var files = checkOutFiles(of: containerNumber, at: now)
+      defer { checkInFiles(files, of: containerNumber, at: now) }
       do throws(FileError) {
         return BuiltinCommandResult(output: try PackageManager.run(words, on: &files, at: now))
       } catch {
         return BuiltinCommandResult(code: 1, error: "\(name): \(PackageManager.listPath): \(error.message)\n")
       }
     case "ip", "ifconfig", "route", "arp", "netstat", "ss":
-      if let refusal = networkCommandError(words, of: number) ?? missingDeviceError(words, of: number) {
+      if let refusal = networkCommandError(words, of: containerNumber) ?? missingDeviceError(words, of: containerNumber) {
         return BuiltinCommandResult(code: 1, error: refusal)
       }
-      return BuiltinCommandResult(output: networkCommandOutput(words, of: number) ?? "")
-    default: return runHealthCheckCommand(words, of: number)
+      return BuiltinCommandResult(output: networkCommandOutput(words, of: containerNumber) ?? "")
+    default: return runHealthCheckCommand(words, of: containerNumber)
     }
   }
 
   /// Returns the processes in a container's PID namespace, which it may share with others (`--pid container:…`).
   private func visibleProcesses(in container: Container) -> [ProcessRow] {
-    let first = namespaceOwner(by: container.host.value.pidMode) ?? container
+    let first = namespaceOwner(forMode: container.host.value.pidMode) ?? container
     var rows = (try? processes(of: .id(first.id))) ?? []
-    for other in containers where other.id != first.id && namespaceOwner(by: other.host.value.pidMode)?.id == first.id {
+    for other in containers where other.id != first.id && namespaceOwner(forMode: other.host.value.pidMode)?.id == first.id {
       for var row in (try? processes(of: .id(other.id))) ?? [] {
         row.containerPID = max(6, rows.map(\.containerPID).max() ?? 0) + 1
         rows.append(row)
@@ -152,11 +152,11 @@ extension Engine {
     return rows
   }
 
-  private func runPsCommand(_ container: Container) -> BuiltinCommandResult {
+  private func runPsCommand(in container: Container) -> BuiltinCommandResult {
     var text = "PID   USER     TIME  COMMAND\n"
     for row in visibleProcesses(in: container) {
       let user = String(UserIdentity.userName(of: row.user, in: container.files ?? FileTree()).prefix(8))
-      text += "\(String(row.containerPID).rightAligned(5)) \(user.padded(to: 9)) 0:00 \(row.command)\n"
+      text += "\(String(row.containerPID).rightAligned(toWidth: 5)) \(user.padded(to: 9)) 0:00 \(row.command)\n"
     }
     return BuiltinCommandResult(output: text)
   }

@@ -8,54 +8,54 @@ import Workloads
 /// send are understood.
 extension Engine {
   /// Simulates a known health check command, such as `pg_isready`. Returns nil for other commands and remote hosts.
-  func runHealthCheckCommand(_ words: [String], of number: ContainerNumber) -> BuiltinCommandResult? {
-    let isUp = isServingRequests(number)
-    let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
-    func resultIfServing(_ text: String, otherwise refusal: String, code: Int32 = 1) -> BuiltinCommandResult {
+  func runHealthCheckCommand(_ commandLine: [String], of containerNumber: ContainerNumber) -> BuiltinCommandResult? {
+    let isUp = isServingRequests(containerNumber)
+    let name = commandLine.first?.split(separator: "/").last.map(String.init) ?? ""
+    func resultIfServing(output text: String, otherwiseError refusal: String, failureCode code: Int32 = 1) -> BuiltinCommandResult {
       isUp ? BuiltinCommandResult(output: text + "\n") : BuiltinCommandResult(code: code, error: refusal + "\n")
     }
     switch name {
     case "pg_isready":
-      if !Engine.targetsLocalhost(words) { return nil }
-      if words.contains("-q") { return BuiltinCommandResult(code: isUp ? 0 : 2) }
+      if !Engine.targetsLocalhost(commandLine) { return nil }
+      if commandLine.contains("-q") { return BuiltinCommandResult(code: isUp ? 0 : 2) }
       let prefix = "/var/run/postgresql:5432 - "
       return BuiltinCommandResult(
         code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
     case "mysqladmin", "mariadb-admin":
-      if !Engine.targetsLocalhost(words) { return nil }
+      if !Engine.targetsLocalhost(commandLine) { return nil }
       return resultIfServing(
-        "mysqld is alive",
-        otherwise: "\(name): connect to server at 'localhost' failed\nerror: 'Can't connect to local server'")
+        output: "mysqld is alive",
+        otherwiseError: "\(name): connect to server at 'localhost' failed\nerror: 'Can't connect to local server'")
     case "healthcheck.sh": return BuiltinCommandResult(code: isUp ? 0 : 1)
     case "rabbitmq-diagnostics", "rabbitmqctl":
       return resultIfServing(
-        words.contains("ping") ? "Ping succeeded" : "Node rabbit@localhost is up and running",
-        otherwise: "Error: unable to perform an operation on node 'rabbit@localhost'.", code: 69)
+        output: commandLine.contains("ping") ? "Ping succeeded" : "Node rabbit@localhost is up and running",
+        otherwiseError: "Error: unable to perform an operation on node 'rabbit@localhost'.", failureCode: 69)
     case "mongo", "mongosh":
-      guard words.contains(where: { $0.includes("ping") || $0.includes("hello") }) else { return nil }
+      guard commandLine.contains(where: { $0.includes("ping") || $0.includes("hello") }) else { return nil }
       return resultIfServing(
-        words.contains { $0.includes(".ok") } ? "1" : "{ ok: 1 }",
-        otherwise: "MongoNetworkError: connect ECONNREFUSED 127.0.0.1:27017")
+        output: commandLine.contains { $0.includes(".ok") } ? "1" : "{ ok: 1 }",
+        otherwiseError: "MongoNetworkError: connect ECONNREFUSED 127.0.0.1:27017")
     case "psql":
-      guard let query = words.last?.lowercased(), query.hasPrefix("select 1") else { return nil }
+      guard let query = commandLine.last?.lowercased(), query.hasPrefix("select 1") else { return nil }
       return resultIfServing(
-        " ?column? \n----------\n        1\n(1 row)\n",
-        otherwise: "psql: error: connection to server on socket \"/var/run/postgresql/.s.PGSQL.5432\" failed", code: 2)
+        output: " ?column? \n----------\n        1\n(1 row)\n",
+        otherwiseError: "psql: error: connection to server on socket \"/var/run/postgresql/.s.PGSQL.5432\" failed", failureCode: 2)
     case "mariadb", "mysql":
-      guard let query = words.last?.lowercased(), query.includes("select 1") else { return nil }
-      return resultIfServing("1\n1", otherwise: "ERROR 2002 (HY000): Can't connect to local server through socket")
+      guard let query = commandLine.last?.lowercased(), query.includes("select 1") else { return nil }
+      return resultIfServing(output: "1\n1", otherwiseError: "ERROR 2002 (HY000): Can't connect to local server through socket")
     default: return nil
     }
   }
 
   /// Returns the exit code of a health check command that is not simulated: 0 if the server is up, otherwise 1.
-  func fallbackHealthExitCode(of number: ContainerNumber) -> Int32 { isServingRequests(number) ? 0 : 1 }
+  func fallbackHealthExitCode(of containerNumber: ContainerNumber) -> Int32 { isServingRequests(containerNumber) ? 0 : 1 }
 
   /// Returns whether a health check command targets the local host.
-  private static func targetsLocalhost(_ words: [String]) -> Bool {
+  private static func targetsLocalhost(_ commandLine: [String]) -> Bool {
     var host: String?
-    for (index, word) in words.enumerated() {
-      if word == "-h" || word == "--host" { host = index + 1 < words.count ? words[index + 1] : nil }
+    for (index, word) in commandLine.enumerated() {
+      if word == "-h" || word == "--host" { host = index + 1 < commandLine.count ? commandLine[index + 1] : nil }
       if word.hasPrefix("--host=") { host = String(word.dropFirst(7)) }
       if word.hasPrefix("-h"), word.count > 2 { host = String(word.dropFirst(2)) }
     }

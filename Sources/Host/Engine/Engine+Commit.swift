@@ -11,7 +11,7 @@ extension Engine {
   /// Returns a container's file system changes as a layer on top of its image.
   ///
   /// Source: moby/moby `daemon/commit.go` (`exportContainerRw`).
-  public mutating func makeLayer(of key: ContainerKey, at now: Instant) throws(EngineError) -> Image.Layer {
+  public mutating func makeLayer(of key: ContainerReference, at now: Instant) throws(EngineError) -> Image.Layer {
     let changes = try fileChanges(of: key, at: now)
     let files = writableLayerFiles(of: try findContainerNumber(key)) ?? FileTree()
     return Image.Layer(TarArchive(changes, of: files))
@@ -21,7 +21,7 @@ extension Engine {
   public func withLayerContents(_ image: Image) -> Image {
     if image.layers.allSatisfy({ $0.content != nil }) { return image }
     var base = image
-    base.layers = config.library.value.persona(named: image.persona, tag: image.personaTag).addingContent(image.layers)
+    base.layers = config.library.value.persona(named: image.persona, tag: image.personaTag).addingContent(to: image.layers)
     return base
   }
 
@@ -50,7 +50,7 @@ extension Engine {
   }
 
   /// Creates the container for a build step.
-  public mutating func createBuildStep(
+  public mutating func createBuildStepContainer(
     _ spec: ContainerSpec, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> ContainerID {
     let id = try createContainer(spec, at: now, into: &out)
@@ -62,7 +62,7 @@ extension Engine {
   public mutating func storeImage(_ image: Image) { disk.images[image.id] = image }
 
   /// Tags an image, moving the tag from any other image that had it.
-  public mutating func assignTag(_ id: ImageID, _ reference: ImageReference, at now: Instant) {
+  public mutating func assignTag(to id: ImageID, reference: ImageReference, at now: Instant) {
     disk.imageNames[reference.withDefaultTag.familiar] = id
     disk.tagged[id] = now
     // A local image's persona depends on its names, so refresh the cached one that running containers use.

@@ -44,8 +44,8 @@ extension Engine {
         continue
       }
       let wasStarted = container.state.startedAt != nil
-      let wants = policy.wantsRestart(
-        after: ran ? Engine.lostExitCode : container.state.exitCode, restarts: container.state.restartCount)
+      let wants = policy.shouldRestart(
+        afterExitCode: ran ? Engine.lostExitCode : container.state.exitCode, restartCount: container.state.restartCount)
       // `always` restarts a container that a user stopped; `unless-stopped` does not.
       let isLeftAlone = container.state.isStoppedByUser && policy.name != .always
       if wasStarted && wants && !isLeftAlone && (ran || policy.name != .onFailure) {
@@ -61,10 +61,10 @@ extension Engine {
   /// Source: moby/moby `daemon/daemon.go` (`Shutdown`).
   public mutating func shutDown(at now: Instant, into out: inout Outbox<EngineNotice>) {
     memory.isShuttingDown = true
-    for number in memory.restarts.keys { cancelRestart(number, at: now) }
+    for number in memory.restarts.keys { cancelRestart(of: number, at: now) }
     for number in memory.running.keys {
       // The stop signal was validated when the container was created.
-      try? beginStop(number, timeout: nil, signal: nil, at: now, into: &out)
+      try? beginContainerStop(number, timeout: nil, signal: nil, at: now, into: &out)
     }
     if memory.running.isEmpty { out.post(.shutDown) }
   }

@@ -53,21 +53,21 @@ extension Engine {
     if spec.config.value.image.isEmpty && spec.config.value.commandLine.isEmpty { throw .noCommand }
     let image = try findImage(spec.config.value.image)
     // A simulated image's defaults do not apply to the real image of the same name.
-    let skipsImageDefaults = hasRealLabel(spec.config.value) && !image.isReal
+    let skipsImageDefaults = hasRealEngineLabel(spec.config.value) && !image.isReal
     let filled = skipsImageDefaults ? spec.config : mergedConfig(spec.config, from: image)
     if filled.value.commandLine.isEmpty && !skipsImageDefaults { throw .noCommand }
     try checkMachineLimit(for: spec)
     let id: ContainerID = randomID()
-    try checkDiskSpace(for: "mkdir /var/lib/docker/overlay2/\(id)-init")
+    try checkDiskSpace(forSystemCall: "mkdir /var/lib/docker/overlay2/\(id)-init")
     let name = try reserveName(spec.name, for: id)
     let endpoints = try requestedEndpoints(spec)
-    let mounts = try resolveMounts(filled.value, spec.host.value, isReal: skipsImageDefaults || image.isReal, at: now)
+    let mounts = try resolveMounts(config: filled.value, hostConfig: spec.host.value, isReal: skipsImageDefaults || image.isReal, at: now)
     var container = Container(
       id: id, name: name, created: now, config: filled, host: internHostConfig(spec.host),
       task: spec.task.map { Shared($0) },
       image: image.id, mounts: mounts)
     container.endpoints = endpoints
-    try registerLinks(of: name, spec.host.value)
+    try registerLinks(ofContainerNamed: name, hostConfig: spec.host.value)
     _ = disk.insert(container)
     recordEvent(EngineEvent("create", container: container, attributes: [], at: now), into: &out)
     return id
@@ -77,7 +77,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/rename.go`.
   public mutating func renameContainer(
-    _ key: ContainerKey, to newName: String, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ key: ContainerReference, to newName: String, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let bare = newName.trimmed().hasPrefix("/") ? String(newName.trimmed().dropFirst()) : newName.trimmed()
     if bare.isEmpty || ["", "/"].contains(key.description.trimmed()) { throw .emptyRename }
@@ -104,7 +104,7 @@ extension Engine {
   private func validateContainerSpec(_ spec: ContainerSpec) throws(EngineError) {
     let config = spec.config.value
     let host = spec.host.value
-    try validateNetworkMode(config, host)
+    try validateNetworkMode(config: config, hostConfig: host)
     let directory = config.workingDirectory
     if !directory.isEmpty && !directory.hasPrefix("/") { throw .invalidConfig(.relativeWorkingDirectory(directory)) }
     if let name = config.stopSignal, Signal(name) == nil { throw .invalidConfig(.signal(name)) }
@@ -139,7 +139,7 @@ extension Engine {
   /// Throws if an option conflicts with the network mode.
   ///
   /// Source: moby/moby `runconfig/hostconfig.go` (`validateNetContainerMode`), `runconfig/hostconfig_unix.go`.
-  private func validateNetworkMode(_ config: ContainerConfig, _ host: HostConfig) throws(EngineError) {
+  private func validateNetworkMode(config: ContainerConfig, hostConfig host: HostConfig) throws(EngineError) {
     if host.networkMode == "container" || host.networkMode.hasPrefix("container:") {
       if host.networkMode.count <= "container:".count { throw .invalidConfig(.unnamedContainerNetwork) }
       if !config.hostname.isEmpty { throw .invalidConfig(.hostnameWithContainerNetwork) }
@@ -168,10 +168,10 @@ extension Engine {
     return host
   }
 
-  private mutating func reserveName(_ wanted: String?, for id: ContainerID) throws(EngineError) -> String {
-    if let wanted, !wanted.isEmpty {
-      let bare = wanted.hasPrefix("/") ? String(wanted.dropFirst()) : wanted
-      if !ContainerName.isValid(bare) { throw .invalidContainerName(wanted) }
+  private mutating func reserveName(_ requestedName: String?, for id: ContainerID) throws(EngineError) -> String {
+    if let requestedName, !requestedName.isEmpty {
+      let bare = requestedName.hasPrefix("/") ? String(requestedName.dropFirst()) : requestedName
+      if !ContainerName.isValid(bare) { throw .invalidContainerName(requestedName) }
       if let holder = disk.names[bare] {
         throw .containerNameInUse(name: bare, by: disk.containers[existing: holder].id)
       }

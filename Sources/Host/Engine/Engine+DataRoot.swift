@@ -10,18 +10,18 @@ extension Engine {
   public var filesForShell: FileTree {
     var files = disk.machineFiles
     if files.readText("/etc/hostname") == "" {
-      try? files.write("/etc/hostname", Array((hostname + "\n").utf8), at: .zero)
+      try? files.write("/etc/hostname", contents: Array((hostname + "\n").utf8), at: .zero)
     }
-    for volume in shownVolumes { files.replaceSubtree(volume.files, at: volume.mountpoint, at: volume.created) }
+    for volume in shownVolumes { files.replaceSubtree(with: volume.files, atPath: volume.mountpoint, at: volume.created) }
     return files
   }
 
   /// Applies writes to the machine's files; those below a volume's mount point go to the volume.
   public mutating func applyFileChanges(_ changes: FileChanges) {
-    func isWritten(_ volume: Volume) -> Bool { changes.overlaps(FileTree.parentDirectory(of: volume.mountpoint)) }
-    let volumes = changes.overlaps(Engine.dataRoot) ? shownVolumes.filter(isWritten) : []
+    func isAffectedByChanges(_ volume: Volume) -> Bool { changes.overlaps(FileTree.parentDirectory(of: volume.mountpoint)) }
+    let volumes = changes.overlaps(Engine.dataRoot) ? shownVolumes.filter(isAffectedByChanges) : []
     var files = disk.machineFiles
-    for volume in volumes { files.replaceSubtree(volume.files, at: volume.mountpoint, at: volume.created) }
+    for volume in volumes { files.replaceSubtree(with: volume.files, atPath: volume.mountpoint, at: volume.created) }
     files.apply(changes)
     for volume in volumes {
       disk.volumes[existing: volume.name].files = files.subtree(at: volume.mountpoint)

@@ -6,13 +6,13 @@ import SimBase
 extension Engine {
   /// Returns the legacy copy of `/var/lib/docker` if it may have overwritten the node's files, which happened when the
   /// container was restarted. Empties the volume if it is anonymous.
-  public mutating func takeDataRootCopy(of id: ContainerID) -> FileTree? {
+  public mutating func extractLegacyDataRootCopy(of id: ContainerID) -> FileTree? {
     guard let container = self.container(id),
       let mount = container.mounts.first(where: { $0.kind == .volume && $0.target == Engine.dataRoot }),
       let volume = disk.volumes[mount.source], volume.files.isDirectory("/swarm")
     else { return nil }
     if volume.isAnonymous { disk.volumes[existing: volume.name].files = FileTree() }
-    let wasRestarted = container.log.firstNumber(notBefore: container.state.startedAt ?? .zero) > 0
+    let wasRestarted = container.log.firstLineNumber(notBefore: container.state.startedAt ?? .zero) > 0
     return wasRestarted ? volume.files : nil
   }
 }

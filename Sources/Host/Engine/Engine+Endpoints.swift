@@ -26,7 +26,7 @@ extension Engine {
         problems.append("no configured subnet or ip-range contain the IP address \(address)")
       }
     }
-    if let address = NetworkAddress(settings.address6), record.ipv6Config?.subnet.contains(address) == false {
+    if let address = DualStackIPAddress(settings.address6), record.ipv6Config?.subnet.contains(address) == false {
       problems.append("no configured subnet or ip-range contain the IP address \(settings.address6)")
     }
     if !problems.isEmpty { throw .network(.badEndpoint(problems, network: atCreate ? record.name : nil)) }
@@ -40,62 +40,62 @@ extension Engine {
 
   /// Allocates a starting container's addresses and ports. If any allocation fails, all are released.
   mutating func joinNetworks(
-    _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     do throws(EngineError) {
-      let endpoints = disk.containers[existing: number].endpoints
+      let endpoints = disk.containers[existing: containerNumber].endpoints
       // A task's networks were not validated when its container was created.
       if endpoints.count > 1, endpoints.contains(where: { disk.networks[$0.network]?.driver == "host" }) {
         throw .network(.connectToHost)
       }
-      for index in endpoints.indices { try bringUpEndpoint(index, of: number) }
-      try joinGatewayBridge(number, at: now, into: &out)
-      try bindPorts(number)
+      for index in endpoints.indices { try bringUpEndpoint(at: index, of: containerNumber) }
+      try joinGatewayBridge(containerNumber, at: now, into: &out)
+      try bindPorts(of: containerNumber)
     } catch {
-      tearDownEndpoints(number)
+      tearDownEndpoints(of: containerNumber)
       throw error
     }
-    let container = disk.containers[existing: number]
+    let container = disk.containers[existing: containerNumber]
     for endpoint in container.endpoints {
-      announceIfStandalone(endpoint, of: number)
+      announceIfStandalone(endpoint, of: containerNumber)
       if let record = disk.networks[endpoint.network] {
-        recordEvent(makeNetworkEvent("connect", record, container: container.id, at: now), into: &out)
+        recordEvent(makeNetworkEvent(action: "connect", network: record, container: container.id, at: now), into: &out)
       }
     }
   }
 
   /// Releases an exited container's addresses and ports, and emits `disconnect` events.
-  mutating func leaveNetworks(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
-    let container = disk.containers[existing: number]
-    tearDownEndpoints(number)
+  mutating func leaveNetworks(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+    let container = disk.containers[existing: containerNumber]
+    tearDownEndpoints(of: containerNumber)
     for endpoint in container.endpoints where endpoint.isUp {
       if let record = disk.networks[endpoint.network] {
-        recordEvent(makeNetworkEvent("disconnect", record, container: container.id, at: now), into: &out)
+        recordEvent(makeNetworkEvent(action: "disconnect", network: record, container: container.id, at: now), into: &out)
       }
     }
   }
 
   /// Throws if the container's `container:NAME` network mode names a missing container, a stopped one, or itself.
-  func checkSharedNamespace(_ number: ContainerNumber) throws(EngineError) {
-    let mode = disk.containers[existing: number].host.value.effectiveNetworkMode
+  func checkSharedNamespace(of containerNumber: ContainerNumber) throws(EngineError) {
+    let mode = disk.containers[existing: containerNumber].host.value.effectiveNetworkMode
     guard mode.hasPrefix("container:") else { return }
     let name = String(mode.dropFirst("container:".count))
     let other: Container
     do { other = try container(.typed(name)) } catch { throw .network(.joinMissing(name)) }
-    if other.id == disk.containers[existing: number].id { throw .network(.joinSelf) }
+    if other.id == disk.containers[existing: containerNumber].id { throw .network(.joinSelf) }
     if !other.state.isRunning { throw .network(.joinStopped(name: name, status: other.state.status.text)) }
   }
 
-  private mutating func bringUpEndpoint(_ index: Int, of number: ContainerNumber) throws(EngineError) {
-    let endpoint = disk.containers[existing: number].endpoints[index]
+  private mutating func bringUpEndpoint(at index: Int, of containerNumber: ContainerNumber) throws(EngineError) {
+    let endpoint = disk.containers[existing: containerNumber].endpoints[index]
     let name = endpoint.pendingNetworkName ?? endpoint.network.description
     guard let record = endpoint.pendingNetworkName == nil ? disk.networks[endpoint.network] : try? findNetwork(name)
     else {
       throw isInSwarm ? .network(.couldNotAttach(name)) : .noSuchNetwork(name)
     }
-    let place6 = try freeIPv6Offset(on: record, asked: endpoint.settings?.value.address6 ?? "")
-    let address = try allocateEndpointAddress(on: record, asked: endpoint.settings?.value.address)
-    disk.containers.update(number) { container in
+    let place6 = try lowestFreeIPv6Offset(on: record, requested: endpoint.settings?.value.address6 ?? "")
+    let address = try allocateEndpointAddress(on: record, requested: endpoint.settings?.value.address)
+    disk.containers.update(containerNumber) { container in
       container.endpoints[index].network = record.id
       container.endpoints[index].pendingNetworkName = nil
       container.endpoints[index].address = address
@@ -106,15 +106,15 @@ extension Engine {
     }
   }
 
-  private mutating func allocateEndpointAddress(on record: NetworkRecord, asked: IPv4Address?) throws(EngineError)
+  private mutating func allocateEndpointAddress(on record: NetworkRecord, requested requestedAddress: IPv4Address?) throws(EngineError)
     -> IPv4Address?
   {
     if ["host", "null"].contains(record.driver) { return nil }
     // The swarm allocates these addresses; the engine only applies them.
-    if record.hasSwarmAddresses { return asked }
-    if let asked {
-      if !disk.networks[existing: record.id].reserveAddress(asked) { throw .network(.addressInUse) }
-      return asked
+    if record.hasSwarmAddresses { return requestedAddress }
+    if let requestedAddress {
+      if !disk.networks[existing: record.id].reserveAddress(requestedAddress) { throw .network(.addressInUse) }
+      return requestedAddress
     }
     guard let free = disk.networks[existing: record.id].allocateAddress() else {
       throw .network(.addressesUsedUp(name: record.name, id: record.id.description))
@@ -124,11 +124,11 @@ extension Engine {
 
   /// Returns the lowest free address offset in a network's IPv6 subnet. Returns 0 if the network has no IPv6 subnet, or
   /// if a specific address was requested and is free.
-  private func freeIPv6Offset(on record: NetworkRecord, asked: String) throws(EngineError) -> UInt16 {
+  private func lowestFreeIPv6Offset(on record: NetworkRecord, requested requestedAddress: String) throws(EngineError) -> UInt16 {
     guard let (subnet, gateway) = record.ipv6Config else { return 0 }
     let taken = [gateway.ipv6Text] + networkMembers(of: record.id).compactMap(\.address6)
-    func isFree(_ address: NetworkAddress) -> Bool { subnet.contains(address) && !taken.contains(address.ipv6Text) }
-    if let address = NetworkAddress(asked) {
+    func isFree(_ address: DualStackIPAddress) -> Bool { subnet.contains(address) && !taken.contains(address.ipv6Text) }
+    if let address = DualStackIPAddress(requestedAddress) {
       if isFree(address) { return 0 }
     } else if let offset = (1...taken.count + 1).first(where: { isFree(subnet.address(at: $0)) }) {
       return UInt16(clamping: offset)
@@ -138,16 +138,16 @@ extension Engine {
 
   /// Connects a container that is only on overlay networks to `docker_gwbridge`.
   private mutating func joinGatewayBridge(
-    _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let records = disk.containers[existing: number].endpoints.compactMap { disk.networks[$0.network] }
+    let records = disk.containers[existing: containerNumber].endpoints.compactMap { disk.networks[$0.network] }
     let needsIt =
       records.contains { $0.driver == "overlay" && !$0.isInternal } && !records.contains { $0.driver == "bridge" }
     guard needsIt else { return }
     ensureGatewayBridge(at: now, into: &out)
     guard let bridge = networks.first(where: { $0.name == Engine.gatewayBridge }) else { return }
-    let address = try allocateEndpointAddress(on: bridge, asked: nil)
-    disk.containers.update(number) { container in
+    let address = try allocateEndpointAddress(on: bridge, requested: nil)
+    disk.containers.update(containerNumber) { container in
       var endpoint = container.gatewayEndpoint ?? Endpoint(bridge.id)
       endpoint.network = bridge.id
       endpoint.address = address
@@ -158,34 +158,34 @@ extension Engine {
   }
 
   /// Disconnects a container from `docker_gwbridge` once it has left its last overlay network.
-  private mutating func leaveGatewayBridge(_ number: ContainerNumber) {
-    let container = disk.containers[existing: number]
+  private mutating func leaveGatewayBridge(_ containerNumber: ContainerNumber) {
+    let container = disk.containers[existing: containerNumber]
     guard let gateway = container.gatewayEndpoint, gateway.isUp,
       !container.endpoints.contains(where: { disk.networks[$0.network]?.driver == "overlay" })
     else { return }
     if let address = gateway.address { disk.networks[existing: gateway.network].releaseAddress(address) }
-    disk.containers.update(number) { $0.gatewayEndpoint = nil }
+    disk.containers.update(containerNumber) { $0.gatewayEndpoint = nil }
   }
 
-  private mutating func tearDownEndpoints(_ number: ContainerNumber) {
-    let container = disk.containers[existing: number]
+  private mutating func tearDownEndpoints(of containerNumber: ContainerNumber) {
+    let container = disk.containers[existing: containerNumber]
     for endpoint in container.endpoints + (container.gatewayEndpoint.map { [$0] } ?? []) where endpoint.isUp {
       if let address = endpoint.address, !(disk.networks[endpoint.network]?.hasSwarmAddresses ?? true) {
         disk.networks[existing: endpoint.network].releaseAddress(address)
       }
     }
-    for bound in container.boundPorts { releaseHostPort(bound, of: number) }
+    for bound in container.boundPorts { releaseHostPort(bound, of: containerNumber) }
     if container.endpoints.contains(where: { $0.isUp && disk.networks[$0.network]?.hasSwarmAddresses ?? false }) {
       queueEndpointEvent(.left(container.id, nil))
     }
-    disk.containers.update(number) { $0.leaveNetworks() }
+    disk.containers.update(containerNumber) { $0.leaveNetworks() }
   }
 
   // MARK: docker network connect and disconnect
 
   /// Connects a container to a network. A stopped container joins when it next starts.
   public mutating func connectContainer(
-    _ key: ContainerKey, to networkText: String, settings: EndpointSettings? = nil, at now: Instant,
+    _ key: ContainerReference, to networkText: String, settings: EndpointSettings? = nil, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
@@ -223,20 +223,20 @@ extension Engine {
     try checkInterfaceName(of: endpoint, in: number)
     endpoint.hasDNSNames = true
     disk.containers[existing: number].endpoints.append(endpoint)
-    queueMachineEvent(number) { .rewired($0, isConnected: true) }
+    queueMachineEvent(for: number) { .rewired($0, isConnected: true) }
     if !memory.running.contains(number) { return }
     memory.running[existing: number].hasStaleFiles = true
-    do { try bringUpEndpoint(container.endpoints.count, of: number) } catch {
+    do { try bringUpEndpoint(at: container.endpoints.count, of: number) } catch {
       disk.containers[existing: number].endpoints.removeLast()
       throw error
     }
     if let joined = disk.containers[existing: number].endpoints.last { announceIfStandalone(joined, of: number) }
-    recordEvent(makeNetworkEvent("connect", record, container: container.id, at: now), into: &out)
+    recordEvent(makeNetworkEvent(action: "connect", network: record, container: container.id, at: now), into: &out)
   }
 
   /// Disconnects a container from a network.
   public mutating func disconnectContainer(
-    _ key: ContainerKey, from networkText: String, isForced: Bool = false, at now: Instant,
+    _ key: ContainerReference, from networkText: String, isForced: Bool = false, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
@@ -266,16 +266,16 @@ extension Engine {
     disk.containers.update(number) { _ = $0.endpoints.remove(at: index) }
     if endpoint.isUp && record.hasSwarmAddresses { queueEndpointEvent(.left(container.id, record.id)) }
     leaveGatewayBridge(number)
-    queueMachineEvent(number) { .rewired($0, isConnected: false) }
+    queueMachineEvent(for: number) { .rewired($0, isConnected: false) }
     memory.running.update(number) { $0.hasStaleFiles = true }
     if endpoint.isUp {
-      recordEvent(makeNetworkEvent("disconnect", record, container: container.id, at: now), into: &out)
+      recordEvent(makeNetworkEvent(action: "disconnect", network: record, container: container.id, at: now), into: &out)
     }
   }
 
   /// Records the address that the swarm allocated to a starting container. The network must exist on this engine.
   public mutating func assignAddress(
-    _ address: IPv4Address, to key: ContainerKey, on id: EngineNetworkID
+    _ address: IPv4Address, to key: ContainerReference, on id: EngineNetworkID
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     guard let record = disk.networks[id] else { throw .noSuchNetwork(id.description) }

@@ -35,7 +35,7 @@ extension Engine {
   }
 
   /// Registers an event subscriber, so that `.eventsAdded` is posted for new events.
-  public mutating func followEvents() { memory.eventFollowers += 1 }
+  public mutating func addEventSubscriber() { memory.eventFollowers += 1 }
   /// Unregisters an event subscriber.
-  public mutating func unfollowEvents() { memory.eventFollowers = max(0, memory.eventFollowers - 1) }
+  public mutating func removeEventSubscriber() { memory.eventFollowers = max(0, memory.eventFollowers - 1) }
 }

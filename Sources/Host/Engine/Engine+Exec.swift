@@ -54,7 +54,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/exec.go`.
   public mutating func createExec(
-    in key: ContainerKey, _ spec: ExecSpec, at now: Instant, into out: inout Outbox<EngineNotice>
+    in key: ContainerReference, spec: ExecSpec, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> ExecID {
     let number = try findContainerNumber(key)
     if spec.command.isEmpty { throw .noExecCommand }
@@ -65,17 +65,17 @@ extension Engine {
     memory.nextExec += 1
     memory.execs[memory.nextExec] = exec
     memory.execNumbers[exec.id] = memory.nextExec
-    emitExecEvent("exec_create: " + Engine.formatExecCommand(spec.command), exec, at: now, into: &out)
+    emitExecEvent(action: "exec_create: " + Engine.formatExecCommand(spec.command), for: exec, at: now, into: &out)
     return exec.id
   }
 
   /// Starts an exec instance. `.execStarted`, `.execOutput` and `.execEnded` are posted later.
   public mutating func startExec(
-    _ text: String, detach: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ idText: String, detach: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let number = try execNumber(text)
+    let number = try findExecNumber(idText)
     let exec = memory.execs[existing: number]
-    guard let container = container(exec.container) else { throw .noSuchContainer(text) }
+    guard let container = container(exec.container) else { throw .noSuchContainer(idText) }
     try checkContainerIsRunning(container, name: container.id.description)
     if exec.exitCode != nil { throw .execHasRun(exec.id) }
     if exec.isRunning { throw .execIsRunning(exec.id) }
@@ -86,21 +86,21 @@ extension Engine {
       exec.isDetached = detach
       exec.beginsAt = beginsAt
     }
-    emitExecEvent("exec_start: " + Engine.formatExecCommand(exec.spec.command), exec, at: now, into: &out)
+    emitExecEvent(action: "exec_start: " + Engine.formatExecCommand(exec.spec.command), for: exec, at: now, into: &out)
     memory.deadlines.set(.exec(number), to: beginsAt)
   }
 
   /// Formats a command as Docker's exec events do. A command without arguments has a trailing space.
-  static func formatExecCommand(_ words: [String]) -> String {
-    (words.first ?? "") + " " + words.dropFirst().joined(separator: " ")
+  static func formatExecCommand(_ commandLine: [String]) -> String {
+    (commandLine.first ?? "") + " " + commandLine.dropFirst().joined(separator: " ")
   }
 
   /// Returns the exec instance with this ID.
-  public func findExec(_ text: String) throws(EngineError) -> Exec { memory.execs[existing: try execNumber(text)] }
+  public func findExec(_ idText: String) throws(EngineError) -> Exec { memory.execs[existing: try findExecNumber(idText)] }
 
   /// Accepts a terminal resize for a running exec. The size is ignored.
-  public func resizeExec(_ text: String) throws(EngineError) {
-    if !(try findExec(text).isRunning) { throw .resizeOfStopped }
+  public func resizeExec(_ idText: String) throws(EngineError) {
+    if !(try findExec(idText).isRunning) { throw .resizeOfStopped }
   }
 
   /// Returns the IDs of a container's running execs, oldest first.
@@ -108,7 +108,7 @@ extension Engine {
     memory.execs.values.filter { $0.container == id && $0.isRunning }.map(\.id)
   }
 
-  mutating func advanceExec(_ number: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func handleExecDeadline(execNumber number: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let exec = memory.execs[number] else { return }
     if exec.expiresAt != nil {
       memory.execs[number] = nil
@@ -122,10 +122,10 @@ extension Engine {
       memory.execs[existing: number].pid = memory.nextPID + pidOffset
       memory.execs[existing: number].startedAt = now
       do {
-        let setting = processStartOptions(for: exec, number: number, at: now)
+        let setting = processStartOptions(for: exec, execNumber: number, at: now)
         let launch = try resolveCommandLine(exec.spec.command, in: exec.host, directory: setting.directory, at: now)
         memory.execs[existing: number].process = SimulatedProcess(launch, setting, at: now)
-        requestRealExec(exec.id, exec.spec, for: .exec(number), in: exec.host)
+        requestRealExec(exec.id, spec: exec.spec, for: .exec(number), in: exec.host)
         out.post(.execStarted(exec.id))
       } catch {
         var text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)\r\n"
@@ -133,21 +133,21 @@ extension Engine {
           text += NodeAdminCommands.missingCommandHint(for: name) + "\r\n"
         }
         out.post(.execOutput(exec.id, .output, Array(text.utf8)))
-        endExec(number, code: error.exitCode, at: now, into: &out)
+        endExec(execNumber: number, exitCode: error.exitCode, at: now, into: &out)
         return
       }
     }
-    stepProcess(.exec(number), .wake, at: now, into: &out)
-    if wasWaiting && !exec.spec.attachStdin { stepProcess(.exec(number), .endOfInput, at: now, into: &out) }
+    stepProcess(.exec(number), input: .wake, at: now, into: &out)
+    if wasWaiting && !exec.spec.attachStdin { stepProcess(.exec(number), input: .endOfInput, at: now, into: &out) }
     if wasWaiting { deliverBufferedStdin(ofExec: number, at: now, into: &out) }
-    rescheduleExec(number)
+    updateExecDeadline(execNumber: number)
   }
 
   /// Writes bytes to an exec's stdin.
   public mutating func sendInput(
-    toExec text: String, _ bytes: [UInt8], at now: Instant, into out: inout Outbox<EngineNotice>
+    toExec idText: String, bytes: [UInt8], at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let number = try execNumber(text)
+    let number = try findExecNumber(idText)
     let exec = memory.execs[existing: number]
     if exec.beginsAt != nil {
       memory.execs[existing: number].earlyInput.bytes += bytes
@@ -158,28 +158,28 @@ extension Engine {
       for effect in memory.execs[existing: number].terminal.processKeyboardInput(bytes, atPrompt: atPrompt) {
         switch effect {
         case .echo(let shown): if !exec.isDetached { out.post(.execOutput(exec.id, .output, shown)) }
-        case .input(let line): stepProcess(.exec(number), .bytes(line), at: now, into: &out)
-        case .endOfInput: stepProcess(.exec(number), .endOfInput, at: now, into: &out)
-        case .signal(let signal): stepProcess(.exec(number), .signal(signal), at: now, into: &out)
+        case .input(let line): stepProcess(.exec(number), input: .bytes(line), at: now, into: &out)
+        case .endOfInput: stepProcess(.exec(number), input: .endOfInput, at: now, into: &out)
+        case .signal(let signal): stepProcess(.exec(number), input: .signal(signal), at: now, into: &out)
         }
       }
     } else {
-      stepProcess(.exec(number), .bytes(bytes), at: now, into: &out)
+      stepProcess(.exec(number), input: .bytes(bytes), at: now, into: &out)
     }
-    rescheduleExec(number)
+    updateExecDeadline(execNumber: number)
   }
 
   /// Closes an exec's stdin.
   public mutating func closeInput(
-    ofExec text: String, at now: Instant, into out: inout Outbox<EngineNotice>
+    ofExec idText: String, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let number = try execNumber(text)
+    let number = try findExecNumber(idText)
     if memory.execs[existing: number].beginsAt != nil {
       memory.execs[existing: number].earlyInput.hasEnded = true
       return
     }
-    stepProcess(.exec(number), .endOfInput, at: now, into: &out)
-    rescheduleExec(number)
+    stepProcess(.exec(number), input: .endOfInput, at: now, into: &out)
+    updateExecDeadline(execNumber: number)
   }
 
   private mutating func deliverBufferedStdin(ofExec number: Int, at now: Instant, into out: inout Outbox<EngineNotice>)
@@ -187,11 +187,11 @@ extension Engine {
     guard let exec = memory.execs[number] else { return }
     memory.execs[existing: number].earlyInput = BufferedStdin()
     let id = exec.id.description
-    if !exec.earlyInput.bytes.isEmpty { try? sendInput(toExec: id, exec.earlyInput.bytes, at: now, into: &out) }
+    if !exec.earlyInput.bytes.isEmpty { try? sendInput(toExec: id, bytes: exec.earlyInput.bytes, at: now, into: &out) }
     if exec.earlyInput.hasEnded { try? closeInput(ofExec: id, at: now, into: &out) }
   }
 
-  mutating func rescheduleExec(_ number: Int) {
+  mutating func updateExecDeadline(execNumber number: Int) {
     if let next = memory.execs[number]?.nextDeadline {
       memory.deadlines.set(.exec(number), to: next)
     } else {
@@ -199,7 +199,7 @@ extension Engine {
     }
   }
 
-  mutating func endExec(_ number: Int, code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func endExec(execNumber number: Int, exitCode code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>) {
     endChildCommands(of: .exec(number))
     memory.execs.update(number) { exec in
       exec.isRunning = false
@@ -209,7 +209,7 @@ extension Engine {
       // Docker removes a finished exec after one round of its five-minute cleanup.
       exec.expiresAt = now + .minutes(5)
     }
-    rescheduleExec(number)
+    updateExecDeadline(execNumber: number)
     let exec = memory.execs[existing: number]
     if let container = container(exec.container) {
       let attributes = [("execID", exec.id.description), ("exitCode", String(code))]
@@ -219,14 +219,14 @@ extension Engine {
   }
 
   /// Kills the execs of a container that has exited.
-  mutating func endExecs(of host: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
-    for (number, exec) in memory.execs where exec.host == host && exec.isRunning {
-      endExec(number, code: 137, at: now, into: &out)
+  mutating func endExecs(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+    for (number, exec) in memory.execs where exec.host == containerNumber && exec.isRunning {
+      endExec(execNumber: number, exitCode: 137, at: now, into: &out)
     }
   }
 
-  private func execNumber(_ text: String) throws(EngineError) -> Int {
-    guard let id = ExecID(text), let number = memory.execNumbers[id] else { throw .noSuchExec(text) }
+  private func findExecNumber(_ idText: String) throws(EngineError) -> Int {
+    guard let id = ExecID(idText), let number = memory.execNumbers[id] else { throw .noSuchExec(idText) }
     return number
   }
 
@@ -240,7 +240,7 @@ extension Engine {
   }
 
   private mutating func emitExecEvent(
-    _ action: String, _ exec: Exec, at now: Instant, into out: inout Outbox<EngineNotice>
+    action: String, for exec: Exec, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let container = container(exec.container) else { return }
     recordEvent(

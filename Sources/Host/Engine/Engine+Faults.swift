@@ -2,7 +2,7 @@ import SimBase
 import Workloads
 
 /// The injected machine faults that are visible to an engine and its containers.
-public struct MachineCondition: Sendable, Equatable {
+public struct MachineFaultState: Sendable, Equatable {
   public var isDiskFull: Bool = false
   /// How far the machine's clock is ahead of simulated time.
   public var clockSkew: Duration = .zero
@@ -38,8 +38,8 @@ extension Engine {
   }
 
   /// Returns whether a container's main process has finished starting and is responsive.
-  func isServingRequests(_ number: ContainerNumber) -> Bool {
-    memory.running[number].map { $0.hungAt == nil && $0.process?.isServing ?? false } ?? false
+  func isServingRequests(_ containerNumber: ContainerNumber) -> Bool {
+    memory.running[containerNumber].map { $0.hungAt == nil && $0.process?.isServing ?? false } ?? false
   }
 
   /// Calls `visit` with the service name and readiness of each running task that is not paused, hung or unhealthy.
@@ -88,14 +88,14 @@ extension Engine {
   }
 
   /// Sets the injected faults, such as clock skew or a full disk, of the lab node that this container represents.
-  public mutating func setCondition(_ condition: MachineCondition, ofNode id: ContainerID) {
-    memory.nodeConditions[id] = condition == MachineCondition() ? nil : condition
+  public mutating func setMachineFaults(_ condition: MachineFaultState, ofNode id: ContainerID) {
+    memory.nodeConditions[id] = condition == MachineFaultState() ? nil : condition
   }
 
-  func machineCondition(in container: ContainerID) -> MachineCondition { memory.nodeConditions[container] ?? condition }
+  func machineFaults(in container: ContainerID) -> MachineFaultState { memory.nodeConditions[container] ?? condition }
 
   /// Throws "no space left on device" for the system call `call` if the disk is full.
-  func checkDiskSpace(for call: @autoclosure () -> String) throws(EngineError) {
+  func checkDiskSpace(forSystemCall call: @autoclosure () -> String) throws(EngineError) {
     if condition.isDiskFull { throw .system("\(call()): no space left on device") }
   }
 }

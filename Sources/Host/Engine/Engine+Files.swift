@@ -66,25 +66,25 @@ extension Engine {
   }
 
   /// Returns a container's file system, including its mounts.
-  public mutating func files(of key: ContainerKey, at now: Instant) throws(EngineError) -> FileTree {
+  public mutating func files(of key: ContainerReference, at now: Instant) throws(EngineError) -> FileTree {
     let number = try findContainerNumber(key)
-    let files = checkOutFiles(number, at: now)
-    checkInFiles(files, number, at: now)
+    let files = checkOutFiles(of: number, at: now)
+    checkInFiles(files, of: number, at: now)
     return files
   }
 
   /// Modifies a container's file system from outside, as `docker cp` does.
   public mutating func changeFiles<Result>(
-    of key: ContainerKey, at now: Instant, _ body: (inout FileTree) throws(FileError) -> Result
+    of key: ContainerReference, at now: Instant, _ body: (inout FileTree) throws(FileError) -> Result
   ) throws -> Result {
     let number = try findContainerNumber(key)
-    var files = checkOutFiles(number, at: now)
-    defer { checkInFiles(files, number, at: now) }
+    var files = checkOutFiles(of: number, at: now)
+    defer { checkInFiles(files, of: number, at: now) }
     return try body(&files)
   }
 
   /// Returns the differences between a container's files and its image, sorted by path.
-  public mutating func fileChanges(of key: ContainerKey, at now: Instant) throws(EngineError) -> [FileChange] {
+  public mutating func fileChanges(of key: ContainerReference, at now: Instant) throws(EngineError) -> [FileChange] {
     let number = try findContainerNumber(key)
     let image = initialFiles(of: number)
     let container = disk.containers[existing: number]
@@ -110,19 +110,19 @@ extension Engine {
   }
 
   /// Returns a container's own file tree (for a node container, the node's); nil if it has never been accessed.
-  func writableLayerFiles(of number: ContainerNumber) -> FileTree? {
-    let container = disk.containers[existing: number]
+  func writableLayerFiles(of containerNumber: ContainerNumber) -> FileTree? {
+    let container = disk.containers[existing: containerNumber]
     return memory.nodeViews[container.id]?.files ?? container.files
   }
 
   /// Returns the contents of a file in a container, including mounts, secrets and configs; nil if it does not exist.
-  func readFile(of path: String, in number: ContainerNumber) -> [UInt8]? {
+  func readFile(of path: String, in containerNumber: ContainerNumber) -> [UInt8]? {
     let path = FileTree.normalizedPath(path)
-    if let file = memory.injectedFiles[number]?.first(where: { FileTree.normalizedPath($0.path) == path }) {
+    if let file = memory.injectedFiles[containerNumber]?.first(where: { FileTree.normalizedPath($0.path) == path }) {
       return file.bytes
     }
-    let container = disk.containers[existing: number]
-    if let mount = container.innermostMount(above: path) {
+    let container = disk.containers[existing: containerNumber]
+    if let mount = container.innermostMount(containing: path) {
       let source = mountSourceFiles(of: mount)
       if path == mount.target, let file = source.regularFileContents(FileTree.singleFilePath) { return file }
       // An empty volume shows the image's files at its mount point.
@@ -130,15 +130,15 @@ extension Engine {
         return source.regularFileContents("/" + path.dropFirst(mount.target.count))
       }
     }
-    return (writableLayerFiles(of: number) ?? memory.freshFiles[container.image])?.regularFileContents(path)
+    return (writableLayerFiles(of: containerNumber) ?? memory.freshFiles[container.image])?.regularFileContents(path)
   }
 
   /// Lists a directory in a container, including mounts, secrets and configs; nil if it does not exist.
-  func listDirectory(in path: String, of number: ContainerNumber) -> [String]? {
+  func listDirectory(in path: String, of containerNumber: ContainerNumber) -> [String]? {
     let path = FileTree.normalizedPath(path)
-    let container = disk.containers[existing: number]
-    var names = try? (writableLayerFiles(of: number) ?? memory.freshFiles[container.image])?.listDirectory(path)
-    if let mount = container.innermostMount(above: path) {
+    let container = disk.containers[existing: containerNumber]
+    var names = try? (writableLayerFiles(of: containerNumber) ?? memory.freshFiles[container.image])?.listDirectory(path)
+    if let mount = container.innermostMount(containing: path) {
       let source = mountSourceFiles(of: mount)
       if source.exists(FileTree.singleFilePath) { return nil }
       if source != FileTree() || mount.kind != .volume {
@@ -147,16 +147,16 @@ extension Engine {
     }
     let prefix = path == "/" ? path : path + "/"
     let added =
-      (container.mounts.map(\.target) + (memory.injectedFiles[number] ?? []).map { FileTree.normalizedPath($0.path) })
+      (container.mounts.map(\.target) + (memory.injectedFiles[containerNumber] ?? []).map { FileTree.normalizedPath($0.path) })
       .filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count).prefix { $0 != "/" }) }
     return added.isEmpty ? names : SortedMap(((names ?? []) + added).map { ($0, true) }).keys
   }
 
-  mutating func initialFiles(of number: ContainerNumber) -> FileTree {
-    let image = disk.containers[existing: number].image
+  mutating func initialFiles(of containerNumber: ContainerNumber) -> FileTree {
+    let image = disk.containers[existing: containerNumber].image
     if let known = memory.freshFiles[image] { return known }
-    var fresh = disk.images[image].map { initialFiles(of: $0) } ?? persona(of: number).value.initialFiles()
-    if nodeDaemonFlags(of: number) != nil { addCertificates(to: &fresh) }
+    var fresh = disk.images[image].map { initialFiles(of: $0) } ?? persona(of: containerNumber).value.initialFiles()
+    if nodeDaemonFlags(of: containerNumber) != nil { addCertificates(to: &fresh) }
     memory.freshFiles[image] = fresh
     return fresh
   }
@@ -174,11 +174,11 @@ extension Engine {
 
   /// Takes a container's file tree out of the engine for modification, with its mounts and generated files brought up
   /// to date. The caller must give it back with `checkInFiles`.
-  mutating func checkOutFiles(_ number: ContainerNumber, at now: Instant) -> FileTree {
-    let nodeView = checkOutNodeView(of: number)
-    var files = nodeView ?? disk.containers[existing: number].files.take() ?? initialFiles(of: number)
-    let mounts = activeMounts(of: number)
-    var seen = memory.seenMounts[number] ?? []
+  mutating func checkOutFiles(of containerNumber: ContainerNumber, at now: Instant) -> FileTree {
+    let nodeView = checkOutNodeView(of: containerNumber)
+    var files = nodeView ?? disk.containers[existing: containerNumber].files.take() ?? initialFiles(of: containerNumber)
+    let mounts = activeMounts(of: containerNumber)
+    var seen = memory.seenMounts[containerNumber] ?? []
     for (index, mount) in mounts.enumerated() {
       fillNewVolume(mount, from: files, at: now)
       let source = mountSourceFiles(of: mount)
@@ -189,55 +189,55 @@ extension Engine {
         // The node itself may have written there too.
         merged.apply(FileChanges(from: seen[index], to: files.subtree(at: mount.target)))
       }
-      files.replaceSubtree(merged, at: mount.target, at: now)
+      files.replaceSubtree(with: merged, atPath: mount.target, at: now)
       if index < seen.count { seen[index] = source } else { seen.append(source) }
     }
-    if !mounts.isEmpty { memory.seenMounts[number] = seen }
-    if nodeView == nil, memory.running[number]?.hasStaleFiles ?? true { writeSystemFiles(number, &files, at: now) }
-    for file in memory.injectedFiles[number] ?? [] {
+    if !mounts.isEmpty { memory.seenMounts[containerNumber] = seen }
+    if nodeView == nil, memory.running[containerNumber]?.hasStaleFiles ?? true { writeSystemFiles(of: containerNumber, into: &files, at: now) }
+    for file in memory.injectedFiles[containerNumber] ?? [] {
       let parent = FileTree.parentDirectory(of: file.path)
       try? files.makeDirectory(parent, parents: true, at: now)
-      try? files.write(file.path, file.bytes, mode: file.mode, at: now)
-      try? files.setOwner(file.path, user: file.user, group: file.group)
+      try? files.write(file.path, contents: file.bytes, mode: file.mode, at: now)
+      try? files.setOwner(of: file.path, user: file.user, group: file.group)
       files.readOnly.append(FileTree.normalizedPath(file.path))
     }
     files.readOnly += mounts.filter(\.isReadOnly).map { FileTree.normalizedPath($0.target) }
-    if disk.containers[existing: number].host.value.isReadOnly {
+    if disk.containers[existing: containerNumber].host.value.isReadOnly {
       // Writable mounts stay writable on a read-only root. Source: moby/moby `daemon/oci_linux.go` (`withMounts`).
       let open = ["/dev"] + mounts.filter { !$0.isReadOnly }.map { FileTree.normalizedPath($0.target) }
       files.readOnly += ["/"] + open.map { "!" + $0 }
     }
-    let isDiskFull = machineCondition(in: disk.containers[existing: number].id).isDiskFull
+    let isDiskFull = machineFaults(in: disk.containers[existing: containerNumber].id).isDiskFull
     files.freeSpace = isDiskFull ? 0 : config.fileSpace - usedFileSpace()
     return files
   }
 
   /// Stores a checked-out file tree again, and copies changes under mounts back to their volumes or host paths.
-  mutating func checkInFiles(_ taken: FileTree, _ number: ContainerNumber, at now: Instant) {
-    var files = taken
-    let isDiskFull = machineCondition(in: disk.containers[existing: number].id).isDiskFull
+  mutating func checkInFiles(_ checkedOutFiles: FileTree, of containerNumber: ContainerNumber, at now: Instant) {
+    var files = checkedOutFiles
+    let isDiskFull = machineFaults(in: disk.containers[existing: containerNumber].id).isDiskFull
     if let room = files.freeSpace { memory.fileUse = isDiskFull ? nil : config.fileSpace - room }
     files.freeSpace = nil
     files.readOnly = []
     files.kernel = nil
-    for (index, mount) in activeMounts(of: number).enumerated() where !mount.isReadOnly && mount.kind != .tmpfs {
+    for (index, mount) in activeMounts(of: containerNumber).enumerated() where !mount.isReadOnly && mount.kind != .tmpfs {
       let tree = files.subtree(at: mount.target)
-      if tree == memory.seenMounts[number]?[index] { continue }
-      memory.seenMounts.update(number) { $0[index] = tree }
+      if tree == memory.seenMounts[containerNumber]?[index] { continue }
+      memory.seenMounts.update(containerNumber) { $0[index] = tree }
       switch mount.kind {
       case .volume where mount.normalizedSubpath == "/": setFiles(tree, ofVolume: mount.source, at: now)
       case .volume:
         var whole = filesIgnoringSubpath(of: mount)
-        whole.replaceSubtree(tree, at: mount.normalizedSubpath, at: now)
+        whole.replaceSubtree(with: tree, atPath: mount.normalizedSubpath, at: now)
         setFiles(whole, ofVolume: mount.source, at: now)
-      case .bind: disk.machineFiles.replaceSubtree(tree, at: mount.source, at: now)
+      case .bind: disk.machineFiles.replaceSubtree(with: tree, atPath: mount.source, at: now)
       case .tmpfs, .npipe, .image: break
       }
     }
-    for file in memory.injectedFiles[number] ?? [] { try? files.remove(file.path) }
-    let id = disk.containers[existing: number].id
+    for file in memory.injectedFiles[containerNumber] ?? [] { try? files.remove(file.path) }
+    let id = disk.containers[existing: containerNumber].id
     if memory.nodeViews.contains(id) { return checkInNodeView(files, of: id) }
-    disk.containers[existing: number].files = files
+    disk.containers[existing: containerNumber].files = files
   }
 
   private mutating func usedFileSpace() -> Int {
@@ -253,7 +253,7 @@ extension Engine {
   }
 
   /// Invalidates the cached disk usage after a deletion, but only if the disk is more than half full.
-  mutating func invalidateFileUse() {
+  mutating func invalidateCachedDiskUsage() {
     if let use = memory.fileUse, use > config.fileSpace / 2 { memory.fileUse = nil }
   }
 
@@ -326,7 +326,7 @@ extension FileEntry {
 
 extension Container {
   /// Returns the innermost mount that contains `path`, with its target normalized.
-  fileprivate func innermostMount(above path: String) -> Mount? {
+  fileprivate func innermostMount(containing path: String) -> Mount? {
     mounts.compactMap { given in
       var mount = given
       mount.target = FileTree.normalizedPath(given.target)

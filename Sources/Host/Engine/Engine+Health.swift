@@ -28,8 +28,8 @@ struct HealthProbe: Sendable {
 /// Source: moby/moby `daemon/health.go`, checked by measurement.
 extension Engine {
   /// Schedules the next health probe of a running container, if it has a health check.
-  mutating func scheduleProbe(_ number: ContainerNumber, after now: Instant) {
-    let container = disk.containers[existing: number]
+  mutating func scheduleHealthProbe(for containerNumber: ContainerNumber, after now: Instant) {
+    let container = disk.containers[existing: containerNumber]
     guard let check = container.config.value.healthCheck, check.command != nil else { return }
     let sinceStart = now - (container.state.startedAt ?? now)
     let isEarly = sinceStart < check.startPeriod && container.health?.status == .starting
@@ -39,30 +39,30 @@ extension Engine {
       } else {
         check.interval == .zero ? .seconds(30) : check.interval
       }
-    memory.running[existing: number].nextProbe = now + wait
+    memory.running[existing: containerNumber].nextProbe = now + wait
   }
 
   /// Begins, continues or ends a container's health probe, whichever is due.
-  mutating func advanceHealthCheck(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
-    guard let run = memory.running[number], case .running = run.phase else { return }
-    if let due = run.nextProbe, due <= now { beginProbe(number, at: now, into: &out) }
-    guard let probe = memory.running[existing: number].probe, let due = probe.nextDeadline, due <= now else { return }
-    if probe.process == nil { launchProbe(number, probe, at: now, into: &out) }
-    stepProcess(.probe(number), .wake, at: now, into: &out)
-    if let probe = memory.running[existing: number].probe, probe.timeoutAt <= now {
+  mutating func advanceHealthCheck(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+    guard let run = memory.running[containerNumber], case .running = run.phase else { return }
+    if let due = run.nextProbe, due <= now { createHealthProbe(for: containerNumber, at: now, into: &out) }
+    guard let probe = memory.running[existing: containerNumber].probe, let due = probe.nextDeadline, due <= now else { return }
+    if probe.process == nil { runHealthProbeCommand(in: containerNumber, probe: probe, at: now, into: &out) }
+    stepProcess(.probe(containerNumber), input: .wake, at: now, into: &out)
+    if let probe = memory.running[existing: containerNumber].probe, probe.timeoutAt <= now {
       let limit = probe.timeoutAt - probe.runsAt
-      endProbe(number, code: -1, note: "Health check exceeded timeout (\(limit))", at: now, into: &out)
+      endHealthProbe(of: containerNumber, exitCode: -1, outputPrefix: "Health check exceeded timeout (\(limit))", at: now, into: &out)
     }
   }
 
-  private mutating func beginProbe(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
-    memory.running[existing: number].nextProbe = nil
-    let container = disk.containers[existing: number]
+  private mutating func createHealthProbe(for containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+    memory.running[existing: containerNumber].nextProbe = nil
+    let container = disk.containers[existing: containerNumber]
     guard let check = container.config.value.healthCheck, let command = check.command else { return }
     let runsAt = now + randomDelay(config.costs.exec)
     let timeout = check.timeout == .zero ? .seconds(30) : check.timeout
     let id: ExecID = randomID()
-    memory.running[existing: number].probe = HealthProbe(
+    memory.running[existing: containerNumber].probe = HealthProbe(
       began: now, execID: id, command: command, runsAt: runsAt, timeoutAt: runsAt + timeout)
     let words = Engine.formatExecCommand(command)
     for action in ["exec_create: ", "exec_start: "] {
@@ -71,66 +71,66 @@ extension Engine {
     }
   }
 
-  private mutating func launchProbe(
-    _ number: ContainerNumber, _ probe: HealthProbe, at now: Instant, into out: inout Outbox<EngineNotice>
+  private mutating func runHealthProbeCommand(
+    in containerNumber: ContainerNumber, probe: HealthProbe, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     do {
-      var setting = processStartOptions(for: disk.containers[existing: number], of: number, tty: false, at: now)
-      var launch = try resolveCommandLine(probe.command, in: number, directory: setting.directory, at: now)
-      if !config.behavesAsInFormat1, !isReal(number) {
+      var setting = processStartOptions(for: disk.containers[existing: containerNumber], containerNumber: containerNumber, tty: false, at: now)
+      var launch = try resolveCommandLine(probe.command, in: containerNumber, directory: setting.directory, at: now)
+      if !config.behavesAsInFormat1, !isReal(containerNumber) {
         // A server binary used as a health check, such as `traefik healthcheck`, must report and exit rather than
         // serve.
-        let verdict = Shared(SimulatedProgram(ending: .exit(fallbackHealthExitCode(of: number))))
-        if case .program(let program) = launch, setting.persona.value.isServer(by: program) {
+        let verdict = Shared(SimulatedProgram(ending: .exit(fallbackHealthExitCode(of: containerNumber))))
+        if case .program(let program) = launch, setting.persona.value.isServerProgram(program) {
           launch = .program(verdict)
         }
-        setting.persona = Shared(setting.persona.value.replacingServers(verdict))
+        setting.persona = Shared(setting.persona.value.replacingServers(with: verdict))
       }
       setting.isInit = false
       setting.isMain = false
       setting.processID = 7
-      memory.running[existing: number].probe?.process = SimulatedProcess(launch, setting, at: now)
-      requestRealExec(probe.execID, ExecSpec(probe.command), for: .probe(number), in: number)
-      stepProcess(.probe(number), .endOfInput, at: now, into: &out)
+      memory.running[existing: containerNumber].probe?.process = SimulatedProcess(launch, setting, at: now)
+      requestRealExec(probe.execID, spec: ExecSpec(probe.command), for: .probe(containerNumber), in: containerNumber)
+      stepProcess(.probe(containerNumber), input: .endOfInput, at: now, into: &out)
     } catch {
       let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)"
-      endProbe(number, code: -1, note: text, at: now, into: &out)
+      endHealthProbe(of: containerNumber, exitCode: -1, outputPrefix: text, at: now, into: &out)
     }
   }
 
-  mutating func endProbe(
-    _ number: ContainerNumber, code: Int32, note: String?, at now: Instant, into out: inout Outbox<EngineNotice>
+  mutating func endHealthProbe(
+    of containerNumber: ContainerNumber, exitCode code: Int32, outputPrefix note: String?, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    guard let probe = memory.running[existing: number].probe else { return }
+    guard let probe = memory.running[existing: containerNumber].probe else { return }
     // The check may have failed on a 501 from the simulated proxy where the real proxy would have succeeded.
-    let isExcused = code > 0 && runningProxyConfig(of: number)?.unmodelledFeatures.isEmpty == false
+    let isExcused = code > 0 && runningProxyConfig(of: containerNumber)?.unmodelledFeatures.isEmpty == false
     let note = isExcused ? "swarmlab: taken as passed, as this proxy is not fully modelled" : note
     var code = code
-    if code == 0 || isExcused { code = memory.running[existing: number].failsProbes ? 1 : 0 }
-    endChildCommands(of: .probe(number))
-    memory.running[existing: number].probe = nil
+    if code == 0 || isExcused { code = memory.running[existing: containerNumber].failsProbes ? 1 : 0 }
+    endChildCommands(of: .probe(containerNumber))
+    memory.running[existing: containerNumber].probe = nil
     var printed = Array(probe.output.prefix(HealthProbe.outputLimit))
     if probe.output.count > HealthProbe.outputLimit { printed += Array("...".utf8) }
     var text = String(decoding: printed, as: UTF8.self)
     if let note { text = text.isEmpty ? note : "\(note): \(text)" }
     let result = Health.Result(start: probe.began, end: now, exitCode: code, output: text)
-    let container = disk.containers[existing: number]
+    let container = disk.containers[existing: containerNumber]
     recordEvent(
       EngineEvent(
         "exec_die", container: container,
         attributes: [("execID", probe.execID.description), ("exitCode", String(code == -1 ? 137 : code))], at: now),
       into: &out)
-    recordProbeResult(result, number, at: now, into: &out)
-    scheduleProbe(number, after: now)
+    recordProbeResult(result, of: containerNumber, at: now, into: &out)
+    scheduleHealthProbe(for: containerNumber, after: now)
   }
 
   /// Adds a probe result to a container's health log and updates the health status.
   ///
   /// Source: moby/moby `daemon/health.go` (`handleProbeResult`).
   private mutating func recordProbeResult(
-    _ result: Health.Result, _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ result: Health.Result, of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    let container = disk.containers[existing: number]
+    let container = disk.containers[existing: containerNumber]
     guard let check = container.config.value.healthCheck else { return }
     var health = container.health ?? Health()
     let before = health.status
@@ -145,7 +145,7 @@ extension Engine {
         if health.failingStreak >= (check.retries > 0 ? check.retries : 3) { health.status = .unhealthy }
       }
     }
-    disk.containers[existing: number].health = health
+    disk.containers[existing: containerNumber].health = health
     if health.status == before { return }
     let action = "health_status: \(health.status.text)"
     recordEvent(EngineEvent(action, container: container, attributes: [], at: now), into: &out)

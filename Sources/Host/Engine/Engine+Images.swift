@@ -10,16 +10,16 @@ extension Engine {
   /// Returns the image with this name, ID or ID prefix.
   ///
   /// Source: moby/moby `daemon/images/image.go` (`GetImage`).
-  public func findImage(_ text: String) throws(EngineError) -> Image {
-    let bare = text.hasPrefix("sha256:") ? String(text.dropFirst(7)) : text
+  public func findImage(_ nameOrID: String) throws(EngineError) -> Image {
+    let bare = nameOrID.hasPrefix("sha256:") ? String(nameOrID.dropFirst(7)) : nameOrID
     if let id = ImageID(bare) {
       guard let image = disk.images[id] else { throw .noSuchImage("sha256:\(bare)") }
       return image
     }
     let reference: ImageReference
-    do { reference = try ImageReference(text) } catch { throw .invalidReference(error) }
+    do { reference = try ImageReference(nameOrID) } catch { throw .invalidReference(error) }
     if let image = localImage(of: reference) { return image }
-    if let lowest = ImageID(lowestWithPrefix: bare), let found = disk.images.from(lowest).first(where: { _ in true }),
+    if let lowest = ImageID(lowestWithPrefix: bare), let found = disk.images.entries(from: lowest).first(where: { _ in true }),
       found.key.description.hasPrefix(bare)
     {
       return found.value
@@ -52,7 +52,7 @@ extension Engine {
     // A digest identifies the content, so a local image with that digest is the answer.
     if reference.digest != nil, let here = localImage(of: reference) { return here }
     // A locally built image is in no registry until it is pushed, and a generated image must not replace it.
-    if localImage(of: reference)?.isLocallyCreated ?? false, !config.library.value.hasPersona(reference) {
+    if localImage(of: reference)?.isLocallyCreated ?? false, !config.library.value.hasPersona(for: reference) {
       throw .pullDenied(repository: reference.familiarName)
     }
     do {
@@ -70,10 +70,10 @@ extension Engine {
 
   /// Adds a tag to an image.
   public mutating func tagImage(
-    _ text: String, as reference: ImageReference, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ nameOrID: String, as reference: ImageReference, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let image = try findImage(text)
-    assignTag(image.id, reference, at: now)
+    let image = try findImage(nameOrID)
+    assignTag(to: image.id, reference: reference, at: now)
     emitEvent("tag", ofImage: image.id, name: reference.withDefaultTag.familiar, at: now, into: &out)
   }
 
@@ -89,12 +89,12 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/images/image_delete.go`.
   public mutating func removeImage(
-    _ text: String, force: Bool = false, keepsParents: Bool = false, at now: Instant,
+    _ nameOrID: String, force: Bool = false, keepsParents: Bool = false, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> [ImageRemoval] {
-    let image = try findImage(text)
+    let image = try findImage(nameOrID)
     var removals: [ImageRemoval] = []
-    let bare = text.hasPrefix("sha256:") ? String(text.dropFirst(7)) : text
+    let bare = nameOrID.hasPrefix("sha256:") ? String(nameOrID.dropFirst(7)) : nameOrID
     let isByID = image.id.description.hasPrefix(bare)
     let names = tagsAndDigests(of: image.id)
     if isByID {
@@ -105,8 +105,8 @@ extension Engine {
       }
     } else {
       let user = disk.containers.values.first { $0.image == image.id }
-      if !force, isSingleReference(names), let user { throw .imageNameInUse(name: text, by: user.id, image.id) }
-      removals += untagImage(image.id, try parseImageReference(text), at: now, into: &out)
+      if !force, isSingleReference(names), let user { throw .imageNameInUse(name: nameOrID, by: user.id, image.id) }
+      removals += untagImage(image.id, reference: try parseImageReference(nameOrID), at: now, into: &out)
       if !self.tagsAndDigests(of: image.id).tags.isEmpty || !self.tagsAndDigests(of: image.id).digests.isEmpty {
         return removals
       }
@@ -140,7 +140,7 @@ extension Engine {
   }
 
   private mutating func untagImage(
-    _ id: ImageID, _ reference: ImageReference, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ id: ImageID, reference: ImageReference, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ImageRemoval] {
     let key = Engine.imageNameKey(of: reference)
     disk.imageNames[key] = nil
@@ -191,9 +191,9 @@ extension Engine {
 
 extension Image {
   /// Sets the image's digest and derives a new image ID from it.
-  mutating func setDigest(_ wanted: String) {
-    if digest == wanted { return }
-    digest = wanted
-    id = ImageID(hashOf: "config \(wanted)")
+  mutating func setDigest(_ newDigest: String) {
+    if digest == newDigest { return }
+    digest = newDigest
+    id = ImageID(hashOf: "config \(newDigest)")
   }
 }

@@ -4,7 +4,7 @@ import Workloads
 extension Engine {
   /// Writes bytes from an attached client to the stdin of a container's main process.
   public mutating func sendInput(
-    to key: ContainerKey, _ bytes: [UInt8], at now: Instant, into out: inout Outbox<EngineNotice>
+    to key: ContainerReference, bytes: [UInt8], at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     let config = disk.containers[existing: number].config.value
@@ -14,7 +14,7 @@ extension Engine {
       return
     }
     if !config.tty || isReal(number) {
-      stepProcess(.main(number), .bytes(bytes), at: now, into: &out)
+      stepProcess(.main(number), input: .bytes(bytes), at: now, into: &out)
       updateContainerDeadline(number)
       return
     }
@@ -22,9 +22,9 @@ extension Engine {
     for effect in memory.running[existing: number].terminal.processKeyboardInput(bytes, atPrompt: atPrompt) {
       switch effect {
       case .echo(let shown): writeContainerOutput(shown, to: .output, of: number, at: now, into: &out)
-      case .input(let line): stepProcess(.main(number), .bytes(line), at: now, into: &out)
-      case .endOfInput: stepProcess(.main(number), .endOfInput, at: now, into: &out)
-      case .signal(let signal): stepProcess(.main(number), .signal(signal), at: now, into: &out)
+      case .input(let line): stepProcess(.main(number), input: .bytes(line), at: now, into: &out)
+      case .endOfInput: stepProcess(.main(number), input: .endOfInput, at: now, into: &out)
+      case .signal(let signal): stepProcess(.main(number), input: .signal(signal), at: now, into: &out)
       }
     }
     updateContainerDeadline(number)
@@ -32,7 +32,7 @@ extension Engine {
 
   /// Closes an attached client's side of a container's stdin. The process sees end of file only if `StdinOnce` is set.
   public mutating func closeInput(
-    of key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>
+    of key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     let config = disk.containers[existing: number].config.value
@@ -41,20 +41,20 @@ extension Engine {
       memory.earlyInput[number, default: BufferedStdin()].hasEnded = true
       return
     }
-    stepProcess(.main(number), .endOfInput, at: now, into: &out)
+    stepProcess(.main(number), input: .endOfInput, at: now, into: &out)
     updateContainerDeadline(number)
   }
 
   /// Delivers the input that a client sent before the main process started. Clients attach before starting a container.
-  mutating func deliverBufferedStdin(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
-    guard let early = memory.earlyInput.removeValue(number) else { return }
-    let id = disk.containers[existing: number].id
-    if !early.bytes.isEmpty { try? sendInput(to: .id(id), early.bytes, at: now, into: &out) }
+  mutating func deliverBufferedStdin(to containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+    guard let early = memory.earlyInput.removeValue(containerNumber) else { return }
+    let id = disk.containers[existing: containerNumber].id
+    if !early.bytes.isEmpty { try? sendInput(to: .id(id), bytes: early.bytes, at: now, into: &out) }
     if early.hasEnded { try? closeInput(of: .id(id), at: now, into: &out) }
   }
 
-  private func hasProcessStarted(_ number: ContainerNumber) -> Bool {
-    switch memory.running[number]?.phase {
+  private func hasProcessStarted(_ containerNumber: ContainerNumber) -> Bool {
+    switch memory.running[containerNumber]?.phase {
     case .starting, nil: false
     case .running, .ending: true
     }

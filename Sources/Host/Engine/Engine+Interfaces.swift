@@ -24,14 +24,14 @@ extension Engine {
   }
 
   /// Returns the output of a network listing command, or nil if the command is not one of them.
-  func networkCommandOutput(_ words: [String], of number: ContainerNumber) -> String? {
-    let container = disk.containers[existing: number]
-    let interfaces = networkInterfaces(of: container, number)
-    let plain = words.dropFirst().filter { !$0.hasPrefix("-") }
+  func networkCommandOutput(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
+    let container = disk.containers[existing: containerNumber]
+    let interfaces = networkInterfaces(of: container, containerNumber: containerNumber)
+    let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") }
     let wanted = plain.last.flatMap { name in (interfaces.map(\.name) + ["lo"]).contains(name) ? name : nil }
     let shown = interfaces.filter { wanted == nil || $0.name == wanted }
     let hasLoopback = wanted == nil || wanted == "lo"
-    switch words.first?.split(separator: "/").last {
+    switch commandLine.first?.split(separator: "/").last {
     case "ip":
       let object = plain.first ?? "address"
       if "route".hasPrefix(object) { return formatIPRouteOutput(interfaces) }
@@ -40,27 +40,27 @@ extension Engine {
       let isBusybox = hasBusybox(container)
       let text = formatIPAddressOutput(
         shown, hasLoopback: hasLoopback, hasAddresses: hasAddresses, isBusybox: isBusybox)
-      return words.contains("-o") || words.contains("-oneline")
+      return commandLine.contains("-o") || commandLine.contains("-oneline")
         ? formatAsOneLine(text, ofAddresses: hasAddresses) : text
     case "ifconfig": return formatIfconfigOutput(shown, hasLoopback: hasLoopback)
     case "route": return formatRoutingTable(interfaces)
     case "arp": return ""
     case "netstat", "ss":
       return ListeningSocketInfo.formatListing(
-        openPorts(of: number).map { ListeningSocketInfo($0.number, $0.transport) }, words)
+        of: openPorts(of: containerNumber).map { ListeningSocketInfo($0.number, $0.transport) }, commandLine: commandLine)
     default: return nil
     }
   }
 
   /// Returns the error output of a network command that modifies state or is not simulated; nil for a plain listing.
-  func networkCommandError(_ words: [String], of number: ContainerNumber) -> String? {
-    let name = words[0].split(separator: "/").last ?? ""
-    let plain = words.dropFirst().filter { !$0.hasPrefix("-") }
+  func networkCommandError(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
+    let name = commandLine[0].split(separator: "/").last ?? ""
+    let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") }
     let verbs = ["add", "a", "append", "change", "del", "delete", "flush", "replace", "set", "exec"]
     let changes =
       switch name {
       case "ifconfig": plain.count > 1
-      case "arp": words.contains("-s") || words.contains("-d")
+      case "arp": commandLine.contains("-s") || commandLine.contains("-d")
       default: plain.dropFirst(name == "ip" ? 1 : 0).first.map(verbs.contains) ?? false
       }
     let objects = ["address", "link", "route", "neighbour", "neighbor"]
@@ -70,9 +70,9 @@ extension Engine {
       }
       return "ip: '\(object)' is not modelled; there are address, link and route\n"
     }
-    if !disk.containers[existing: number].host.value.capabilities.contains(Capabilities(named: "NET_ADMIN") ?? []) {
+    if !disk.containers[existing: containerNumber].host.value.capabilities.contains(Capabilities(named: "NET_ADMIN") ?? []) {
       let otherCall = plain.contains("set") ? "SIOCSIFFLAGS" : "RTNETLINK answers"
-      let call = words.contains("mtu") ? "SIOCSIFMTU" : otherCall
+      let call = commandLine.contains("mtu") ? "SIOCSIFMTU" : otherCall
       return "\(name): \(call): Operation not permitted\n"
     }
     return
@@ -81,22 +81,22 @@ extension Engine {
   }
 
   /// Returns the error output of `ip link show` or `ip address show` for an unknown device; otherwise nil.
-  func missingDeviceError(_ words: [String], of number: ContainerNumber) -> String? {
-    let plain = words.dropFirst().filter { !$0.hasPrefix("-") && $0 != "dev" }
-    guard words.first?.split(separator: "/").last == "ip", plain.count == 3,
+  func missingDeviceError(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
+    let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") && $0 != "dev" }
+    guard commandLine.first?.split(separator: "/").last == "ip", plain.count == 3,
       "link".hasPrefix(plain[0]) || "address".hasPrefix(plain[0]), "show".hasPrefix(plain[1])
     else { return nil }
-    let container = disk.containers[existing: number]
+    let container = disk.containers[existing: containerNumber]
     let name = plain[2]
-    if (networkInterfaces(of: container, number).map(\.name) + ["lo", "up"]).contains(name) { return nil }
+    if (networkInterfaces(of: container, containerNumber: containerNumber).map(\.name) + ["lo", "up"]).contains(name) { return nil }
     return hasBusybox(container) ? "ip: can't find device '\(name)'\n" : "Device \"\(name)\" does not exist.\n"
   }
 
   /// Throws if a new endpoint requests an interface name that the container already uses.
-  func checkInterfaceName(of endpoint: Endpoint, in number: ContainerNumber) throws(EngineError) {
-    let container = disk.containers[existing: number]
+  func checkInterfaceName(of endpoint: Endpoint, in containerNumber: ContainerNumber) throws(EngineError) {
+    let container = disk.containers[existing: containerNumber]
     guard let name = endpoint.interfaceName,
-      networkInterfaces(of: container, number).contains(where: { $0.name == name })
+      networkInterfaces(of: container, containerNumber: containerNumber).contains(where: { $0.name == name })
     else { return }
     throw .network(.interfaceExists(name, link: "veth" + SHA256.hexDigest("\(container.id) \(name)").prefix(7)))
   }
@@ -117,7 +117,7 @@ extension Engine {
     return text
   }
 
-  private func networkInterfaces(of container: Container, _ number: ContainerNumber) -> [Interface] {
+  private func networkInterfaces(of container: Container, containerNumber: ContainerNumber) -> [Interface] {
     var found: [Interface] = []
     let chosen = container.endpoints.compactMap(\.interfaceName)
     var free = (0...).lazy.map { "eth\($0)" }.filter { !chosen.contains($0) }.makeIterator()
@@ -128,7 +128,7 @@ extension Engine {
       // Interface indexes come in veth pairs: one end is in the container, the other on the host.
       found.append(
         Interface(
-          name: endpoint.interfaceName ?? free.next() ?? "", number: 7 + 4 * number.raw + 2 * position, mac: mac,
+          name: endpoint.interfaceName ?? free.next() ?? "", number: 7 + 4 * containerNumber.raw + 2 * position, mac: mac,
           address: address, record: record))
     }
     for endpoint in container.endpoints {
@@ -178,17 +178,17 @@ extension Engine {
   }
 
   private func formatRoutingTable(_ interfaces: [Interface]) -> String {
-    func formatRow(_ target: String, _ gateway: String, _ mask: String, _ flags: String, _ name: String) -> String {
+    func formatRow(destination target: String, gateway: String, mask: String, flags: String, interface name: String) -> String {
       target.padded(to: 16) + gateway.padded(to: 16) + mask.padded(to: 16) + flags.padded(to: 6)
         + "0      0        0 \(name)\n"
     }
     var text = "Kernel IP routing table\n"
     text += "Destination     Gateway         Genmask         Flags Metric Ref    Use Iface\n"
     if let way = defaultGateway(interfaces) {
-      text += formatRow("default", way.address.description, "0.0.0.0", "UG", way.name)
+      text += formatRow(destination: "default", gateway: way.address.description, mask: "0.0.0.0", flags: "UG", interface: way.name)
     }
     for one in interfaces.sorted(by: { $0.subnet < $1.subnet }) {
-      text += formatRow(one.subnet.base.description, "*", one.mask.description, "U", one.name)
+      text += formatRow(destination: one.subnet.base.description, gateway: "*", mask: one.mask.description, flags: "U", interface: one.name)
     }
     return text
   }

@@ -20,7 +20,7 @@ extension Engine {
   public func links(of container: Container) -> [Link] {
     if disk.links.isEmpty { return [] }
     let prefix = container.name + "/"
-    return disk.links.from(prefix).prefix { $0.key.hasPrefix(prefix) }.compactMap { entry in
+    return disk.links.entries(from: prefix).prefix { $0.key.hasPrefix(prefix) }.compactMap { entry in
       self.container(entry.value).map { Link(alias: String(entry.key.dropFirst(prefix.count)), target: $0) }
     }
   }
@@ -29,7 +29,7 @@ extension Engine {
   public func linkNames(of id: ContainerID) -> [String] { disk.links.filter { $0.value == id }.map(\.key) }
 
   /// Removes a link without removing either container.
-  public mutating func removeLink(_ text: String) throws(EngineError) {
+  public mutating func removeLink(named text: String) throws(EngineError) {
     let name = text.hasPrefix("/") ? String(text.dropFirst()) : text
     if !name.contains("/") {
       _ = try findContainerNumber(.typed(text))
@@ -40,7 +40,7 @@ extension Engine {
   }
 
   /// Registers a new container's links. User-defined networks need none, because their DNS resolves all names.
-  mutating func registerLinks(of name: String, _ host: HostConfig) throws(EngineError) {
+  mutating func registerLinks(ofContainerNamed name: String, hostConfig host: HostConfig) throws(EngineError) {
     guard let wanted = host.links, host.hasPredefinedNetwork else { return }
     for text in wanted {
       let parts = text.split(separator: ":", maxSplits: 1).map(String.init)
@@ -53,8 +53,8 @@ extension Engine {
   }
 
   /// Throws if a linked container is not running or is not on the default bridge.
-  func checkLinks(of number: ContainerNumber) throws(EngineError) {
-    let container = disk.containers[existing: number]
+  func checkLinks(of containerNumber: ContainerNumber) throws(EngineError) {
+    let container = disk.containers[existing: containerNumber]
     for link in links(of: container) {
       if !link.target.state.isRunning {
         throw .linkToStopped(link.target.name, alias: "\(container.name)/\(link.alias)")

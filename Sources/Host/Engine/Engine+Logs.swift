@@ -30,10 +30,10 @@ extension Engine {
   public static let logDrivers = ["awslogs", "fluentd", "gelf", "journald", "json-file", "local", "splunk", "syslog"]
 
   /// Returns the selected log lines, oldest first, and the line number at which a follower continues.
-  public func readLog(of key: ContainerKey, _ selection: LogSelection = LogSelection()) throws(EngineError) -> (
+  public func readLog(of key: ContainerReference, selection: LogSelection = LogSelection()) throws(EngineError) -> (
     lines: [LogLine], next: Int
   ) {
-    let range = try logRange(of: key, selection)
+    let range = try logRange(of: key, selection: selection)
     let log = try container(key).log
     return (log.retainedLines(in: range).filter { selection.includes($0) }, log.endNumber)
   }
@@ -41,13 +41,13 @@ extension Engine {
   /// Returns the range of line numbers that contains all selected lines, without scanning the log.
   ///
   /// Source: moby/moby `daemon/logger/loggerutils/logfile.go`: `tail` is applied before the other filters.
-  public func logRange(of key: ContainerKey, _ selection: LogSelection) throws(EngineError) -> Range<Int> {
+  public func logRange(of key: ContainerReference, selection: LogSelection) throws(EngineError) -> Range<Int> {
     let container = try container(key)
     if container.host.value.logDriver == "none" { throw .logsNotReadable }
     let log = container.log
     var start = selection.tail.map { max(log.firstNumber, log.endNumber - max(0, $0)) } ?? log.firstNumber
-    if let since = selection.since { start = max(start, log.firstNumber(notBefore: since)) }
-    let end = selection.until.map { log.firstNumber(notBefore: $0 + .nanoseconds(1)) } ?? log.endNumber
+    if let since = selection.since { start = max(start, log.firstLineNumber(notBefore: since)) }
+    let end = selection.until.map { log.firstLineNumber(notBefore: $0 + .nanoseconds(1)) } ?? log.endNumber
     return start..<max(start, end)
   }
 
@@ -86,20 +86,20 @@ extension Engine {
   }
 
   /// Returns the number of a container's next log line, where an up-to-date follower continues.
-  public func logEnd(of id: ContainerID) -> Int { container(id)?.log.endNumber ?? 0 }
+  public func nextLogLineNumber(of id: ContainerID) -> Int { container(id)?.log.endNumber ?? 0 }
 
   /// Registers a log follower, so that `.logged` is posted for the container's new lines.
-  public mutating func followLog(of id: ContainerID) {
+  public mutating func addLogFollower(of id: ContainerID) {
     if let number = disk.numbers[id] { memory.watches[number, default: AttachedClientCounts()].logs += 1 }
   }
   /// Unregisters a log follower.
-  public mutating func unfollowLog(of id: ContainerID) {
+  public mutating func removeLogFollower(of id: ContainerID) {
     if let number = disk.numbers[id] { memory.watches.update(number) { $0.logs = max(0, $0.logs - 1) } }
   }
 
   /// Attaches a client to a container, so that `.output` is posted for everything that it writes.
   public mutating func attachClient(
-    _ key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>
+    to key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> ContainerID {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
@@ -111,7 +111,7 @@ extension Engine {
   }
 
   /// Detaches a client from a container.
-  public mutating func detachClient(_ id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func detachClient(from id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let number = disk.numbers[id] else { return }
     memory.watches.update(number) { $0.outputs = max(0, $0.outputs - 1) }
     // Input buffered before the start is discarded when the last client detaches.
@@ -122,24 +122,24 @@ extension Engine {
 
   /// Sends a container's output to attached clients and appends it to the log, line by line.
   mutating func writeContainerOutput(
-    _ bytes: [UInt8], to stream: OutputStream, of number: ContainerNumber, at now: Instant,
+    _ bytes: [UInt8], to stream: OutputStream, of containerNumber: ContainerNumber, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) {
-    let id = disk.containers[existing: number].id
-    let watch = memory.watches[number]
+    let id = disk.containers[existing: containerNumber].id
+    let watch = memory.watches[containerNumber]
     if watch?.outputs ?? 0 > 0 { out.post(.output(id, stream, bytes)) }
     var rest: [UInt8] = []
-    memory.running.update(number) { run in
+    memory.running.update(containerNumber) { run in
       if stream == .output { swap(&rest, &run.unfinishedOutput) } else { swap(&rest, &run.unfinishedError) }
     }
     if rest.isEmpty { rest = bytes } else { rest += bytes }
     var lines: [LogLine] = []
-    let end = Engine.splitLines(rest, stream, at: now, into: &lines)
+    let end = Engine.splitLines(rest, stream: stream, at: now, into: &lines)
     rest = end == 0 ? rest : Array(rest[end...])
-    memory.running.update(number) { run in
+    memory.running.update(containerNumber) { run in
       if stream == .output { run.unfinishedOutput = rest } else { run.unfinishedError = rest }
     }
-    appendLogLines(lines, to: number, into: &out)
+    appendLogLines(lines, to: containerNumber, into: &out)
   }
 
   /// Splits output into lines, fragmenting those longer than Docker's buffer. Returns the offset of the unconsumed
@@ -147,7 +147,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/logger/copier.go` (`defaultBufSize`).
   private static func splitLines(
-    _ bytes: [UInt8], _ stream: OutputStream, at now: Instant, into lines: inout [LogLine]
+    _ bytes: [UInt8], stream: OutputStream, at now: Instant, into lines: inout [LogLine]
   ) -> Int {
     var start = 0
     func appendLine(upTo end: Int, isWhole: Bool) {
@@ -172,31 +172,31 @@ extension Engine {
   }
 
   /// Logs the output that an exited process left without a final newline.
-  mutating func flushOutput(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
-    guard let run = memory.running[number] else { return }
+  mutating func flushOutput(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+    guard let run = memory.running[containerNumber] else { return }
     var lines: [LogLine] = []
     for (rest, stream) in [(run.unfinishedOutput, OutputStream.output), (run.unfinishedError, .error)]
     where !rest.isEmpty {
       lines.append(LogLine(String(decoding: rest, as: UTF8.self), stream, at: run.endedAt ?? now, isWhole: false))
     }
-    appendLogLines(lines, to: number, into: &out)
+    appendLogLines(lines, to: containerNumber, into: &out)
   }
 
   private mutating func appendLogLines(
-    _ lines: [LogLine], to number: ContainerNumber, into out: inout Outbox<EngineNotice>
+    _ lines: [LogLine], to containerNumber: ContainerNumber, into out: inout Outbox<EngineNotice>
   ) {
-    let host = disk.containers[existing: number].host.value
+    let host = disk.containers[existing: containerNumber].host.value
     if lines.isEmpty || host.logDriver == "none" { return }
     let rotation = LogRotation(host)
-    let before = disk.containers[existing: number].log.size
-    disk.containers.update(number) { container in
+    let before = disk.containers[existing: containerNumber].log.size
+    disk.containers.update(containerNumber) { container in
       for line in lines {
         if let rotation { container.log.append(line, rotation: rotation) } else { container.log.append(line) }
       }
     }
     // Check the total size of all logs only when this one crosses a mebibyte boundary.
-    if disk.containers[existing: number].log.size >> 20 != before >> 20 { shrinkLogs() }
-    if memory.watches[number]?.logs ?? 0 > 0 { out.post(.logged(disk.containers[existing: number].id)) }
+    if disk.containers[existing: containerNumber].log.size >> 20 != before >> 20 { shrinkLogs() }
+    if memory.watches[containerNumber]?.logs ?? 0 > 0 { out.post(.logged(disk.containers[existing: containerNumber].id)) }
   }
 
   /// Trims the largest logs until all logs together fit in `config.logSpace`.

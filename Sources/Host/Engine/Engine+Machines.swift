@@ -39,11 +39,11 @@ extension Engine {
   /// Returns the `dockerd` flags of a node container; nil if the container is not a node.
   public func nodeDaemonFlags(of id: ContainerID) -> [String]? { disk.numbers[id].flatMap { nodeDaemonFlags(of: $0) } }
 
-  func nodeDaemonFlags(of number: ContainerNumber) -> [String]? {
-    guard config.hostsMachines, let container = disk.containers[number], container.host.value.isPrivileged else {
+  func nodeDaemonFlags(of containerNumber: ContainerNumber) -> [String]? {
+    guard config.hostsMachines, let container = disk.containers[containerNumber], container.host.value.isPrivileged else {
       return nil
     }
-    return lookUpPersona(of: number).dockerdFlags(of: container.config.value.commandLine)
+    return lookUpPersona(of: containerNumber).dockerdFlags(of: container.config.value.commandLine)
   }
 
   /// Throws if the lab is at its machine limit. Every privileged container counts, since any of them can be a machine.
@@ -57,7 +57,7 @@ extension Engine {
   /// Ends a node container's main process because its machine crashed.
   public mutating func handleMachineCrash(_ id: ContainerID, at now: Instant) {
     guard let number = disk.numbers[id], case .running? = memory.running[number]?.phase else { return }
-    recordMainProcessExit(number, code: Signal.kill.exitCode, at: now)
+    recordMainProcessExit(of: number, exitCode: Signal.kill.exitCode, at: now)
     updateContainerDeadline(number)
   }
 
@@ -72,9 +72,9 @@ extension Engine {
   }
 
   /// Queues a machine event if the container is a node.
-  mutating func queueMachineEvent(_ number: ContainerNumber, _ news: (ContainerID) -> MachineEvent) {
-    if config.hostsMachines, nodeDaemonFlags(of: number) != nil {
-      memory.machineEvents.append(news(disk.containers[existing: number].id))
+  mutating func queueMachineEvent(for containerNumber: ContainerNumber, _ makeEvent: (ContainerID) -> MachineEvent) {
+    if config.hostsMachines, nodeDaemonFlags(of: containerNumber) != nil {
+      memory.machineEvents.append(makeEvent(disk.containers[existing: containerNumber].id))
     }
   }
 
@@ -84,12 +84,12 @@ extension Engine {
     for file in DockerCertificateAuthority(source).certificateFiles(names: [], addresses: []) {
       let path = "/certs/" + file.path
       try? files.makeDirectory(FileTree.absolutePath("..", from: path), parents: true, at: .zero)
-      try? files.write(path, Array(file.text.utf8), mode: file.mode, at: .zero)
+      try? files.write(path, contents: Array(file.text.utf8), mode: file.mode, at: .zero)
     }
   }
 
   /// Replaces everything at `path` in the host's file system with the contents of an archive.
-  public mutating func replaceHostFiles(_ archive: TarArchive, at path: String, _ now: Instant) {
+  public mutating func replaceHostFiles(with archive: TarArchive, under path: String, at now: Instant) {
     try? disk.machineFiles.remove(path, recursive: true)
     for item in archive.items {
       // Skip invalid paths, such as one below a regular file.
@@ -114,10 +114,10 @@ extension Engine {
 
   /// Returns the command unchanged, unless an unprivileged container is trying to run `dockerd`. In that case, returns
   /// a program that fails as `dockerd` would.
-  func checkingDaemonPrivileges(_ launch: ResolvedCommand, in number: ContainerNumber) -> ResolvedCommand {
-    let container = disk.containers[existing: number]
+  func commandAfterPrivilegeCheck(_ launch: ResolvedCommand, in containerNumber: ContainerNumber) -> ResolvedCommand {
+    let container = disk.containers[existing: containerNumber]
     guard case .program = launch, !container.host.value.isPrivileged,
-      lookUpPersona(of: number).dockerdFlags(of: container.config.value.commandLine) != nil
+      lookUpPersona(of: containerNumber).dockerdFlags(of: container.config.value.commandLine) != nil
     else { return launch }
     return .program(PersonaLibrary.unprivilegedEngine)
   }
@@ -145,7 +145,7 @@ extension Engine {
   /// Creates node containers for existing machines on a new network, as if they had run since the lab began. Call this
   /// only on a newly created engine, because it advances the engine's clock from zero.
   public mutating func createNodeContainers(
-    _ machines: [ExistingMachine], on name: String, _ subnet: IPv4Subnet, gateway: IPv4Address, until now: Instant,
+    for machines: [ExistingMachine], networkName name: String, subnet: IPv4Subnet, gateway: IPv4Address, until now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ContainerID] {
     var network = NetworkSpec(name)

@@ -62,13 +62,13 @@ extension Engine {
   /// Returns the network with this ID, name or ID prefix.
   ///
   /// Source: measured: the full ID is tried first, then the name, then a unique ID prefix.
-  public func findNetwork(_ text: String) throws(EngineError) -> NetworkRecord {
-    if let id = EngineNetworkID(text), let record = disk.networks[id] { return record }
-    if let record = disk.networks.values.first(where: { $0.name == text }) { return record }
-    if text.isEmpty { throw .noSuchNetwork(text) }
-    let matches = disk.networks.values.filter { $0.id.description.hasPrefix(text) }
-    if matches.count > 1 { throw .network(.ambiguous(text, count: matches.count)) }
-    guard let record = matches.first else { throw .noSuchNetwork(text) }
+  public func findNetwork(_ nameOrID: String) throws(EngineError) -> NetworkRecord {
+    if let id = EngineNetworkID(nameOrID), let record = disk.networks[id] { return record }
+    if let record = disk.networks.values.first(where: { $0.name == nameOrID }) { return record }
+    if nameOrID.isEmpty { throw .noSuchNetwork(nameOrID) }
+    let matches = disk.networks.values.filter { $0.id.description.hasPrefix(nameOrID) }
+    if matches.count > 1 { throw .network(.ambiguous(nameOrID, count: matches.count)) }
+    guard let record = matches.first else { throw .noSuchNetwork(nameOrID) }
     return record
   }
 
@@ -85,7 +85,7 @@ extension Engine {
         guard let endpointID = endpoint.id(in: container.id), let address = endpoint.address else { continue }
         // An endpoint on the gateway bridge is named for its sandbox.
         let isGateway = container.gatewayEndpoint?.network == id
-        let sandbox: HexID<ContainerIDTag> = container.id.derived(1)
+        let sandbox: HexID<ContainerIDTag> = container.id.derivedID(salt: 1)
         members.append(
           NetworkMember(
             key: container.id.description, name: isGateway ? "gateway_\(sandbox.short)" : container.name,
@@ -133,15 +133,15 @@ extension Engine {
       try allocateSubnets(spec.subnets, for: &record)
     }
     disk.networks[record.id] = record
-    recordEvent(makeNetworkEvent("create", record, at: now), into: &out)
+    recordEvent(makeNetworkEvent(action: "create", network: record, at: now), into: &out)
     return record.id
   }
 
   /// Removes a local network. Throws if it has active endpoints.
   public mutating func removeNetwork(
-    _ text: String, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ nameOrID: String, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let record = try findNetwork(text)
+    let record = try findNetwork(nameOrID)
     if record.isPredefined { throw .network(.removePredefined(record.name)) }
     if record.isConfigOnly, networks.contains(where: { $0.configFrom == record.name }) {
       throw .network(.configurationInUse(record.name))
@@ -154,7 +154,7 @@ extension Engine {
     }
     if !endpoints.isEmpty { throw .network(.activeEndpoints(record.name, endpoints: endpoints)) }
     disk.networks[record.id] = nil
-    recordEvent(makeNetworkEvent("destroy", record, at: now), into: &out)
+    recordEvent(makeNetworkEvent(action: "destroy", network: record, at: now), into: &out)
   }
 
   /// Adds a swarm network that the agent needs on this node, with its swarm-allocated subnets. If the network's driver
@@ -176,12 +176,12 @@ extension Engine {
         guard let template = networks.first(where: { $0.isConfigOnly && $0.name == given.configFrom }) else {
           throw .network(.noConfiguration(given.configFrom))
         }
-        record.copySettings(template)
+        record.copySettings(from: template)
       }
       try allocateSubnets(record.subnets, for: &record)
     }
     disk.networks[record.id] = record
-    if !record.isIngress { recordEvent(makeNetworkEvent("create", record, at: now), into: &out) }
+    if !record.isIngress { recordEvent(makeNetworkEvent(action: "create", network: record, at: now), into: &out) }
   }
 
   /// Removes a swarm network that a task has finished with, unless another container uses it or is about to.
@@ -198,7 +198,7 @@ extension Engine {
       }
     }
     removeSwarmNetwork(id)
-    recordEvent(makeNetworkEvent("destroy", record, at: now), into: &out)
+    recordEvent(makeNetworkEvent(action: "destroy", network: record, at: now), into: &out)
   }
 
   /// Removes a swarm network from this engine unconditionally.
@@ -220,7 +220,7 @@ extension Engine {
     // The ingress sandbox gets the first address.
     if let address = Engine.ingressSandboxAddress(on: record) { _ = record.reserveAddress(address) }
     disk.networks[record.id] = record
-    recordEvent(makeNetworkEvent("create", record, at: now), into: &out)
+    recordEvent(makeNetworkEvent(action: "create", network: record, at: now), into: &out)
   }
 
   /// Returns the ingress sandbox's address on `docker_gwbridge`: the gateway's address plus one.
@@ -246,7 +246,7 @@ extension Engine {
   }
 
   func makeNetworkEvent(
-    _ action: String, _ record: NetworkRecord, container: ContainerID? = nil, at now: Instant
+    action: String, network record: NetworkRecord, container: ContainerID? = nil, at now: Instant
   ) -> EngineEvent {
     var attributes = [("name", record.name), ("type", record.driver)]
     if let container { attributes.append(("container", container.description)) }

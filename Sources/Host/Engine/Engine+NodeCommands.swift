@@ -25,36 +25,36 @@ struct NodeCommandCaller: Sendable, Equatable {
 extension Engine {
   /// Forwards a node administration command, such as `systemctl`, to `World`. Returns false for any other command.
   mutating func startNodeCommand(
-    _ command: ExternalCommand, _ external: ExternalProcessID, for owner: ProcessOwner, in number: ContainerNumber
+    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ProcessOwner, in containerNumber: ContainerNumber
   ) -> Bool {
-    guard nodeDaemonFlags(of: number) != nil, let words = NodeAdminCommands.parseAdminCommand(command.arguments) else {
+    guard nodeDaemonFlags(of: containerNumber) != nil, let words = NodeAdminCommands.parseAdminCommand(command.arguments) else {
       return false
     }
     memory.nextProgram += 1
     let id = memory.nextProgram
     memory.nodeCommands[id] = NodeCommandCaller(owner: owner, external: external)
-    queueMachineEvent(number) { .command($0, id: id, words) }
+    queueMachineEvent(for: containerNumber) { .command($0, id: id, words) }
     return true
   }
 
   /// Cancels a node command whose process received a signal. Returns false if no such command is pending.
-  mutating func endNodeCommand(_ external: ExternalProcessID, of owner: ProcessOwner) -> Bool {
+  mutating func cancelNodeCommand(_ external: ExternalProcessID, of owner: ProcessOwner) -> Bool {
     let caller = NodeCommandCaller(owner: owner, external: external)
     return memory.nodeCommands.first { $0.value == caller }.flatMap { memory.nodeCommands.removeValue($0.key) } != nil
   }
 
   /// Returns whether a process is still waiting for the node command with this ID.
-  public func awaitsNodeCommand(_ id: Int) -> Bool { memory.nodeCommands.contains(id) }
+  public func isNodeCommandPending(id: Int) -> Bool { memory.nodeCommands.contains(id) }
 
   public mutating func answerNodeCommand(
-    _ id: Int, with reply: NodeCommandReply, at now: Instant, into out: inout Outbox<EngineNotice>
+    id: Int, with reply: NodeCommandReply, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let caller = memory.nodeCommands[id] else { return }
     if reply.code != nil { memory.nodeCommands[id] = nil }
     for (stream, text) in [(OutputStream.output, reply.output), (.error, reply.error)] where !text.isEmpty {
-      stepProcess(caller.owner, .wrote(caller.external, stream, Array(text.utf8)), at: now, into: &out)
+      stepProcess(caller.owner, input: .wrote(caller.external, stream, Array(text.utf8)), at: now, into: &out)
     }
-    if let code = reply.code { stepProcess(caller.owner, .ended(caller.external, code), at: now, into: &out) }
-    rescheduleOwner(caller.owner)
+    if let code = reply.code { stepProcess(caller.owner, input: .ended(caller.external, code), at: now, into: &out) }
+    updateDeadline(of: caller.owner)
   }
 }

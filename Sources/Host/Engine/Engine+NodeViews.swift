@@ -24,7 +24,7 @@ struct NodeFileView: Sendable {
 /// The node owns the files. Its container gets a view, and writes to the view are recorded and sent to the node.
 extension Engine {
   /// Replaces the files that a node container sees with a fresh view of its node's file system.
-  public mutating func showNodeFiles(_ files: FileTree, in id: ContainerID) {
+  public mutating func setNodeFileView(to files: FileTree, in id: ContainerID) {
     guard let number = disk.numbers[id] else { return }
     let isFirst = !memory.nodeViews.contains(id)
     memory.nodeViews[id] = NodeFileView(files)
@@ -32,7 +32,7 @@ extension Engine {
   }
 
   /// Returns whether a node container's view of its node's file system was created from exactly these files.
-  public func showsNodeFiles(_ files: FileTree, in id: ContainerID) -> Bool {
+  public func isNodeFileView(basedOn files: FileTree, in id: ContainerID) -> Bool {
     memory.nodeViews[id]?.source.isCopy(of: files) == true
   }
 
@@ -51,28 +51,28 @@ extension Engine {
     guard memory.nodeViews.contains(id), let number = disk.numbers[id], !activeMounts(of: number).isEmpty else {
       return
     }
-    checkInFiles(checkOutFiles(number, at: now), number, at: now)
+    checkInFiles(checkOutFiles(of: number, at: now), of: number, at: now)
   }
 
   /// Returns the mounts that a container's processes see. In a node container, mounts over the data root are ignored.
-  func activeMounts(of number: ContainerNumber) -> [Mount] {
-    let container = disk.containers[existing: number]
+  func activeMounts(of containerNumber: ContainerNumber) -> [Mount] {
+    let container = disk.containers[existing: containerNumber]
     guard memory.nodeViews.contains(container.id) else { return container.mounts }
     return container.mounts.filter { !Engine.overlapsDataRoot($0.target) }
   }
 
   /// Takes out a node container's view of its node's files for one process step, and starts recording writes to it.
   /// Returns nil if the container is not a node.
-  mutating func checkOutNodeView(of number: ContainerNumber) -> FileTree? {
-    let container = disk.containers[existing: number]
+  mutating func checkOutNodeView(of containerNumber: ContainerNumber) -> FileTree? {
+    let container = disk.containers[existing: containerNumber]
     guard var view = memory.nodeViews[container.id] else { return nil }
-    if view.imageFiles == nil || memory.running[number]?.hasStaleFiles == true {
+    if view.imageFiles == nil || memory.running[containerNumber]?.hasStaleFiles == true {
       let isOverridden = view.overridesSystemFile
-      writeSystemFiles(number, &view.files, at: container.created, except: isOverridden)
+      writeSystemFiles(of: containerNumber, into: &view.files, at: container.created, except: isOverridden)
     }
     if view.imageFiles == nil {
       let hasPrograms = view.files.exists("/bin/busybox")
-      let missing = hasPrograms ? FileChanges() : FileChanges(adding: initialFiles(of: number), to: view.files)
+      let missing = hasPrograms ? FileChanges() : FileChanges(adding: initialFiles(of: containerNumber), to: view.files)
       view.files.apply(missing)
       view.imageFiles = missing
     }
@@ -82,8 +82,8 @@ extension Engine {
   }
 
   /// Stores the view after a process step and queues the step's writes for the node.
-  mutating func checkInNodeView(_ taken: FileTree, of id: ContainerID) {
-    var files = taken
+  mutating func checkInNodeView(_ checkedOutFiles: FileTree, of id: ContainerID) {
+    var files = checkedOutFiles
     let writes = files.takeWrites()
     if writes.isEmpty { return }
     // Copy the image's files to the node before the first write, since that write may delete one of them.
@@ -96,13 +96,13 @@ extension Engine {
   }
 
   /// Sends a node the files that were copied into its container before the node existed, or before lab format 5.
-  private mutating func migrateFilesToNode(of number: ContainerNumber) {
-    memory.seenMounts[number] = nil
-    let container = disk.containers[existing: number]
+  private mutating func migrateFilesToNode(of containerNumber: ContainerNumber) {
+    memory.seenMounts[containerNumber] = nil
+    let container = disk.containers[existing: containerNumber]
     guard let own = container.files, var files = memory.nodeViews[container.id]?.source else { return }
-    disk.containers[existing: number].files = nil
+    disk.containers[existing: containerNumber].files = nil
     files.recordWrites()
-    files.mergeChangedEntries(own, beyond: initialFiles(of: number), fresh: EngineDisk.freshMachine)
+    files.mergeChangedEntries(from: own, changedSince: initialFiles(of: containerNumber), pristine: EngineDisk.freshMachine)
     memory.nodeWrites.append((container.id, files.takeWrites()))
     memory.nodeViews[container.id] = NodeFileView(files)
   }

@@ -9,8 +9,8 @@ extension Engine {
     memory.meshPorts = SortedMap(ports.map { (HostPort(transport: $0.transport, number: $0.published), true) })
   }
 
-  mutating func bindPorts(_ number: ContainerNumber) throws(EngineError) {
-    let container = disk.containers[existing: number]
+  mutating func bindPorts(of containerNumber: ContainerNumber) throws(EngineError) {
+    let container = disk.containers[existing: containerNumber]
     let records = container.endpoints.compactMap { disk.networks[$0.network] }
     let leadsOut =
       container.gatewayEndpoint?.isUp ?? false || records.contains { $0.driver == "bridge" && !$0.isInternal }
@@ -26,13 +26,13 @@ extension Engine {
     let usualAddress = usual.flatMap { IPv4Address($0) } ?? .any
     for binding in wanted.sorted(by: { $0.port < $1.port }) {
       let address = IPv4Address(binding.hostAddress) ?? usualAddress
-      let bound = try bindHostPort(binding, on: address, for: container, number)
-      disk.containers[existing: number].boundPorts.append(bound)
+      let bound = try bindHostPort(binding, on: address, for: container, containerNumber: containerNumber)
+      disk.containers[existing: containerNumber].boundPorts.append(bound)
     }
   }
 
   private mutating func bindHostPort(
-    _ binding: PortBinding, on address: IPv4Address, for container: Container, _ number: ContainerNumber
+    _ binding: PortBinding, on address: IPv4Address, for container: Container, containerNumber: ContainerNumber
   ) throws(EngineError) -> BoundPort {
     let transport = binding.port.transport
     let endpoint = container.endpoints.lazy.compactMap { $0.id(in: container.id) }.first ?? EndpointID()
@@ -44,7 +44,7 @@ extension Engine {
     if !isHostAddress(address) { throw bindError("cannot assign requested address") }
     if let range = binding.range {
       for candidate in range where isHostPortFree(HostPort(transport: transport, number: candidate), on: address) {
-        return reservePort(BoundPort(binding.port, address: address, hostPort: candidate), number)
+        return reservePort(BoundPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
       }
       if memory.meshPorts.contains(HostPort(transport: transport, number: range.lowerBound)) {
         throw bindError("address already in use")
@@ -58,7 +58,7 @@ extension Engine {
       let candidate = disk.nextHostPort
       disk.nextHostPort = candidate == 60_999 ? 32_768 : candidate + 1
       if isHostPortFree(HostPort(transport: transport, number: candidate), on: address) {
-        return reservePort(BoundPort(binding.port, address: address, hostPort: candidate), number)
+        return reservePort(BoundPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
       }
     }
     throw bindError("all ports are allocated")
@@ -74,15 +74,15 @@ extension Engine {
       && !(memory.hostPorts[port] ?? []).contains { $0.address == .any || address == .any || $0.address == address }
   }
 
-  private mutating func reservePort(_ bound: BoundPort, _ number: ContainerNumber) -> BoundPort {
+  private mutating func reservePort(_ bound: BoundPort, for containerNumber: ContainerNumber) -> BoundPort {
     let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
-    memory.hostPorts[key, default: []].append(HostPortOwner(container: number, address: bound.address))
+    memory.hostPorts[key, default: []].append(HostPortOwner(container: containerNumber, address: bound.address))
     return bound
   }
 
-  mutating func releaseHostPort(_ bound: BoundPort, of number: ContainerNumber) {
+  mutating func releaseHostPort(_ bound: BoundPort, of containerNumber: ContainerNumber) {
     let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
-    memory.hostPorts.update(key) { $0.removeAll { $0.container == number && $0.address == bound.address } }
+    memory.hostPorts.update(key) { $0.removeAll { $0.container == containerNumber && $0.address == bound.address } }
     if memory.hostPorts[key]?.isEmpty ?? false { memory.hostPorts[key] = nil }
   }
 }

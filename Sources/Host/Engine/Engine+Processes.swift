@@ -15,13 +15,13 @@ enum ProcessOwner: Hashable, Sendable {
 extension Engine {
   /// Steps a process and performs its actions, repeating until the process blocks.
   mutating func stepProcess(
-    _ owner: ProcessOwner, _ input: ProcessInput, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ owner: ProcessOwner, input: ProcessInput, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     if forwardToRealProcess(input, to: owner) { return }
     var inputs = [input]
     while !inputs.isEmpty {
       var actions = Outbox<ProcessAction>()
-      stepProcessOnce(owner, inputs.removeFirst(), at: now, into: &actions)
+      stepProcessOnce(owner, input: inputs.removeFirst(), at: now, into: &actions)
       for action in actions.actions {
         if case .checkProxy = action, let (number, _) = containerAndFileUse(of: owner),
           let error = parseProxyConfig(of: number)?.error
@@ -44,24 +44,24 @@ extension Engine {
   private mutating func enforceMemoryLimit(_ owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>)
   {
     // Skip the check for processes that use at most 1 MiB, which is most of them.
-    guard simulatedProcess(owner)?.heldMemory ?? 0 > 1 << 20, let (number, _) = containerAndFileUse(of: owner) else {
+    guard simulatedProcess(owner)?.lastMeasuredMemory ?? 0 > 1 << 20, let (number, _) = containerAndFileUse(of: owner) else {
       return
     }
     var owners = [ProcessOwner.main(number), .probe(number)]
     for (exec, one) in memory.execs where one.host == number && one.isRunning { owners.append(.exec(exec)) }
-    let parts = owners.map { (held: simulatedProcess($0)?.countedMemory ?? 0, owner: $0) }
+    let parts = owners.map { (held: simulatedProcess($0)?.currentMemory ?? 0, owner: $0) }
     let own = Int(clamping: disk.containers[existing: number].host.value.memory)
     let limit = own > 0 ? min(own, ShellProcess.maxMemory) : ShellProcess.maxMemory
     guard parts.reduce(0, { $0 + $1.held }) > limit, let largest = parts.max(by: { $0.held < $1.held }) else { return }
-    stepProcess(largest.owner, .outOfMemory, at: now, into: &out)
-    rescheduleOwner(largest.owner)
+    stepProcess(largest.owner, input: .outOfMemory, at: now, into: &out)
+    updateDeadline(of: largest.owner)
   }
 
   /// Updates the deadline of the container or exec that owns a process.
-  mutating func rescheduleOwner(_ owner: ProcessOwner) {
+  mutating func updateDeadline(of owner: ProcessOwner) {
     switch owner {
     case .main(let number), .probe(let number): updateContainerDeadline(number)
-    case .exec(let exec): rescheduleExec(exec)
+    case .exec(let exec): updateExecDeadline(execNumber: exec)
     }
   }
 
@@ -74,12 +74,12 @@ extension Engine {
   }
 
   private mutating func stepProcessOnce(
-    _ owner: ProcessOwner, _ input: ProcessInput, at now: Instant, into actions: inout Outbox<ProcessAction>
+    _ owner: ProcessOwner, input: ProcessInput, at now: Instant, into actions: inout Outbox<ProcessAction>
   ) {
     guard let (number, usesFiles) = containerAndFileUse(of: owner), let container = disk.containers[number] else {
       return
     }
-    var files = usesFiles ? checkOutFiles(number, at: now) : Engine.noFiles
+    var files = usesFiles ? checkOutFiles(of: number, at: now) : Engine.noFiles
     if usesFiles { files.kernel = kernelInfo(of: number, at: now).files }
     switch owner {
     case .main:
@@ -92,7 +92,7 @@ extension Engine {
       memory.execs[existing: exec].process?.step(
         input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &actions)
     }
-    if usesFiles { checkInFiles(files, number, at: now) }
+    if usesFiles { checkInFiles(files, of: number, at: now) }
   }
 
   private static let noFiles = FileTree()
@@ -110,10 +110,10 @@ extension Engine {
 
   /// Marks a container as OOM-killed and emits the `oom` event.
   mutating func recordOutOfMemory(
-    _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    disk.containers[existing: number].state.isOOMKilled = true
-    recordEvent(EngineEvent("oom", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
+    disk.containers[existing: containerNumber].state.isOOMKilled = true
+    recordEvent(EngineEvent("oom", container: disk.containers[existing: containerNumber], attributes: [], at: now), into: &out)
   }
 
   /// Performs a process's action and returns the inputs to deliver to the process immediately.
@@ -128,36 +128,36 @@ extension Engine {
       if let (number, _) = containerAndFileUse(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
     case .exit(let code):
       switch owner {
-      case .main(let number): recordMainProcessExit(number, code: code, at: now)
-      case .probe(let number): endProbe(number, code: code, note: nil, at: now, into: &out)
-      case .exec(let exec): endExec(exec, code: code, at: now, into: &out)
+      case .main(let number): recordMainProcessExit(of: number, exitCode: code, at: now)
+      case .probe(let number): endHealthProbe(of: number, exitCode: code, outputPrefix: nil, at: now, into: &out)
+      case .exec(let exec): endExec(execNumber: exec, exitCode: code, at: now, into: &out)
       }
-    case .run(let external, let command): return runExternalCommand(command, external, for: owner, at: now, into: &out)
-    case .feed(let external, let bytes): return sendToTool(external, of: owner, .input(bytes), at: now, into: &out)
-    case .endFeed(let external): return sendToTool(external, of: owner, .inputEnded, at: now, into: &out)
+    case .run(let external, let command): return runExternalCommand(command, processID: external, for: owner, at: now, into: &out)
+    case .feed(let external, let bytes): return sendToNetworkCommand(external, of: owner, event: .input(bytes), at: now, into: &out)
+    case .endFeed(let external): return sendToNetworkCommand(external, of: owner, event: .inputEnded, at: now, into: &out)
     case .signal(let external, let signal):
-      if endNodeCommand(external, of: owner) { return [.ended(external, signal.exitCode)] }
-      return sendToTool(external, of: owner, .signal(Int(signal.number)), at: now, into: &out)
+      if cancelNodeCommand(external, of: owner) { return [.ended(external, signal.exitCode)] }
+      return sendToNetworkCommand(external, of: owner, event: .signal(Int(signal.number)), at: now, into: &out)
     }
     return []
   }
 
   private mutating func runExternalCommand(
-    _ command: ExternalCommand, _ external: ExternalProcessID, for owner: ProcessOwner, at now: Instant,
+    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ProcessOwner, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     guard let (number, _) = containerAndFileUse(of: owner) else { return [] }
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     let persona = persona(of: number).value
-    if startNodeCommand(command, external, for: owner, in: number) { return [] }
-    if !persona.canStart(command.arguments) { return [.notFound(external)] }
+    if startNodeCommand(command, processID: external, for: owner, in: number) { return [] }
+    if !persona.canStartCommand(command.arguments) { return [.notFound(external)] }
     if let done = runBuiltinCommand(command, of: number, at: now) {
       var inputs: [ProcessInput] = []
       if !done.output.isEmpty { inputs.append(.wrote(external, .output, Array(done.output.utf8))) }
       if !done.error.isEmpty { inputs.append(.wrote(external, .error, Array(done.error.utf8))) }
       return done.hasExited ? inputs + [.ended(external, done.code)] : inputs
     }
-    if let inputs = startNetworkCommand(command, external, for: owner, in: number, at: now, into: &out) {
+    if let inputs = startNetworkCommand(command, processID: external, for: owner, in: number, at: now, into: &out) {
       return inputs
     }
     if case .probe = owner { return [.ended(external, fallbackHealthExitCode(of: number))] }
@@ -167,11 +167,11 @@ extension Engine {
     return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
   }
 
-  private mutating func sendToTool(
-    _ external: ExternalProcessID, of owner: ProcessOwner, _ event: NetEvent, at now: Instant,
+  private mutating func sendToNetworkCommand(
+    _ external: ExternalProcessID, of owner: ProcessOwner, event: NetEvent, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
-    networkCommandID(external, of: owner).map { stepProgram($0, event, at: now, into: &out) } ?? []
+    networkCommandID(external, of: owner).map { stepProgram($0, event: event, at: now, into: &out) } ?? []
   }
 
   private mutating func writeProcessOutput(
@@ -199,18 +199,18 @@ extension Engine {
   // MARK: Process environment
 
   mutating func processStartOptions(
-    for container: Container, of number: ContainerNumber, tty: Bool, user: String = "", extra: [String] = [],
+    for container: Container, containerNumber: ContainerNumber, tty: Bool, user: String = "", extraEnvironment extra: [String] = [],
     at now: Instant
   ) -> ProcessStartOptions {
-    var setting = ProcessStartOptions(in: persona(of: number))
+    var setting = ProcessStartOptions(in: persona(of: containerNumber))
     let config = container.config.value
     // The user was validated at start, but `/etc/passwd` may have changed since; fall back to root.
-    setting.user = (try? resolveUser(user, of: number, at: now)) ?? UserIdentity()
-    setting.user.capabilities = capabilities(of: setting.user, in: container, setting.persona.value)
+    setting.user = (try? resolveUser(user, of: containerNumber, at: now)) ?? UserIdentity()
+    setting.user.capabilities = capabilities(of: setting.user, in: container, persona: setting.persona.value)
     for limit in container.host.value.limits ?? [] {
       setting.limits[limit.name] = ProcessLimit(soft: limit.soft, hard: limit.hard)
     }
-    setting.environment = environment(of: container, tty: tty, extra: extra, home: setting.user.home)
+    setting.environment = environment(of: container, tty: tty, extraVariables: extra, homeDirectory: setting.user.home)
     setting.directory = config.workingDirectory.isEmpty ? "/" : config.workingDirectory
     setting.isTerminal = tty && config.openStdin
     setting.hasTerminal = tty
@@ -219,16 +219,16 @@ extension Engine {
     if container.host.value.memory > 0 { setting.memory = container.host.value.memory }
     setting.processes = container.host.value.pidsLimit
     setting.stopSignal = config.stopSignal.flatMap { Signal($0) } ?? .terminate
-    setting.isMachine = nodeDaemonFlags(of: number) != nil
-    setting.clockSkew = machineCondition(in: container.id).clockSkew
+    setting.isMachine = nodeDaemonFlags(of: containerNumber) != nil
+    setting.clockSkew = machineFaults(in: container.id).clockSkew
     setting.signalsSuccessor = !self.config.behavesAsInFormat1
     return setting
   }
 
-  mutating func processStartOptions(for exec: Exec, number: Int, at now: Instant) -> ProcessStartOptions {
+  mutating func processStartOptions(for exec: Exec, execNumber number: Int, at now: Instant) -> ProcessStartOptions {
     let container = disk.containers[existing: exec.host]
     var setting = processStartOptions(
-      for: container, of: exec.host, tty: exec.spec.tty, user: exec.spec.user, extra: exec.spec.env, at: now)
+      for: container, containerNumber: exec.host, tty: exec.spec.tty, user: exec.spec.user, extraEnvironment: exec.spec.env, at: now)
     if !exec.spec.workingDirectory.isEmpty { setting.directory = exec.spec.workingDirectory }
     if exec.spec.isPrivileged, setting.user.userID == 0 { setting.user.capabilities = .all }
     setting.processID = 7 + number % 30_000
@@ -241,7 +241,7 @@ extension Engine {
   /// Returns the environment variables of a process in a container, as `NAME=value`.
   ///
   /// Source: moby/moby `daemon/container/container_unix.go` (`CreateDaemonEnvironment`).
-  private func environment(of container: Container, tty: Bool, extra: [String], home: String) -> [String] {
+  private func environment(of container: Container, tty: Bool, extraVariables extra: [String], homeDirectory home: String) -> [String] {
     var variables = [
       "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOSTNAME=\(container.hostname)",
     ]

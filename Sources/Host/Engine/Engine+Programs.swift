@@ -8,24 +8,24 @@ import Workloads
 
 /// Identifies a simulated network client or server, such as `curl` or nginx, in a container. IDs are never reused while
 /// an engine runs.
-public struct ProgramID: Hashable, Comparable, Sendable {
+public struct NetworkProgramID: Hashable, Comparable, Sendable {
   public let number: Int
 
   /// Orders programs by creation.
-  public static func < (a: ProgramID, b: ProgramID) -> Bool { a.number < b.number }
+  public static func < (a: NetworkProgramID, b: NetworkProgramID) -> Bool { a.number < b.number }
 }
 
 /// A request from a simulated network client or server in a container to the simulated network.
 public enum NetworkCall: Sendable {
   /// The program requests a network action.
-  case order(ProgramID, in: ContainerID, NetAction)
+  case order(NetworkProgramID, in: ContainerID, NetAction)
   /// The program has exited, so its connections must be closed.
-  case ended(ProgramID)
+  case ended(NetworkProgramID)
 }
 
 /// A simulated network client or server that runs in a container: a command that a process started, such as `curl`, or
 /// the container's own server.
-struct RunningProgram: Sendable {
+struct RunningNetworkProgram: Sendable {
   enum Role: Sendable, Equatable {
     /// A command whose parent process waits for its output and exit.
     case command(ProcessOwner, ExternalProcessID)
@@ -60,14 +60,14 @@ extension Engine {
 
   /// Delivers a network event, such as a reply or an incoming connection, to a simulated client or server.
   public mutating func handleNetworkEvent(
-    _ event: NetEvent, for id: ProgramID, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ event: NetEvent, for id: NetworkProgramID, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     // Read only the role: a copy of the program would force a copy-on-write for every chunk of a large body.
     guard let role = memory.programs.read(id, { $0.role }) else { return }
-    let inputs = stepProgram(id, event, at: now, into: &out)
+    let inputs = stepProgram(id, event: event, at: now, into: &out)
     guard case .command(let owner, _) = role else { return }
-    for input in inputs { stepProcess(owner, input, at: now, into: &out) }
-    rescheduleOwner(owner)
+    for input in inputs { stepProcess(owner, input: input, at: now, into: &out) }
+    updateDeadline(of: owner)
   }
 
   /// Returns whether a program is listening on a container's port.
@@ -79,64 +79,64 @@ extension Engine {
   /// Returns the simulated server or command that listens on a container's port, or nil if there is none.
   public mutating func listeningProgram(
     of id: ContainerID, on port: ContainerPort, at now: Instant, into out: inout Outbox<EngineNotice>
-  ) -> ProgramID? {
+  ) -> NetworkProgramID? {
     guard let number = disk.numbers[id] else { return nil }
     guard let index = serviceIndex(behind: port, of: number) else { return listeningCommand(on: port, of: number) }
     // A single program serves all ports of a reverse proxy.
-    return ensureServerProgram(runningProxyConfig(of: number) == nil ? index : 0, of: number, at: now, into: &out)
+    return ensureServerProgram(serviceIndex: runningProxyConfig(of: number) == nil ? index : 0, of: number, at: now, into: &out)
   }
 
   /// Returns the index, among the container's services, of the service that listens on a port.
-  func serviceIndex(behind port: ContainerPort, of number: ContainerNumber) -> Int? {
-    guard memory.running.read(number, { $0.process?.isServing }) ?? false else { return nil }
-    let services = services(of: number)
+  func serviceIndex(behind port: ContainerPort, of containerNumber: ContainerNumber) -> Int? {
+    guard memory.running.read(containerNumber, { $0.process?.isServing }) ?? false else { return nil }
+    let services = services(of: containerNumber)
     if let exact = services.firstIndex(where: { $0.port == port }) { return exact }
     guard port.transport == .tcp, let any = services.firstIndex(where: { $0.port == Self.anyPort }) else { return nil }
     // In a shared network namespace, a catch-all service would capture other containers' ports.
-    let container = disk.containers[existing: number]
+    let container = disk.containers[existing: containerNumber]
     let isShared =
       container.host.value.effectiveNetworkMode == "host" || container.sharedNamespace != nil
       || containers.contains { $0.sharedNamespace != nil && networkNamespaceOwner(of: $0.id)?.id == container.id }
-    return isShared || listeningCommand(on: port, of: number) != nil ? nil : any
+    return isShared || listeningCommand(on: port, of: containerNumber) != nil ? nil : any
   }
 
   /// Returns the simulated server for the container's service at this index. It is created on first use, because most
   /// containers never receive a request.
   private mutating func ensureServerProgram(
-    _ index: Int, of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
-  ) -> ProgramID {
-    if let known = memory.running.read(number, { $0.servers[index] }) { return known }
-    let description = services(of: number)[index].server
+    serviceIndex index: Int, of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) -> NetworkProgramID {
+    if let known = memory.running.read(containerNumber, { $0.servers[index] }) { return known }
+    let description = services(of: containerNumber)[index].server
     // Cache the image's files now, because the server reads them through non-mutating code.
-    _ = initialFiles(of: number)
+    _ = initialFiles(of: containerNumber)
     let id = registerProgram(
-      RunningProgram(container: number, role: .server(index), machine: SimulatedServer(description)))
-    memory.running.update(number) { $0.servers[index] = id }
-    _ = stepProgram(id, .started, at: now, into: &out)
+      RunningNetworkProgram(container: containerNumber, role: .server(index), machine: SimulatedServer(description)))
+    memory.running.update(containerNumber) { $0.servers[index] = id }
+    _ = stepProgram(id, event: .started, at: now, into: &out)
     return id
   }
 
   /// Starts a container's background workers (services without a port) once its main process is serving.
   mutating func startWorkers(
-    of number: ContainerNumber, isReloading: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
+    of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    guard let run = memory.running[number], !run.hasStartedWorkers, run.process?.isServing ?? false else { return }
-    memory.running[existing: number].hasStartedWorkers = true
+    guard let run = memory.running[containerNumber], !run.hasStartedWorkers, run.process?.isServing ?? false else { return }
+    memory.running[existing: containerNumber].hasStartedWorkers = true
     // A start script may have written a proxy's configuration.
-    if run.process?.usesFiles == true, run.servers.isEmpty, !isReloading, persona(of: number).value.proxyKind != nil {
-      configureServices(of: number, at: now)
+    if run.process?.usesFiles == true, run.servers.isEmpty, !isReloading, persona(of: containerNumber).value.proxyKind != nil {
+      configureServices(of: containerNumber, at: now)
     }
-    for (index, service) in services(of: number).enumerated() where service.port == nil {
-      _ = ensureServerProgram(index, of: number, at: now, into: &out)
+    for (index, service) in services(of: containerNumber).enumerated() where service.port == nil {
+      _ = ensureServerProgram(serviceIndex: index, of: containerNumber, at: now, into: &out)
     }
   }
 
   /// Delivers the network events that were queued while a container was paused or hung.
   mutating func deliverHeldEvents(
-    of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    guard let held = memory.running[number]?.heldEvents, !held.isEmpty else { return }
-    memory.running[existing: number].heldEvents = []
+    guard let held = memory.running[containerNumber]?.heldEvents, !held.isEmpty else { return }
+    memory.running[existing: containerNumber].heldEvents = []
     for (program, event) in held { handleNetworkEvent(event, for: program, at: now, into: &out) }
   }
 
@@ -145,34 +145,34 @@ extension Engine {
   /// Starts a network command, such as `curl`, for a process. Returns the inputs to deliver to the process immediately,
   /// or nil if the command is not a network command.
   mutating func startNetworkCommand(
-    _ command: ExternalCommand, _ external: ExternalProcessID, for owner: ProcessOwner, in number: ContainerNumber,
+    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ProcessOwner, in containerNumber: ContainerNumber,
     at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput]? {
-    let persona = persona(of: number).value
+    let persona = persona(of: containerNumber).value
     let flavor: NetTool.Flavor = persona.toolbox == .busybox ? .busybox : .debian
     let hasTerminal =
       if case .exec(let exec) = owner { memory.execs[exec]?.spec.tty ?? false } else {
-        disk.containers[existing: number].config.value.tty
+        disk.containers[existing: containerNumber].config.value.tty
       }
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     let server = ServerCommandProgram(command.arguments, in: command.directory, isTerminal: hasTerminal)
     let curl = persona.name == "curlimages/curl" ? persona.release ?? "8.21.0" : NetTool.defaultCurlVersion
-    let tool = NetTool.makeProgram(for: command.arguments, flavor: flavor, isTerminal: hasTerminal, curl: curl)
+    let tool = NetTool.makeProgram(for: command.arguments, flavor: flavor, isTerminal: hasTerminal, curlVersion: curl)
     guard let machine = server ?? tool ?? config.commands.program(command, hasTerminal) else { return nil }
-    if let port = machine.openPort, openPorts(of: number).contains(ContainerPort(port.number, port.transport)) {
+    if let port = machine.openPort, openPorts(of: containerNumber).contains(ContainerPort(port.number, port.transport)) {
       let text = "\(name): bind: Address already in use\n"
       return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
     }
     if server?.isDaemon ?? false {
       _ = stepProgram(
-        registerProgram(RunningProgram(container: number, role: .daemon, machine: machine)), .started, at: now,
+        registerProgram(RunningNetworkProgram(container: containerNumber, role: .daemon, machine: machine)), event: .started, at: now,
         into: &out)
       return [.ended(external, 0)]
     }
     let id = registerProgram(
-      RunningProgram(container: number, role: .command(owner, external), machine: machine, directory: command.directory)
+      RunningNetworkProgram(container: containerNumber, role: .command(owner, external), machine: machine, directory: command.directory)
     )
-    let inputs = stepProgram(id, .started, at: now, into: &out)
+    let inputs = stepProgram(id, event: .started, at: now, into: &out)
     return Engine.stdinCommands.contains(name) ? inputs + [.wantsInput(external)] : inputs
   }
 
@@ -180,7 +180,7 @@ extension Engine {
   private static let stdinCommands = ["nc", "redis-cli", "telnet"]
 
   /// Returns the network program that a process started under this external command ID.
-  func networkCommandID(_ external: ExternalProcessID, of owner: ProcessOwner) -> ProgramID? {
+  func networkCommandID(_ external: ExternalProcessID, of owner: ProcessOwner) -> NetworkProgramID? {
     memory.programs.first { $0.value.role == .command(owner, external) }?.key
   }
 
@@ -195,16 +195,16 @@ extension Engine {
   }
 
   /// Ends all network programs of a container that has exited.
-  mutating func endPrograms(of number: ContainerNumber) {
+  mutating func endPrograms(of containerNumber: ContainerNumber) {
     if memory.programs.isEmpty { return }
-    endPrograms { $0.container == number }
+    endPrograms { $0.container == containerNumber }
   }
 
-  mutating func endPrograms(where isMeant: (RunningProgram) -> Bool) {
-    for (id, program) in memory.programs where isMeant(program) { endProgram(id) }
+  mutating func endPrograms(where predicate: (RunningNetworkProgram) -> Bool) {
+    for (id, program) in memory.programs where predicate(program) { endProgram(id) }
   }
 
-  private mutating func endProgram(_ id: ProgramID) {
+  private mutating func endProgram(_ id: NetworkProgramID) {
     memory.programs[id] = nil
     memory.deadlines.cancel(.program(id))
     memory.networkCalls.append(.ended(id))
@@ -213,13 +213,13 @@ extension Engine {
   // MARK: Steps
 
   /// Wakes a program whose deadline has passed.
-  mutating func wakeProgram(_ id: ProgramID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func wakeProgram(_ id: NetworkProgramID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     handleNetworkEvent(.due, for: id, at: now, into: &out)
   }
 
-  mutating func registerProgram(_ program: RunningProgram) -> ProgramID {
+  mutating func registerProgram(_ program: RunningNetworkProgram) -> NetworkProgramID {
     memory.nextProgram += 1
-    let id = ProgramID(number: memory.nextProgram)
+    let id = NetworkProgramID(number: memory.nextProgram)
     memory.programs[id] = program
     return id
   }
@@ -227,11 +227,11 @@ extension Engine {
   /// Delivers an event to a simulated network client or server and performs its actions. Returns the inputs for the
   /// process that started it.
   mutating func stepProgram(
-    _ id: ProgramID, _ event: NetEvent, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ id: NetworkProgramID, event: NetEvent, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     guard var program = memory.programs[id] else { return [] }
     if case .real(let process) = program.role {
-      memory.real.actions.append(.carry(process, event))
+      memory.real.actions.append(.deliverNetworkEvent(process, event))
       return []
     }
     if isStalled(program) {
@@ -243,22 +243,22 @@ extension Engine {
     memory.programs[existing: id].machine = PlaceholderProgram()
     var actions = Outbox<NetAction>()
     if case .server = program.role {
-      withProgramContext(of: program.container) { program.machine.step(event, in: $0, at: now, into: &actions) }
+      withProgramEnvironment(of: program.container) { program.machine.step(event, in: $0, at: now, into: &actions) }
     } else {
-      program.machine.step(event, in: programContext(of: program.container), at: now, into: &actions)
+      program.machine.step(event, in: programEnvironment(of: program.container), at: now, into: &actions)
     }
     let due = program.machine.nextDeadline
     memory.programs[id] = program
     if let due { memory.deadlines.set(.program(id), to: due) } else { memory.deadlines.cancel(.program(id)) }
     var inputs: [ProcessInput] = []
     for action in actions.drain() {
-      inputs += performNetworkAction(action, of: id, program.role, in: program.container, at: now, into: &out)
+      inputs += performNetworkAction(action, of: id, role: program.role, in: program.container, at: now, into: &out)
     }
     return inputs
   }
 
   /// Returns whether a program's container is paused, or the program belongs to a hung main process.
-  private func isStalled(_ program: RunningProgram) -> Bool {
+  private func isStalled(_ program: RunningNetworkProgram) -> Bool {
     if memory.running.read(program.container, { $0.pausedAt }) != nil { return true }
     if memory.running.read(program.container, { $0.hungAt }) == nil { return false }
     switch program.role {
@@ -268,7 +268,7 @@ extension Engine {
   }
 
   private mutating func performNetworkAction(
-    _ action: NetAction, of id: ProgramID, _ role: RunningProgram.Role, in number: ContainerNumber, at now: Instant,
+    _ action: NetAction, of id: NetworkProgramID, role: RunningNetworkProgram.Role, in containerNumber: ContainerNumber, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     switch (action, role) {
@@ -277,51 +277,51 @@ extension Engine {
     case (.write, .daemon): break
     case (.exit, .daemon): endProgram(id)
     case (.write(let way, let bytes), .server):
-      writeContainerOutput(bytes, to: way == .output ? .output : .error, of: number, at: now, into: &out)
+      writeContainerOutput(bytes, to: way == .output ? .output : .error, of: containerNumber, at: now, into: &out)
     case (.exit(let code), .command(_, let external)):
       endProgram(id)
       return [.ended(external, code)]
     case (.exit(let code), .server):
       // A server is the container's main process, so the container exits with it.
-      if memory.running.contains(number) {
-        endChildCommands(of: .main(number))
-        recordMainProcessExit(number, code: code, at: now)
-        updateContainerDeadline(number)
+      if memory.running.contains(containerNumber) {
+        endChildCommands(of: .main(containerNumber))
+        recordMainProcessExit(of: containerNumber, exitCode: code, at: now)
+        updateContainerDeadline(containerNumber)
       }
     case (.readInput, .command(_, let external)): return [.wantsInput(external)]
     case (.save(let path, let bytes), _):
-      var files = checkOutFiles(number, at: now)
+      var files = checkOutFiles(of: containerNumber, at: now)
       try? files.write(
-        FileTree.absolutePath(path, from: memory.programs[id]?.directory ?? "/"), bytes, mode: 0o644, at: now)
-      checkInFiles(files, number, at: now)
+        FileTree.absolutePath(path, from: memory.programs[id]?.directory ?? "/"), contents: bytes, mode: 0o644, at: now)
+      checkInFiles(files, of: containerNumber, at: now)
     default:
-      memory.networkCalls.append(.order(id, in: disk.containers[existing: number].id, action))
+      memory.networkCalls.append(.order(id, in: disk.containers[existing: containerNumber].id, action))
     }
     return []
   }
 
   /// Returns the environment in which a container's simulated clients and servers run. It captures a copy of the
   /// engine, so the caller may retain it.
-  func programContext(of number: ContainerNumber) -> ProgramEnvironment {
-    programContext(
-      of: number, read: { [self] in readFileForProgram($0, in: number) },
-      list: { [self] in listDirectory(in: $0, of: number) })
+  func programEnvironment(of containerNumber: ContainerNumber) -> ProgramEnvironment {
+    programEnvironment(
+      of: containerNumber, readFile: { [self] in readFileForProgram($0, in: containerNumber) },
+      listDirectory: { [self] in listDirectory(in: $0, of: containerNumber) })
   }
 
   /// Calls `body` with the environment of a container's simulated clients and servers, which must not escape. This
   /// avoids copying the engine, which would take longer than serving a request.
-  private mutating func withProgramContext(of number: ContainerNumber, to body: (ProgramEnvironment) -> Void) {
-    withoutActuallyEscaping({ (path: String) in readFileForProgram(path, in: number) }) { read in
-      withoutActuallyEscaping({ (path: String) in listDirectory(in: path, of: number) }) { list in
-        body(programContext(of: number, read: read, list: list))
+  private mutating func withProgramEnvironment(of containerNumber: ContainerNumber, _ body: (ProgramEnvironment) -> Void) {
+    withoutActuallyEscaping({ (path: String) in readFileForProgram(path, in: containerNumber) }) { read in
+      withoutActuallyEscaping({ (path: String) in listDirectory(in: path, of: containerNumber) }) { list in
+        body(programEnvironment(of: containerNumber, readFile: read, listDirectory: list))
       }
     }
   }
 
-  private func programContext(
-    of number: ContainerNumber, read: @escaping (String) -> [UInt8]?, list: @escaping (String) -> [String]?
+  private func programEnvironment(
+    of containerNumber: ContainerNumber, readFile read: @escaping (String) -> [UInt8]?, listDirectory list: @escaping (String) -> [String]?
   ) -> ProgramEnvironment {
-    let container = disk.containers[existing: number]
+    let container = disk.containers[existing: containerNumber]
     let isNamed = container.endpoints.contains { disk.networks.read($0.network) { !$0.isPredefined } ?? false }
     return ProgramEnvironment(
       hostname: container.hostname, addresses: container.endpoints.compactMap(\.address),
@@ -329,12 +329,12 @@ extension Engine {
       arguments: container.config.value.commandLine, environment: container.config.value.env, read: read, list: list)
   }
 
-  private func readFileForProgram(_ path: String, in number: ContainerNumber) -> [UInt8]? {
+  private func readFileForProgram(_ path: String, in containerNumber: ContainerNumber) -> [UInt8]? {
     // A registry's catalog is a virtual file, generated from the images pushed to it.
-    if path == "/var/lib/registry/catalog", let catalog = disk.registries[disk.containers[existing: number].id] {
+    if path == "/var/lib/registry/catalog", let catalog = disk.registries[disk.containers[existing: containerNumber].id] {
       return Array(catalog.catalog.utf8)
     }
-    return readFile(of: path, in: number)
+    return readFile(of: path, in: containerNumber)
   }
 }
 

@@ -107,7 +107,7 @@ extension Engine {
       do throws(EngineError) {
         pull.image = try imageFromReply(reply, of: pull.reference)
         if let image = pull.image, !disk.images.contains(image.id) {
-          try checkDiskSpace(for: "write /var/lib/docker/tmp/GetImageBlob\(1_000_000 + id.number)")
+          try checkDiskSpace(forSystemCall: "write /var/lib/docker/tmp/GetImageBlob\(1_000_000 + id.number)")
         }
       } catch {
         memory.pulls[id] = nil
@@ -119,7 +119,7 @@ extension Engine {
     }
     if now >= pull.endsAt {
       memory.pulls[id] = nil
-      finishPull(pull, id, at: now, into: &out)
+      finishPull(pull, id: id, at: now, into: &out)
       return
     }
     // Report progress every 100 ms, which is enough for a progress bar.
@@ -160,7 +160,7 @@ extension Engine {
   }
 
   private mutating func finishPull(
-    _ pull: ActiveImagePull, _ id: PullID, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ pull: ActiveImagePull, id: PullID, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let image = pull.image else { return }
     storePulledImage(image, as: pull.reference, at: now)

@@ -56,13 +56,13 @@ extension Engine {
   /// Submits a fully uploaded image to its registry.
   mutating func deliverPush(_ id: PushID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let push = memory.pushes[id] else { return }
-    if replyWithoutCall != nil { return finishPush(id, .stored(known: []), at: now, into: &out) }
+    if replyWithoutCall != nil { return finishPush(id, reply: .stored(known: []), at: now, into: &out) }
     let call = callRegistry(push.reference, storing: push.image, login: push.login)
     memory.pushes.update(id) { $0.call = call }
   }
 
   mutating func finishPush(
-    _ id: PushID, _ reply: RegistryReply, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ id: PushID, reply: RegistryReply, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let push = memory.pushes[id] else { return }
     switch reply {
@@ -79,7 +79,7 @@ extension Engine {
         EngineEvent(.image, "push", actor: name, attributes: [("name", push.reference.familiarName)], at: now),
         into: &out)
       out.post(.pushed(id, nil))
-    case .elsewhere, .found, .tags, .absent, .failed: finishPush(id, .stored(known: []), at: now, into: &out)
+    case .outsideLab, .found, .tags, .absent, .failed: finishPush(id, reply: .stored(known: []), at: now, into: &out)
     }
   }
 }

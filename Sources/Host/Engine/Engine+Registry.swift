@@ -29,7 +29,7 @@ public struct RegistryCall: Sendable {
 /// The outcome of a `RegistryCall`.
 public enum RegistryReply: Sendable, Equatable {
   /// The registry is outside the lab, so its images are generated from personas (simulated image behaviours).
-  case elsewhere
+  case outsideLab
   /// The connection was refused.
   case refused
   /// The registry does not support TLS, which Docker requires of registries on other machines.
@@ -93,7 +93,7 @@ public struct RegistryCatalog: Equatable, Sendable {
 extension RegistryCatalog {
   /// Archives the images added, changed or removed since `old`. When reading, applies those changes.
   public mutating func archiveChanges(_ a: inout Archive, since old: RegistryCatalog) {
-    a.mapChanges(of: &images, since: old.images, "", Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.mapChanges(of: &images, since: old.images, blankKey: "", blankValue: Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
   }
 }
 
@@ -123,7 +123,7 @@ extension Engine {
 
   /// Handles a registry's reply by continuing the pull or push, or else by posting `.registryReplied`.
   public mutating func handleRegistryReply(
-    _ id: RegistryCallID, _ reply: RegistryReply, at now: Instant, into out: inout Outbox<EngineNotice>
+    to id: RegistryCallID, reply: RegistryReply, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard config.isConnectedToLab else { return }
     if let pull = memory.pulls.first(where: { $0.value.call == id })?.key {
@@ -134,7 +134,7 @@ extension Engine {
       return continuePull(pull, at: now, into: &out)
     }
     if let push = memory.pushes.first(where: { $0.value.call == id })?.key {
-      return finishPush(push, reply, at: now, into: &out)
+      return finishPush(push, reply: reply, at: now, into: &out)
     }
     out.post(.registryReplied(id, reply))
   }
@@ -144,7 +144,7 @@ extension Engine {
     switch reply {
     case .found(let image): return image
     case .unavailable(let why): throw .system(why)
-    case .elsewhere, .stored, .tags: return try resolvePublicImage(reference)
+    case .outsideLab, .stored, .tags: return try resolvePublicImage(reference)
     case .plainText: throw .registrySpeaksNoTLS(reference.domain)
     case .absent: throw .manifestUnknown(reference.withDefaultTag.familiar)
     case .unauthorized:
@@ -163,7 +163,7 @@ extension Engine {
   }
 
   /// The fixed result of every registry request on an engine that has no lab network to send it over; nil in a lab.
-  var replyWithoutCall: RegistryReply? { config.isConnectedToLab ? nil : .elsewhere }
+  var replyWithoutCall: RegistryReply? { config.isConnectedToLab ? nil : .outsideLab }
 
   // MARK: The registry's side
 
@@ -174,7 +174,7 @@ extension Engine {
   }
 
   /// Handles a call to the registry in a container. Returns nil if no registry listens on the port.
-  public mutating func serveRegistry(_ id: ContainerID, port: ContainerPort, _ call: RegistryCall) -> RegistryReply? {
+  public mutating func serveRegistryCall(in id: ContainerID, port: ContainerPort, call: RegistryCall) -> RegistryReply? {
     if !hasRegistry(id, port: port) { return nil }
     if let number = disk.numbers[id], !isAuthorized(RegistryLogin(header: call.login), to: number) {
       return .unauthorized
@@ -184,21 +184,21 @@ extension Engine {
 
   /// Returns whether a registry accepts a login. If it requires authentication but has no htpasswd file, any login
   /// passes.
-  private func isAuthorized(_ login: RegistryLogin?, to number: ContainerNumber) -> Bool {
-    let variables = disk.containers[existing: number].config.value.env
+  private func isAuthorized(_ login: RegistryLogin?, to containerNumber: ContainerNumber) -> Bool {
+    let variables = disk.containers[existing: containerNumber].config.value.env
     if !variables.contains(where: { $0.hasPrefix("REGISTRY_AUTH") }) { return true }
     let name = "REGISTRY_AUTH_HTPASSWD_PATH="
     let file = variables.last { $0.hasPrefix(name) }.flatMap {
-      readFile(of: String($0.dropFirst(name.count)), in: number)
+      readFile(of: String($0.dropFirst(name.count)), in: containerNumber)
     }
     guard let login, let file else { return login != nil }
-    return login.isListed(in: file)
+    return login.isAccepted(byHtpasswdFile: file)
   }
 
   /// Returns whether `--insecure-registry` allows plain HTTP to this registry.
   public func allowsInsecure(registry address: String) -> Bool {
     let ip = IPv4Address(String(address.prefix { $0 != ":" }))
-    return config.daemon.settings.allValues("insecure-registry").contains { entry in
+    return config.daemon.settings.allValues(ofOption: "insecure-registry").contains { entry in
       [address, "http://" + address].contains(entry) || ip.flatMap { IPv4Subnet(entry)?.contains($0) } == true
     }
   }

@@ -9,13 +9,13 @@ extension Engine {
   /// device or subpath, or a stopped container whose namespace it would join.
   ///
   /// Source: moby/moby `daemon/oci_linux.go` (`WithUser`).
-  mutating func checkRuntimeSettings(of number: ContainerNumber, at now: Instant) throws(EngineError) {
-    _ = try resolveUser("", of: number, at: now)
-    if let name = disk.containers[existing: number].host.value.sharedSysctl { throw .sharedSysctl(name) }
-    try checkDevices(of: number)
-    let container = disk.containers[existing: number]
+  mutating func checkRuntimeSettings(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError) {
+    _ = try resolveUser("", of: containerNumber, at: now)
+    if let name = disk.containers[existing: containerNumber].host.value.sharedSysctl { throw .sharedSysctl(name) }
+    try checkDevices(of: containerNumber)
+    let container = disk.containers[existing: containerNumber]
     for (namespace, mode) in [("IPC", container.host.value.ipcMode), ("PID", container.host.value.pidMode)] {
-      if let other = namespaceOwner(by: mode), !other.state.isRunning {
+      if let other = namespaceOwner(forMode: mode), !other.state.isRunning {
         throw .sharesWithStopped(namespace: namespace, other.id)
       }
     }
@@ -26,20 +26,20 @@ extension Engine {
   }
 
   /// Returns the container named by a namespace mode such as `container:web`.
-  func namespaceOwner(by mode: String) -> Container? {
+  func namespaceOwner(forMode mode: String) -> Container? {
     mode.hasPrefix("container:") ? try? container(.typed(String(mode.dropFirst("container:".count)))) : nil
   }
 
   /// Returns the capabilities of a user's processes in a container. File permissions are not enforced where the real
   /// owners are unknown: in an unknown image, and with bind mounts from the simulated client machine.
-  func capabilities(of user: UserIdentity, in container: Container, _ persona: Persona) -> Capabilities {
+  func capabilities(of user: UserIdentity, in container: Container, persona: Persona) -> Capabilities {
     let own = user.userID == 0 ? container.host.value.capabilities : []
     let showsLaptop = config.hostsMachines && container.mounts.contains { $0.kind == .bind }
     return persona.hasRealisticOwners && !showsLaptop ? own : own.union([.overrideModes, .ownAll, .changeOwner])
   }
 
-  private func checkDevices(of number: ContainerNumber) throws(EngineError) {
-    let host = disk.containers[existing: number].host.value
+  private func checkDevices(of containerNumber: ContainerNumber) throws(EngineError) {
+    let host = disk.containers[existing: containerNumber].host.value
     if let path = host.blockIO.unknownDevice { throw .noSuchBlockDevice(path) }
     if let device = host.devices?.first(where: { !DeviceMapping.known.contains($0.hostPath) }) {
       throw .noSuchDevice(device.hostPath)
@@ -52,20 +52,20 @@ extension Engine {
   /// Resolves the user that a process runs as: the requested user, or else the container's user. If the image is
   /// unknown to the simulator, any user name is accepted.
   mutating func resolveUser(
-    _ asked: String, of number: ContainerNumber, at now: Instant
+    _ requestedUser: String, of containerNumber: ContainerNumber, at now: Instant
   ) throws(EngineError) -> UserIdentity {
-    let container = disk.containers[existing: number]
-    let text = asked.isEmpty ? container.config.value.user : asked
+    let container = disk.containers[existing: containerNumber]
+    let text = requestedUser.isEmpty ? container.config.value.user : requestedUser
     let groups = container.host.value.groupAdd ?? []
-    if text.isEmpty && groups.isEmpty || isReal(number) { return UserIdentity() }
-    let files = checkOutFiles(number, at: now)
-    checkInFiles(files, number, at: now)
+    if text.isEmpty && groups.isEmpty || isReal(containerNumber) { return UserIdentity() }
+    let files = checkOutFiles(of: containerNumber, at: now)
+    checkInFiles(files, of: containerNumber, at: now)
     do {
       var identity = try text.isEmpty ? UserIdentity() : UserIdentity(text, in: files)
       for group in groups { identity.groups.append(try UserIdentity.resolveGroupID(group, in: files)) }
       return identity
     } catch {
-      if persona(of: number).value.runsAnything { return UserIdentity() }
+      if persona(of: containerNumber).value.runsAnything { return UserIdentity() }
       switch error {
       case .user(let name): throw .unknownUser(name)
       case .group(let name): throw .unknownGroup(name)
@@ -74,11 +74,11 @@ extension Engine {
   }
 
   /// Resolves a container's command line to the program to run. Throws if the image has no such executable.
-  mutating func resolveCommand(of number: ContainerNumber, at now: Instant) throws(EngineError) -> ResolvedCommand {
-    let config = disk.containers[existing: number].config.value
+  mutating func resolveCommand(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError) -> ResolvedCommand {
+    let config = disk.containers[existing: containerNumber].config.value
     do throws(LaunchError) {
       return try resolveCommandLine(
-        config.commandLine, in: number, directory: config.workingDirectory, isMain: true, at: now)
+        config.commandLine, in: containerNumber, directory: config.workingDirectory, isMain: true, at: now)
     } catch {
       throw .launch(error)
     }
@@ -86,43 +86,43 @@ extension Engine {
 
   /// Resolves a command line in a container, first through the image's persona and then through the container's files.
   mutating func resolveCommandLine(
-    _ words: [String], in number: ContainerNumber, directory: String, isMain: Bool = false, at now: Instant
+    _ commandLine: [String], in containerNumber: ContainerNumber, directory: String, isMain: Bool = false, at now: Instant
   ) throws(LaunchError) -> ResolvedCommand {
-    if isReal(number) { return Engine.standIn }
-    let own = disk.containers[existing: number].config.value.workingDirectory
+    if isReal(containerNumber) { return Engine.standIn }
+    let own = disk.containers[existing: containerNumber].config.value.workingDirectory
     // The container's own working directory is created automatically.
     if !isMain, !["", "/", own].contains(directory) {
-      let files = checkOutFiles(number, at: now)
-      checkInFiles(files, number, at: now)
+      let files = checkOutFiles(of: containerNumber, at: now)
+      checkInFiles(files, of: containerNumber, at: now)
       if !files.isDirectory(directory) { throw .noWorkingDirectory(directory) }
     }
-    let persona = persona(of: number).value
-    let script = isMain ? persona.scriptArgument(in: words) : nil
+    let persona = persona(of: containerNumber).value
+    let script = isMain ? persona.scriptArgument(in: commandLine) : nil
     var refusal = LaunchError.notOnPath("")
     if script == nil {
-      do throws(LaunchError) { return try persona.resolveCommand(words, isMain: isMain) } catch { refusal = error }
+      do throws(LaunchError) { return try persona.resolveCommand(commandLine, isMain: isMain) } catch { refusal = error }
     }
-    let files = checkOutFiles(number, at: now)
-    checkInFiles(files, number, at: now)
+    let files = checkOutFiles(of: containerNumber, at: now)
+    checkInFiles(files, of: containerNumber, at: now)
     if let script {
       let path = FileTree.absolutePath(script, from: directory.isEmpty ? "/" : directory)
-      return .program(persona.program(ofScript: path, isThere: files.exists(path)))
+      return .program(persona.program(ofScript: path, fileExists: files.exists(path)))
     }
-    let environment = disk.containers[existing: number].config.value.env
-    var words = words
+    let environment = disk.containers[existing: containerNumber].config.value.env
+    var commandLine = commandLine
     // Follow `#!` lines; the interpreter may itself be a script.
     for _ in 0..<4 {
-      guard let first = words.first, let path = files.findExecutable(first, environment, in: directory) else { break }
+      guard let first = commandLine.first, let path = files.findExecutable(named: first, environment: environment, in: directory) else { break }
       if files.isDirectory(path) { throw .directory(first) }
       guard let entry = files.entry(path), case .file(let bytes) = entry.content else { break }
       if entry.mode & 0o111 == 0 { throw .notExecutable(first) }
       let interpreter = FileTree.parseShebang(of: bytes)
       if interpreter.isEmpty { return .program(persona.fallbackProgram) }
-      words = interpreter + [path] + words.dropFirst()
-      if let launch = try? persona.resolveCommand(words, isMain: isMain) { return launch }
+      commandLine = interpreter + [path] + commandLine.dropFirst()
+      if let launch = try? persona.resolveCommand(commandLine, isMain: isMain) { return launch }
     }
-    if !isMain, nodeDaemonFlags(of: number) != nil, NodeAdminCommands.parseAdminCommand(words) != nil {
-      return .command(words)
+    if !isMain, nodeDaemonFlags(of: containerNumber) != nil, NodeAdminCommands.parseAdminCommand(commandLine) != nil {
+      return .command(commandLine)
     }
     throw refusal
   }
@@ -130,7 +130,7 @@ extension Engine {
 
 extension FileTree {
   /// Returns the path of an executable, searching `PATH` for a bare name; nil if it is not found.
-  fileprivate func findExecutable(_ name: String, _ environment: [String], in directory: String) -> String? {
+  fileprivate func findExecutable(named name: String, environment: [String], in directory: String) -> String? {
     if name.contains("/") {
       let path = FileTree.absolutePath(name, from: directory)
       return exists(path) ? path : nil

@@ -16,9 +16,9 @@ extension Engine {
     return memory.startDependencies
   }
 
-  func startDependencies(of number: ContainerNumber) -> StartDependencies? {
-    guard isInLab, !isReal(number) else { return nil }
-    let container = disk.containers[existing: number]
+  func startDependencies(of containerNumber: ContainerNumber) -> StartDependencies? {
+    guard isInLab, !isReal(containerNumber) else { return nil }
+    let container = disk.containers[existing: containerNumber]
     let collector = ExternalServerAddress(
       logDriver: container.host.value.logDriver, options: container.host.value.logOptions)
     let shares = container.mounts.compactMap { mount in
@@ -45,7 +45,7 @@ extension Engine {
 }
 
 extension EngineError {
-  public static func logDriver(_ reason: String) -> EngineError {
+  public static func logDriverFailure(reason: String) -> EngineError {
     .system("failed to create task for container: failed to initialize logging driver: \(reason)")
   }
 }

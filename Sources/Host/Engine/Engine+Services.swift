@@ -14,54 +14,54 @@ extension Engine {
   static let anyPort: ContainerPort = ContainerPort(0)
 
   /// Returns the servers that a running container provides while its main process is up.
-  func services(of number: ContainerNumber) -> [PersonaService] { memory.running.read(number) { $0.services } ?? [] }
+  func services(of containerNumber: ContainerNumber) -> [PersonaService] { memory.running.read(containerNumber) { $0.services } ?? [] }
 
   /// Determines and records the servers that a container provides, when its process starts or reloads.
-  mutating func configureServices(of number: ContainerNumber, isReloading: Bool = false, at now: Instant) {
-    let persona = persona(of: number).value
+  mutating func configureServices(of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant) {
+    let persona = persona(of: containerNumber).value
     if persona.services.isEmpty, !persona.usesGenericServer { return }
-    if let config = parseProxyConfig(of: number) {
-      return memory.running[existing: number].services = persona.services(for: config, isReloaded: isReloading)
+    if let config = parseProxyConfig(of: containerNumber) {
+      return memory.running[existing: containerNumber].services = persona.services(for: config, isReloaded: isReloading)
     }
-    let container = disk.containers[existing: number]
+    let container = disk.containers[existing: containerNumber]
     if container.config.value.commandLine.contains(where: { $0.hasSuffix(".conf") }) {
       // Cache the image's files now, because the configuration is read through non-mutating code.
-      _ = initialFiles(of: number)
+      _ = initialFiles(of: containerNumber)
     }
-    var services = persona.services(in: programContext(of: number))
+    var services = persona.services(in: programEnvironment(of: containerNumber))
     if persona.usesGenericServer {
       let known = FallbackServer.exposedPorts(of: persona.name).map { ContainerPort($0) }
       services.addGenericServers(known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
       services.addGenericServers(container.config.value.portsOfHealthCheck)
       if services.isEmpty { services.addGenericServers([Self.anyPort]) }
     }
-    memory.running[existing: number].services = services
+    memory.running[existing: containerNumber].services = services
   }
 
   /// Parses a container's reverse proxy configuration. Returns nil if it is not a proxy or is an unmodified nginx.
-  mutating func parseProxyConfig(of number: ContainerNumber) -> ProxyConfig? {
-    guard let kind = persona(of: number).value.proxyKind else { return nil }
-    let container = disk.containers[existing: number]
+  mutating func parseProxyConfig(of containerNumber: ContainerNumber) -> ProxyConfig? {
+    guard let kind = persona(of: containerNumber).value.proxyKind else { return nil }
+    let container = disk.containers[existing: containerNumber]
     let isUntouched =
-      container.mounts.isEmpty && memory.injectedFiles[number]?.isEmpty != false && container.files == nil
+      container.mounts.isEmpty && memory.injectedFiles[containerNumber]?.isEmpty != false && container.files == nil
       && disk.images[container.image]?.isLocallyCreated != true
-    if kind == .nginx, let error = nginxStartError(in: number) {
+    if kind == .nginx, let error = nginxStartError(in: containerNumber) {
       return ProxyConfig(kind, error: "[emerg] 1#1: " + error)
     }
     if kind == .nginx, isUntouched { return nil }
-    _ = initialFiles(of: number)
-    return kind.parseConfig(in: programContext(of: number))
+    _ = initialFiles(of: containerNumber)
+    return kind.parseConfig(in: programEnvironment(of: containerNumber))
   }
 
   /// Returns the error with which the official nginx image fails to start in a container where it cannot write its
   /// temporary directories; nil if it starts.
-  private func nginxStartError(in number: ContainerNumber) -> String? {
-    let container = disk.containers[existing: number]
+  private func nginxStartError(in containerNumber: ContainerNumber) -> String? {
+    let container = disk.containers[existing: containerNumber]
     let host = container.host.value
     let user = container.config.value.user
-    guard host.isReadOnly || !host.capabilities.contains(.changeOwner), lookUpPersona(of: number).name == "nginx",
+    guard host.isReadOnly || !host.capabilities.contains(.changeOwner), lookUpPersona(of: containerNumber).name == "nginx",
       ["", "0", "root"].contains(user),
-      readFile(of: "/etc/nginx/nginx.conf", in: number)?.includes("_temp_path") != true
+      readFile(of: "/etc/nginx/nginx.conf", in: containerNumber)?.includes("_temp_path") != true
     else { return nil }
     func isWritable(_ path: String) -> Bool {
       !host.isReadOnly
@@ -77,28 +77,28 @@ extension Engine {
   }
 
   /// Returns the configuration that a container's reverse proxy is running with.
-  func runningProxyConfig(of number: ContainerNumber) -> ProxyConfig? {
-    if case .site(let site)? = services(of: number).first?.server { site.proxy } else { nil }
+  func runningProxyConfig(of containerNumber: ContainerNumber) -> ProxyConfig? {
+    if case .site(let site)? = services(of: containerNumber).first?.server { site.proxy } else { nil }
   }
 
   /// Reloads a container's reverse proxy: rereads its configuration, resolves names again and closes its connections.
-  mutating func reloadProxy(of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
-    guard memory.running.contains(number), persona(of: number).value.proxyKind != nil,
-      parseProxyConfig(of: number)?.error == nil
+  mutating func reloadProxy(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+    guard memory.running.contains(containerNumber), persona(of: containerNumber).value.proxyKind != nil,
+      parseProxyConfig(of: containerNumber)?.error == nil
     else { return }
-    endPrograms { if case .server = $0.role { $0.container == number } else { false } }
-    memory.running.update(number) {
+    endPrograms { if case .server = $0.role { $0.container == containerNumber } else { false } }
+    memory.running.update(containerNumber) {
       $0.servers = [:]
       $0.hasStartedWorkers = false
     }
-    configureServices(of: number, isReloading: true, at: now)
-    startWorkers(of: number, isReloading: true, at: now, into: &out)
+    configureServices(of: containerNumber, isReloading: true, at: now)
+    startWorkers(of: containerNumber, isReloading: true, at: now, into: &out)
   }
 
   /// Makes the stand-in server of an unknown image listen on the target ports that its swarm service publishes.
-  mutating func listenOnTargetPorts(_ ports: [MeshPort], of number: ContainerNumber) {
-    if ports.isEmpty || !lookUpPersona(of: number).usesGenericServer { return }
-    memory.running.update(number) { run in
+  mutating func listenOnTargetPorts(_ ports: [MeshPort], of containerNumber: ContainerNumber) {
+    if ports.isEmpty || !lookUpPersona(of: containerNumber).usesGenericServer { return }
+    memory.running.update(containerNumber) { run in
       run.services.removeAll { $0.port == Self.anyPort }
       run.services.addGenericServers(ports.map { ContainerPort($0.target, $0.transport) })
     }
@@ -114,18 +114,18 @@ extension Engine {
   }
 
   /// Returns the command that listens on a container's port, if any.
-  func listeningCommand(on port: ContainerPort, of number: ContainerNumber) -> ProgramID? {
-    if let real = realPlaceholderProgram(of: number) { return real }
+  func listeningCommand(on port: ContainerPort, of containerNumber: ContainerNumber) -> NetworkProgramID? {
+    if let real = realPlaceholderProgram(of: containerNumber) { return real }
     let wanted = ListeningPort(port.number, port.transport)
-    return memory.programs.first { $0.value.container == number && $0.value.machine.openPort == wanted }?.key
+    return memory.programs.first { $0.value.container == containerNumber && $0.value.machine.openPort == wanted }?.key
   }
 
   /// Returns the sorted ports on which a container's programs listen.
-  func openPorts(of number: ContainerNumber) -> [ContainerPort] {
-    let isServing = memory.running[number]?.process?.isServing ?? false
-    let own = isServing ? services(of: number).compactMap(\.port).filter { $0 != Self.anyPort } : []
+  func openPorts(of containerNumber: ContainerNumber) -> [ContainerPort] {
+    let isServing = memory.running[containerNumber]?.process?.isServing ?? false
+    let own = isServing ? services(of: containerNumber).compactMap(\.port).filter { $0 != Self.anyPort } : []
     let others = memory.programs.compactMap { _, program in
-      program.container == number ? program.machine.openPort.map { ContainerPort($0.number, $0.transport) } : nil
+      program.container == containerNumber ? program.machine.openPort.map { ContainerPort($0.number, $0.transport) } : nil
     }
     return (own + others).sorted()
   }

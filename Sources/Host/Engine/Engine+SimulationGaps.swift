@@ -4,7 +4,7 @@ import SimServers
 import Workloads
 
 /// A feature in use that the lab accepts but does not simulate.
-public struct SimulationGap: Sendable, Hashable {
+public struct UnsimulatedFeature: Sendable, Hashable {
   /// The service, container, network, volume or node that uses the feature.
   public let subject: String
   public let text: String
@@ -19,23 +19,23 @@ public struct SimulationGap: Sendable, Hashable {
 
 /// Reports the settings that an engine has accepted but does not simulate. docs/reference/simulation.md has the same list.
 extension Engine {
-  public var gaps: [SimulationGap] {
-    var all = daemonGaps.map { SimulationGap(hostname, $0) }
+  public var gaps: [UnsimulatedFeature] {
+    var all = daemonGaps.map { UnsimulatedFeature(hostname, $0) }
     var seen: SortedMap<String, Bool> = [:]
     for (number, container) in disk.containers where !isReal(number) {
       let name = container.task?.value.serviceName ?? container.name
       guard container.state.isRunning, !seen.contains(name) else { continue }
       seen[name] = true
       let texts =
-        nodeDaemonFlags(of: number) == nil ? programGaps(of: number) + container.settingGaps : container.nodeGaps
-      all += texts.map { SimulationGap(name, $0) }
+        nodeDaemonFlags(of: number) == nil ? unsimulatedProgramFeatures(of: number) + container.settingGaps : container.nodeGaps
+      all += texts.map { UnsimulatedFeature(name, $0) }
     }
     for record in disk.networks.values where !record.isPredefined && record.name != Self.gatewayBridge {
-      all += record.gaps.map { SimulationGap("network " + record.name, $0) }
+      all += record.gaps.map { UnsimulatedFeature("network " + record.name, $0) }
     }
     for volume in volumes where volume.options?["type"] != nil && storage(ofVolume: volume.name) == .own {
       all.append(
-        SimulationGap("volume " + volume.name, "its options have no effect, as it holds files from an earlier build"))
+        UnsimulatedFeature("volume " + volume.name, "its options have no effect, as it holds files from an earlier build"))
     }
     return all
   }
@@ -66,12 +66,12 @@ extension Engine {
     return texts + [unitFileGap].compactMap { $0 }
   }
 
-  private func programGaps(of number: ContainerNumber) -> [String] {
-    let services = services(of: number)
-    if lookUpPersona(of: number).usesGenericServer, !services.isEmpty { return [SimulationGap.standIn] }
-    let place = programContext(of: number)
+  private func unsimulatedProgramFeatures(of containerNumber: ContainerNumber) -> [String] {
+    let services = services(of: containerNumber)
+    if lookUpPersona(of: containerNumber).usesGenericServer, !services.isEmpty { return [UnsimulatedFeature.standIn] }
+    let place = programEnvironment(of: containerNumber)
     return services.indices.flatMap { index in
-      let running = memory.running[number]?.servers[index].flatMap { memory.programs[$0]?.machine as? SimulatedServer }
+      let running = memory.running[containerNumber]?.servers[index].flatMap { memory.programs[$0]?.machine as? SimulatedServer }
       return (running ?? SimulatedServer(services[index].server)).unmodelledFeatures(in: place)
     }
   }

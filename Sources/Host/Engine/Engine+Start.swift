@@ -11,7 +11,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/start.go`.
   public mutating func startContainer(
-    _ key: ContainerKey, asRestart isRestart: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ key: ContainerReference, asRestart isRestart: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     switch disk.containers[existing: number].state.status {
@@ -23,7 +23,7 @@ extension Engine {
     if memory.running.contains(number) { throw .alreadyStarted }
     memory.restarts[number] = nil
     disk.containers[existing: number].state.isStoppedByUser = false
-    try beginStart(number, at: now, into: &out)
+    try beginContainerStart(number, at: now, into: &out)
     if isRestart { memory.running[existing: number].isRestart = true }
   }
 
@@ -31,69 +31,69 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/restart.go`.
   public mutating func restartContainer(
-    _ key: ContainerKey, timeout: Duration? = nil, signal: String? = nil, at now: Instant,
+    _ key: ContainerReference, timeout: Duration? = nil, signal: String? = nil, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     if memory.running.contains(number) {
-      do { try beginStop(number, timeout: timeout, signal: signal, at: now, into: &out) } catch {
+      do { try beginContainerStop(number, timeout: timeout, signal: signal, at: now, into: &out) } catch {
         guard case .invalidSignal(let text, .stop(let name)) = error else { throw error }
         throw .invalidSignal(text, .restart(name))
       }
       memory.running[existing: number].restartsAfter = true
       return
     }
-    cancelRestart(number, at: now)
+    cancelRestart(of: number, at: now)
     disk.containers[existing: number].state.isStoppedByUser = false
-    try beginStart(number, at: now, into: &out)
+    try beginContainerStart(number, at: now, into: &out)
     memory.running[existing: number].isRestart = true
   }
 
   /// Sets up a container's networks and mounts and resolves its command. The process starts after containerd's delay.
-  mutating func beginStart(
-    _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  mutating func beginContainerStart(
+    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    disk.containers[existing: number].state.error = ""
-    memory.seenMounts[number] = nil
-    if config.hostsMachines { syncNodeMounts(of: disk.containers[existing: number].id, at: now) }
-    do { try checkSharedNamespace(number) } catch {
-      throw recordStartFailure(number, error, code: 128, at: now, into: &out)
+    disk.containers[existing: containerNumber].state.error = ""
+    memory.seenMounts[containerNumber] = nil
+    if config.hostsMachines { syncNodeMounts(of: disk.containers[existing: containerNumber].id, at: now) }
+    do { try checkSharedNamespace(of: containerNumber) } catch {
+      throw recordStartFailure(of: containerNumber, error: error, exitCode: 128, at: now, into: &out)
     }
-    do { try joinNetworks(number, at: now, into: &out) } catch {
-      throw recordStartFailure(number, .networking(error), code: 128, at: now, into: &out)
+    do { try joinNetworks(of: containerNumber, at: now, into: &out) } catch {
+      throw recordStartFailure(of: containerNumber, error: .networking(error), exitCode: 128, at: now, into: &out)
     }
     let launch: ResolvedCommand
     do throws(EngineError) {
-      try checkLinks(of: number)
-      if !isReal(number) {
-        try mountVolumes(of: number)
-        if let reason = disk.containers[existing: number].host.value.logStartError { throw .logDriver(reason) }
+      try checkLinks(of: containerNumber)
+      if !isReal(containerNumber) {
+        try mountVolumes(of: containerNumber)
+        if let reason = disk.containers[existing: containerNumber].host.value.logStartError { throw .logDriverFailure(reason: reason) }
       }
-      try checkRuntimeSettings(of: number, at: now)
+      try checkRuntimeSettings(of: containerNumber, at: now)
       launch =
-        try isReal(number) ? Engine.standIn : checkingDaemonPrivileges(resolveCommand(of: number, at: now), in: number)
+        try isReal(containerNumber) ? Engine.standIn : commandAfterPrivilegeCheck(resolveCommand(of: containerNumber, at: now), in: containerNumber)
     } catch {
-      leaveNetworks(number, at: now, into: &out)
+      leaveNetworks(of: containerNumber, at: now, into: &out)
       var code: Int32 = 128
       if case .launch(let refusal) = error { code = refusal.exitCode }
-      throw recordStartFailure(number, error, code: code, at: now, into: &out)
+      throw recordStartFailure(of: containerNumber, error: error, exitCode: code, at: now, into: &out)
     }
-    emitMountEvents("mount", number, at: now, into: &out)
-    let needs = startDependencies(of: number)
+    emitMountEvents(action: "mount", for: containerNumber, at: now, into: &out)
+    let needs = startDependencies(of: containerNumber)
     if let needs { memory.startDependencies.append(needs) }
-    let ready = needs == nil ? now + randomDelay(config.costs.start) + gossipDelay(of: number) : .distantFuture
-    memory.running[number] = RunningContainer(startingUntil: ready, launch: launch)
-    if isReal(number) { requestRealStart(of: number) }
-    updateContainerDeadline(number)
+    let ready = needs == nil ? now + randomDelay(config.costs.start) + gossipDelay(of: containerNumber) : .distantFuture
+    memory.running[containerNumber] = RunningContainer(startingUntil: ready, launch: launch)
+    if isReal(containerNumber) { requestRealStart(of: containerNumber) }
+    updateContainerDeadline(containerNumber)
   }
 
   /// Returns the extra start delay of the first container on an overlay network while gossip is blocked. The start has
   /// to wait for the network's gossip sync to time out.
   ///
   /// Source: moby/moby `daemon/libnetwork/networkdb/networkdb.go` (`JoinNetwork`); measured, a real 28.5.2 swarm.
-  func gossipDelay(of number: ContainerNumber) -> Duration {
+  func gossipDelay(of containerNumber: ContainerNumber) -> Duration {
     guard isGossipBlocked, !config.behavesAsInFormat1 else { return .zero }
-    let isFirst = disk.containers[existing: number].endpoints.contains { endpoint in
+    let isFirst = disk.containers[existing: containerNumber].endpoints.contains { endpoint in
       guard let record = disk.networks[endpoint.network] else { return false }
       return record.hasSwarmAddresses && !record.isIngress && networkMembers(of: record.id).count == 1
     }
@@ -101,35 +101,35 @@ extension Engine {
   }
 
   mutating func recordStartFailure(
-    _ number: ContainerNumber, _ error: EngineError, code: Int32, at now: Instant,
+    of containerNumber: ContainerNumber, error: EngineError, exitCode code: Int32, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> EngineError {
-    disk.containers[existing: number].state.error = error.message
-    disk.containers[existing: number].state.exitCode = code
-    if disk.containers[existing: number].host.value.autoRemove {
-      deleteContainer(number, withVolumes: true, at: now, into: &out)
+    disk.containers[existing: containerNumber].state.error = error.message
+    disk.containers[existing: containerNumber].state.exitCode = code
+    if disk.containers[existing: containerNumber].host.value.autoRemove {
+      deleteContainer(containerNumber, withVolumes: true, at: now, into: &out)
     }
     return error
   }
 
   /// Aborts the start of a container and posts `.startFailed`.
-  mutating func failStart(
-    _ number: ContainerNumber, _ error: EngineError, code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>
+  mutating func abortContainerStart(
+    _ containerNumber: ContainerNumber, error: EngineError, exitCode code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    disk.containers[existing: number].state.error = error.message
-    out.post(.startFailed(disk.containers[existing: number].id, error))
+    disk.containers[existing: containerNumber].state.error = error.message
+    out.post(.startFailed(disk.containers[existing: containerNumber].id, error))
     // A client that signalled the container in the meantime is waiting for it to exit.
-    if !memory.running[existing: number].pendingSignals.isEmpty {
-      return handleExit(number, code: code, at: now, into: &out)
+    if !memory.running[existing: containerNumber].pendingSignals.isEmpty {
+      return handleContainerExit(containerNumber, exitCode: code, at: now, into: &out)
     }
-    memory.running[number] = nil
-    cancelRestart(number, at: now)
-    leaveNetworks(number, at: now, into: &out)
-    _ = recordStartFailure(number, error, code: code, at: now, into: &out)
+    memory.running[containerNumber] = nil
+    cancelRestart(of: containerNumber, at: now)
+    leaveNetworks(of: containerNumber, at: now, into: &out)
+    _ = recordStartFailure(of: containerNumber, error: error, exitCode: code, at: now, into: &out)
   }
 
   /// Returns whether a container is starting but its process is not running yet.
-  public func isStarting(_ key: ContainerKey) -> Bool {
+  public func isStarting(_ key: ContainerReference) -> Bool {
     guard let number = try? findContainerNumber(key), case .starting? = memory.running[number]?.phase else {
       return false
     }
@@ -137,12 +137,12 @@ extension Engine {
   }
 
   /// Starts the main process of a container whose setup has finished.
-  mutating func startMainProcess(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func startMainProcess(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     memory.nextPID += 37
     let pid = memory.sparePID.take() ?? memory.nextPID + pidOffset
-    let container = disk.containers[existing: number]
-    let setting = processStartOptions(for: container, of: number, tty: container.config.value.tty, at: now)
-    disk.containers.update(number) { container in
+    let container = disk.containers[existing: containerNumber]
+    let setting = processStartOptions(for: container, containerNumber: containerNumber, tty: container.config.value.tty, at: now)
+    disk.containers.update(containerNumber) { container in
       container.state.status = .running
       container.state.pid = pid
       container.state.exitCode = 0
@@ -154,72 +154,72 @@ extension Engine {
         container.health?.failingStreak = 0
       }
     }
-    memory.running.update(number) { run in
+    memory.running.update(containerNumber) { run in
       run.phase = .running
       run.process = SimulatedProcess(run.launch, setting, at: now)
     }
-    if !isReal(number) { configureServices(of: number, at: now) }
-    scheduleProbe(number, after: now)
+    if !isReal(containerNumber) { configureServices(of: containerNumber, at: now) }
+    scheduleHealthProbe(for: containerNumber, after: now)
     recordEvent(EngineEvent("start", container: container, attributes: [], at: now), into: &out)
     out.post(.started(container.id))
-    queueMachineEvent(number) { .on($0) }
-    if memory.running[existing: number].isRestart {
-      memory.running[existing: number].isRestart = false
+    queueMachineEvent(for: containerNumber) { .on($0) }
+    if memory.running[existing: containerNumber].isRestart {
+      memory.running[existing: containerNumber].isRestart = false
       recordEvent(EngineEvent("restart", container: container, attributes: [], at: now), into: &out)
       out.post(.restarted(container.id))
     }
-    let asked = memory.running[existing: number].pendingSignals
-    memory.running[existing: number].pendingSignals = []
-    stepProcess(.main(number), .wake, at: now, into: &out)
-    startWorkers(of: number, at: now, into: &out)
+    let asked = memory.running[existing: containerNumber].pendingSignals
+    memory.running[existing: containerNumber].pendingSignals = []
+    stepProcess(.main(containerNumber), input: .wake, at: now, into: &out)
+    startWorkers(of: containerNumber, at: now, into: &out)
     if !container.config.value.openStdin && !container.config.value.tty {
-      stepProcess(.main(number), .endOfInput, at: now, into: &out)
+      stepProcess(.main(containerNumber), input: .endOfInput, at: now, into: &out)
     }
-    deliverBufferedStdin(number, at: now, into: &out)
-    for signal in asked { deliverSignal(signal, to: number, at: now, into: &out) }
-    updateContainerDeadline(number)
+    deliverBufferedStdin(to: containerNumber, at: now, into: &out)
+    for signal in asked { deliverSignal(signal, to: containerNumber, at: now, into: &out) }
+    updateContainerDeadline(containerNumber)
   }
 
   /// Performs whatever is due for a container: a restart, start, exit, kill, process wake-up or health probe.
   mutating func handleContainerDeadline(
-    _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    if let timer = memory.restarts[number], let due = timer.due, due <= now {
-      memory.restarts[existing: number].due = nil
-      restartByPolicy(number, at: now, into: &out)
+    if let timer = memory.restarts[containerNumber], let due = timer.due, due <= now {
+      memory.restarts[existing: containerNumber].due = nil
+      restartByPolicy(containerNumber, at: now, into: &out)
       return
     }
-    guard let phase = memory.running[number]?.phase else { return }
+    guard let phase = memory.running[containerNumber]?.phase else { return }
     switch phase {
     case .starting(let instant):
       if instant > now { return }
-      guard let failure = memory.running[existing: number].startFailure else {
-        return startMainProcess(number, at: now, into: &out)
+      guard let failure = memory.running[existing: containerNumber].startFailure else {
+        return startMainProcess(of: containerNumber, at: now, into: &out)
       }
-      failStart(number, .system(failure), code: 128, at: now, into: &out)
-    case .ending(let code, let instant): if instant <= now { handleExit(number, code: code, at: now, into: &out) }
+      abortContainerStart(containerNumber, error: .system(failure), exitCode: 128, at: now, into: &out)
+    case .ending(let code, let instant): if instant <= now { handleContainerExit(containerNumber, exitCode: code, at: now, into: &out) }
     case .running:
-      if let killAt = memory.running[existing: number].killAt, killAt <= now {
-        memory.running[existing: number].killAt = nil
-        emitKillEvent(.kill, number, at: now, into: &out)
-        deliverSignal(.kill, to: number, at: now, into: &out)
+      if let killAt = memory.running[existing: containerNumber].killAt, killAt <= now {
+        memory.running[existing: containerNumber].killAt = nil
+        emitKillEvent(.kill, for: containerNumber, at: now, into: &out)
+        deliverSignal(.kill, to: containerNumber, at: now, into: &out)
       }
-      if memory.running[existing: number].pausedAt == nil {
-        if memory.running[existing: number].hungAt == nil { stepProcess(.main(number), .wake, at: now, into: &out) }
-        startWorkers(of: number, at: now, into: &out)
-        advanceHealthCheck(number, at: now, into: &out)
+      if memory.running[existing: containerNumber].pausedAt == nil {
+        if memory.running[existing: containerNumber].hungAt == nil { stepProcess(.main(containerNumber), input: .wake, at: now, into: &out) }
+        startWorkers(of: containerNumber, at: now, into: &out)
+        advanceHealthCheck(of: containerNumber, at: now, into: &out)
       }
-      updateContainerDeadline(number)
+      updateContainerDeadline(containerNumber)
     }
   }
 
   /// Records that a container's main process has exited. The engine handles the exit after a short delay.
-  mutating func recordMainProcessExit(_ number: ContainerNumber, code: Int32, at now: Instant) {
-    queueMachineEvent(number) { .off($0, inGoodOrder: code != Signal.kill.exitCode) }
-    let reportedAt = isReal(number) ? now : now + randomDelay(config.costs.exit)
-    endRealProcess(of: .main(number))
-    endPrograms(of: number)
-    memory.running.update(number) { run in
+  mutating func recordMainProcessExit(of containerNumber: ContainerNumber, exitCode code: Int32, at now: Instant) {
+    queueMachineEvent(for: containerNumber) { .off($0, inGoodOrder: code != Signal.kill.exitCode) }
+    let reportedAt = isReal(containerNumber) ? now : now + randomDelay(config.costs.exit)
+    endRealProcess(of: .main(containerNumber))
+    endPrograms(of: containerNumber)
+    memory.running.update(containerNumber) { run in
       run.phase = .ending(code: code, reportedAt: reportedAt)
       run.endedAt = now
       run.killAt = nil
@@ -227,20 +227,20 @@ extension Engine {
   }
 
   /// Sets a container's deadline to the earliest of its pending timers.
-  mutating func updateContainerDeadline(_ number: ContainerNumber) {
-    if let next = earliest(memory.running[number]?.nextDeadline, memory.restarts[number]?.due) {
-      memory.deadlines.set(.container(number), to: next)
+  mutating func updateContainerDeadline(_ containerNumber: ContainerNumber) {
+    if let next = earliest(memory.running[containerNumber]?.nextDeadline, memory.restarts[containerNumber]?.due) {
+      memory.deadlines.set(.container(containerNumber), to: next)
     } else {
-      memory.deadlines.cancel(.container(number))
+      memory.deadlines.cancel(.container(containerNumber))
     }
   }
 
   /// Returns the persona that simulates a container, including any packages installed in it.
-  mutating func persona(of number: ContainerNumber) -> Shared<Persona> {
-    let id = disk.containers[existing: number].image
-    if memory.buildSteps.contains(number) { return Shared(persona(ofImage: id).value.forBuilding) }
+  mutating func persona(of containerNumber: ContainerNumber) -> Shared<Persona> {
+    let id = disk.containers[existing: containerNumber].image
+    if memory.buildSteps.contains(containerNumber) { return Shared(persona(ofImage: id).value.forBuilding) }
     let persona = persona(ofImage: id)
-    let files = writableLayerFiles(of: number) ?? memory.freshFiles[id]
+    let files = writableLayerFiles(of: containerNumber) ?? memory.freshFiles[id]
     let packages = files.map(PackageManager.installedPackages) ?? []
     return packages.isEmpty ? persona : Shared(persona.value.installing(packages))
   }
@@ -261,13 +261,13 @@ extension Engine {
   }
 
   /// Returns how containers of a locally built image with these names will be simulated; nil if it has no command.
-  public func simulatedBehaviour(of image: Image, named names: [ImageReference]) -> LocalImage.Behaviour? {
+  public func simulatedBehaviour(of image: Image, named names: [ImageReference]) -> LocalImage.BehaviourOrigin? {
     var persona = config.library.value.persona(named: image.persona, tag: image.personaTag)
     return adaptPersona(&persona, of: image, named: names)
   }
 
   private func adaptPersona(_ persona: inout Persona, of image: Image, named names: [ImageReference]) -> LocalImage
-    .Behaviour?
+    .BehaviourOrigin?
   {
     for step in image.history { persona.installPackages(by: step.createdBy) }
     let names = names + self.tagsAndDigests(of: image.id).tags.compactMap { try? ImageReference($0) }

@@ -78,7 +78,7 @@ extension Engine {
   }
 
   /// Returns a container's current resource usage; zeros if it is not running.
-  public func stats(of key: ContainerKey, at now: Instant) throws(EngineError) -> ContainerStats {
+  public func stats(of key: ContainerReference, at now: Instant) throws(EngineError) -> ContainerStats {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
     let ran = now - (container.state.startedAt ?? now)
@@ -96,7 +96,7 @@ extension Engine {
     let isServer = memory.running[number]?.process?.isServing ?? false
     let base = isServer ? 3_000_000 + weight % 9_000_000 : 340_000
     // Memory held by shell processes is counted in whole mebibytes.
-    let held = UInt64(memory.running[number]?.process?.heldMemory ?? 0) & ~0xF_FFFF
+    let held = UInt64(memory.running[number]?.process?.lastMeasuredMemory ?? 0) & ~0xF_FFFF
     stats.memory = min(limit, base + held + seconds % 60 * 4_096)
     stats.memoryPeak = min(limit, base + 4_800_000)
     for index in container.endpoints.indices where container.endpoints[index].address != nil {
@@ -144,8 +144,8 @@ extension Engine {
   }
 
   /// Returns an image's history, newest first, as in `docker history`.
-  public func imageHistory(of text: String) throws(EngineError) -> [ImageHistoryEntry] {
-    let image = try findImage(text)
+  public func imageHistory(of nameOrID: String) throws(EngineError) -> [ImageHistoryEntry] {
+    let image = try findImage(nameOrID)
     var entries: [ImageHistoryEntry] = []
     var layers = image.layers[...]
     for step in image.history {
@@ -167,7 +167,7 @@ extension Engine {
 
   /// Updates a container's host config, such as its limits or restart policy.
   public mutating func updateHostConfig(
-    _ key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>, _ change: (inout HostConfig) -> Void
+    _ key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>, _ change: (inout HostConfig) -> Void
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     var host = disk.containers[existing: number].host.value

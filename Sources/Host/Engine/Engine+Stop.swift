@@ -12,12 +12,12 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/stop.go`.
   public mutating func stopContainer(
-    _ key: ContainerKey, timeout: Duration? = nil, signal: String? = nil, at now: Instant,
+    _ key: ContainerReference, timeout: Duration? = nil, signal: String? = nil, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     if disk.containers[existing: number].state.status == .restarting && !memory.running.contains(number) {
-      cancelRestart(number, at: now)
+      cancelRestart(of: number, at: now)
       disk.containers[existing: number].state.isStoppedByUser = true
       let container = disk.containers[existing: number]
       recordEvent(EngineEvent("stop", container: container, attributes: [], at: now), into: &out)
@@ -25,32 +25,32 @@ extension Engine {
       return
     }
     if !memory.running.contains(number) { throw .alreadyStopped }
-    try beginStop(number, timeout: timeout, signal: signal, at: now, into: &out)
+    try beginContainerStop(number, timeout: timeout, signal: signal, at: now, into: &out)
   }
 
-  mutating func beginStop(
-    _ number: ContainerNumber, timeout: Duration?, signal: String?, at now: Instant,
+  mutating func beginContainerStop(
+    _ containerNumber: ContainerNumber, timeout: Duration?, signal: String?, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let container = disk.containers[existing: number].config.value
+    let container = disk.containers[existing: containerNumber].config.value
     let name = signal.flatMap { $0.isEmpty ? nil : $0 } ?? container.stopSignal ?? "SIGTERM"
     guard let asked = Signal(name) else {
-      throw .invalidSignal(name, .stop(disk.containers[existing: number].name))
+      throw .invalidSignal(name, .stop(disk.containers[existing: containerNumber].name))
     }
     let timeout = timeout ?? container.stopTimeoutSeconds.map { .seconds(Int64($0)) } ?? config.stopTimeout
-    disk.containers[existing: number].state.isStoppedByUser = !memory.isShuttingDown
-    memory.running[existing: number].isStopRequested = true
-    emitKillEvent(asked, number, at: now, into: &out)
-    deliverSignal(asked, to: number, at: now, into: &out)
-    if timeout >= .zero && !isEnding(number) { memory.running[existing: number].killAt = now + timeout }
-    updateContainerDeadline(number)
+    disk.containers[existing: containerNumber].state.isStoppedByUser = !memory.isShuttingDown
+    memory.running[existing: containerNumber].isStopRequested = true
+    emitKillEvent(asked, for: containerNumber, at: now, into: &out)
+    deliverSignal(asked, to: containerNumber, at: now, into: &out)
+    if timeout >= .zero && !isEnding(containerNumber) { memory.running[existing: containerNumber].killAt = now + timeout }
+    updateContainerDeadline(containerNumber)
   }
 
   /// Sends a signal to a container's process. With SIGKILL, `.died` follows.
   ///
   /// Source: moby/moby `daemon/kill.go`.
   public mutating func killContainer(
-    _ key: ContainerKey, signal: String? = nil, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ key: ContainerReference, signal: String? = nil, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let name = signal.flatMap { $0.isEmpty ? nil : $0 } ?? "SIGKILL"
     guard let signal = Signal(name) else { throw .invalidSignal(name, .kill(key.description)) }
@@ -61,14 +61,14 @@ extension Engine {
     // A signal other than the stop signal or SIGKILL leaves the restart policy in effect.
     let own = disk.containers[existing: number].config.value.stopSignal.flatMap { Signal($0) }
     if own == nil || own == signal || signal == .kill { disk.containers[existing: number].state.isStoppedByUser = true }
-    emitKillEvent(signal, number, at: now, into: &out)
+    emitKillEvent(signal, for: number, at: now, into: &out)
     deliverSignal(signal, to: number, at: now, into: &out)
     updateContainerDeadline(number)
   }
 
   /// Freezes a container's processes.
   public mutating func pauseContainer(
-    _ key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
@@ -85,34 +85,34 @@ extension Engine {
       run.probe = nil
       run.nextProbe = nil
     }
-    queueMachineEvent(number) { .halted($0) }
+    queueMachineEvent(for: number) { .halted($0) }
     recordEvent(EngineEvent("pause", container: container, attributes: [], at: now), into: &out)
     updateContainerDeadline(number)
   }
 
   /// Resumes a paused container. Its next health probe runs after a full interval.
   public mutating func unpauseContainer(
-    _ key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     if disk.containers[existing: number].state.status != .paused {
       throw .notPaused(disk.containers[existing: number].id)
     }
-    unfreezeProcesses(number, at: now)
+    unfreezeProcesses(of: number, at: now)
     deliverHeldEvents(of: number, at: now, into: &out)
     recordEvent(
       EngineEvent("unpause", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
     updateContainerDeadline(number)
   }
 
-  private mutating func unfreezeProcesses(_ number: ContainerNumber, at now: Instant) {
-    queueMachineEvent(number) { .resumed($0) }
-    disk.containers[existing: number].state.status = .running
-    memory.running.update(number) { run in
+  private mutating func unfreezeProcesses(of containerNumber: ContainerNumber, at now: Instant) {
+    queueMachineEvent(for: containerNumber) { .resumed($0) }
+    disk.containers[existing: containerNumber].state.status = .running
+    memory.running.update(containerNumber) { run in
       if let pausedAt = run.pausedAt { run.process?.delayDeadlines(for: now - pausedAt) }
       run.pausedAt = nil
     }
-    scheduleProbe(number, after: now)
+    scheduleHealthProbe(for: containerNumber, after: now)
   }
 
   /// Removes a stopped container or, with `force`, kills and removes a running one. `.removed` is posted once it is
@@ -120,7 +120,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/delete.go`.
   public mutating func removeContainer(
-    _ key: ContainerKey, force: Bool = false, withVolumes: Bool = false, at now: Instant,
+    _ key: ContainerReference, force: Bool = false, withVolumes: Bool = false, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
@@ -128,7 +128,7 @@ extension Engine {
     if state.status == .restarting && !force {
       throw .cannotRemove(name: key.description, status: .restarting)
     }
-    cancelRestart(number, at: now)
+    cancelRestart(of: number, at: now)
     guard memory.running.contains(number) else {
       deleteContainer(number, withVolumes: withVolumes, at: now, into: &out)
       return
@@ -139,49 +139,49 @@ extension Engine {
     }
     memory.running[existing: number].removal = RunningContainer.Removal(withVolumes: withVolumes)
     disk.containers[existing: number].state.isStoppedByUser = true
-    emitKillEvent(.kill, number, at: now, into: &out)
+    emitKillEvent(.kill, for: number, at: now, into: &out)
     deliverSignal(.kill, to: number, at: now, into: &out)
     updateContainerDeadline(number)
   }
 
   /// Cancels a container's pending restart. A container that was `restarting` becomes `exited`.
-  mutating func cancelRestart(_ number: ContainerNumber, at now: Instant) {
-    memory.restarts[number] = nil
-    if disk.containers[existing: number].state.status == .restarting && !memory.running.contains(number) {
-      disk.containers[existing: number].state.status = .exited
+  mutating func cancelRestart(of containerNumber: ContainerNumber, at now: Instant) {
+    memory.restarts[containerNumber] = nil
+    if disk.containers[existing: containerNumber].state.status == .restarting && !memory.running.contains(containerNumber) {
+      disk.containers[existing: containerNumber].state.status = .exited
     }
-    updateContainerDeadline(number)
+    updateContainerDeadline(containerNumber)
   }
 
-  private func isEnding(_ number: ContainerNumber) -> Bool {
-    if case .ending? = memory.running[number]?.phase { true } else { false }
+  private func isEnding(_ containerNumber: ContainerNumber) -> Bool {
+    if case .ending? = memory.running[containerNumber]?.phase { true } else { false }
   }
 
   mutating func emitKillEvent(
-    _ signal: Signal, _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ signal: Signal, for containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     let attributes = [("signal", String(signal.number))]
     recordEvent(
-      EngineEvent("kill", container: disk.containers[existing: number], attributes: attributes, at: now), into: &out)
+      EngineEvent("kill", container: disk.containers[existing: containerNumber], attributes: attributes, at: now), into: &out)
   }
 
   /// Delivers a signal to a container's main process, or queues it while the container starts. Unpauses the container.
   mutating func deliverSignal(
-    _ signal: Signal, to number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ signal: Signal, to containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    guard let phase = memory.running[number]?.phase else { return }
+    guard let phase = memory.running[containerNumber]?.phase else { return }
     switch phase {
     case .ending: return
-    case .starting: memory.running[existing: number].pendingSignals.append(signal)
+    case .starting: memory.running[existing: containerNumber].pendingSignals.append(signal)
     case .running:
-      if memory.running[existing: number].hungAt != nil, signal != .kill { return }
-      if memory.running[existing: number].pausedAt != nil { unfreezeProcesses(number, at: now) }
-      if signal.number == 1 { queueMachineEvent(number) { .reload($0) } }
-      if signal.number == 1 || signal.number == 12 { reloadProxy(of: number, at: now, into: &out) }
-      for server in memory.running[existing: number].servers.values {
-        _ = stepProgram(server, .signal(Int(signal.number)), at: now, into: &out)
+      if memory.running[existing: containerNumber].hungAt != nil, signal != .kill { return }
+      if memory.running[existing: containerNumber].pausedAt != nil { unfreezeProcesses(of: containerNumber, at: now) }
+      if signal.number == 1 { queueMachineEvent(for: containerNumber) { .reload($0) } }
+      if signal.number == 1 || signal.number == 12 { reloadProxy(of: containerNumber, at: now, into: &out) }
+      for server in memory.running[existing: containerNumber].servers.values {
+        _ = stepProgram(server, event: .signal(Int(signal.number)), at: now, into: &out)
       }
-      stepProcess(.main(number), .signal(signal), at: now, into: &out)
+      stepProcess(.main(containerNumber), input: .signal(signal), at: now, into: &out)
     }
   }
 }

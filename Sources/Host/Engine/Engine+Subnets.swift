@@ -8,7 +8,7 @@ extension Engine {
   private func lowestFreeSubnet() throws(EngineError) -> IPv4Subnet {
     let own = disk.networks.values.compactMap { $0.isConfigOnly ? nil : $0.subnet }
     let blocked = (own + config.hostSubnets).sorted()
-    guard let free = AddressSpace.lowestFreeSubnet(in: PredefinedPool.local, besides: blocked) else {
+    guard let free = AddressSpace.lowestFreeSubnet(in: PredefinedPool.local, avoiding: blocked) else {
       throw .network(.poolsUsedUp)
     }
     return free
@@ -23,8 +23,8 @@ extension Engine {
 
   /// Assigns a network's subnets and gateway: the requested ones, or else the lowest free subnet and its first address.
   /// A gateway chosen for a requested subnet is not written back into the requested config.
-  func allocateSubnets(_ asked: [SubnetConfig], for record: inout NetworkRecord) throws(EngineError) {
-    var configs = asked
+  func allocateSubnets(_ requestedSubnets: [SubnetConfig], for record: inout NetworkRecord) throws(EngineError) {
+    var configs = requestedSubnets
     var isOwnChoice = true
     if configs.isEmpty {
       configs = [SubnetConfig(subnet: try lowestFreeSubnet().description)]
@@ -110,9 +110,9 @@ extension SubnetConfig {
     var problems: [String] = []
     if address != block.base { problems.append("invalid subnet \(subnet): it should be \(block)") }
     if !range.isEmpty { problems += rangeErrors(in: block) }
-    if !gateway.isEmpty { problems += addressErrors(of: gateway, as: "gateway \(gateway)", in: block) }
+    if !gateway.isEmpty { problems += addressErrors(of: gateway, fieldName: "gateway \(gateway)", in: block) }
     for (name, address) in auxiliary {
-      problems += addressErrors(of: address, as: "auxiliary address \(name)", in: block)
+      problems += addressErrors(of: address, fieldName: "auxiliary address \(name)", in: block)
     }
     return problems
   }
@@ -133,9 +133,9 @@ extension SubnetConfig {
     return problems
   }
 
-  private func addressErrors(of text: String, as what: String, in block: IPv4Subnet) -> [String] {
-    if text.contains(":") { return ["invalid \(what): parent subnet is an IPv4 block"] }
-    guard let address = IPv4Address(text) else { return ["invalid \(what): invalid address"] }
-    return block.contains(address) ? [] : ["invalid \(what): parent subnet \(subnet) doesn't contain this address"]
+  private func addressErrors(of text: String, fieldName: String, in block: IPv4Subnet) -> [String] {
+    if text.contains(":") { return ["invalid \(fieldName): parent subnet is an IPv4 block"] }
+    guard let address = IPv4Address(text) else { return ["invalid \(fieldName): invalid address"] }
+    return block.contains(address) ? [] : ["invalid \(fieldName): parent subnet \(subnet) doesn't contain this address"]
   }
 }

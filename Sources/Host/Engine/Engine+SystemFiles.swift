@@ -4,19 +4,19 @@ import SimBase
 /// Generates each container's `/etc/hostname`, `/etc/hosts` and `/etc/resolv.conf`.
 extension Engine {
   mutating func writeSystemFiles(
-    _ number: ContainerNumber, _ files: inout FileTree, at now: Instant,
+    of containerNumber: ContainerNumber, into files: inout FileTree, at now: Instant,
     except isSkipped: (String) -> Bool = { _ in false }
   ) {
-    let container = disk.containers[existing: number]
+    let container = disk.containers[existing: containerNumber]
     let texts = [
       ("/etc/hostname", container.hostname + "\n"), ("/etc/hosts", generateHostsFile(of: container)),
       ("/etc/resolv.conf", generateResolvConf(of: container)),
     ]
     for (path, text) in texts where !isSkipped(path) {
       // The write fails, and the file is skipped, if the container has put a directory at this path.
-      try? files.write(path, Array(text.utf8), mode: 0o644, at: now)
+      try? files.write(path, contents: Array(text.utf8), mode: 0o644, at: now)
     }
-    memory.running.update(number) { $0.hasStaleFiles = false }
+    memory.running.update(containerNumber) { $0.hasStaleFiles = false }
   }
 
   /// Returns the contents of a container's `/etc/hosts`. Source: measured, a real 28.5.2 engine.

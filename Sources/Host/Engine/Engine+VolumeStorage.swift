@@ -45,18 +45,18 @@ extension Engine {
     switch storage(ofVolume: name) {
     case .own: disk.volumes.update(name) { $0.files = tree }
     case .folder(let path):
-      if disk.machineFiles.exists(path) { disk.machineFiles.replaceSubtree(tree, at: path, at: now) }
+      if disk.machineFiles.exists(path) { disk.machineFiles.replaceSubtree(with: tree, atPath: path, at: now) }
     case .memory, .share, .unmountable: memory.mountedFiles.update(name) { $0 = tree }
     }
   }
 
   /// Mounts a container's local volumes, and throws if one cannot be mounted. Network shares are mounted by `World`.
-  mutating func mountVolumes(of number: ContainerNumber) throws(EngineError) {
-    for mount in disk.containers[existing: number].mounts where mount.kind == .volume {
+  mutating func mountVolumes(of containerNumber: ContainerNumber) throws(EngineError) {
+    for mount in disk.containers[existing: containerNumber].mounts where mount.kind == .volume {
       switch storage(ofVolume: mount.source) {
       case .folder(let path) where !disk.hostPathExists(path):
-        throw mountError(mount.source, "no such file or directory")
-      case .unmountable(let reason): throw mountError(mount.source, reason)
+        throw mountError(volume: mount.source, reason: "no such file or directory")
+      case .unmountable(let reason): throw mountError(volume: mount.source, reason: reason)
       case .memory where !isMounted(mount.source): memory.mountedFiles[mount.source] = FileTree()
       default: break
       }
@@ -76,7 +76,7 @@ extension Engine {
     set { memory.mountedFiles[volume] = newValue }
   }
 
-  public func mountError(_ name: String, _ reason: String) -> EngineError {
+  public func mountError(volume name: String, reason: String) -> EngineError {
     let volume = disk.volumes[existing: name]
     let settings = (volume.options?["o"] ?? "").split(separator: ",")
     let data = settings.filter { !["bind", "rbind", "ro", "rw", "noatime", "defaults"].contains($0) }

@@ -48,7 +48,7 @@ extension Engine {
     if driver == "local", let problem = Volume.validationError(of: options ?? [:]) {
       throw .volumeOptions(problem, volume: name)
     }
-    try checkDiskSpace(for: "create \(name): mkdir /var/lib/docker/volumes/\(name)")
+    try checkDiskSpace(forSystemCall: "create \(name): mkdir /var/lib/docker/volumes/\(name)")
     var volume = Volume(name, created: now)
     volume.driver = driver
     volume.labels = labels
@@ -69,7 +69,7 @@ extension Engine {
     let holders = containerIDs(ofVolume: name)
     if !holders.isEmpty { throw .volumeInUse(name, by: holders) }
     disk.volumes[name] = nil
-    invalidateFileUse()
+    invalidateCachedDiskUsage()
     recordEvent(EngineEvent(.volume, "destroy", actor: name, attributes: [("driver", driver)], at: now), into: &out)
   }
 
@@ -78,9 +78,9 @@ extension Engine {
   /// Source: moby/moby `daemon/container/container_unix.go` (`UnmountVolumes`), `daemon/volumes_unix.go`
   /// (`setupMounts`).
   mutating func emitMountEvents(
-    _ action: String, _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    action: String, for containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    let container = disk.containers[existing: number]
+    let container = disk.containers[existing: containerNumber]
     for mount in container.mounts where mount.kind == .volume {
       var attributes = [("container", container.id.description), ("driver", "local")]
       if action == "mount" {
@@ -93,7 +93,7 @@ extension Engine {
   /// Resolves a container's mounts and creates their volumes. `-v`, `--mount` and `--tmpfs` come first;
   /// `--volumes-from` and the image's volumes apply only to paths that those do not cover.
   mutating func resolveMounts(
-    _ config: ContainerConfig, _ host: HostConfig, isReal: Bool, at now: Instant
+    config: ContainerConfig, hostConfig host: HostConfig, isReal: Bool, at now: Instant
   ) throws(EngineError) -> [Mount] {
     var asked: [Mount] = []
     for bind in host.binds ?? [] {

@@ -31,7 +31,7 @@ public struct Engine: Sendable {
   public var isInSwarm = false
   /// Whether gossip with other nodes is blocked, which delays the start of the first container on each overlay.
   public var isGossipBlocked = false
-  public var condition: MachineCondition = MachineCondition()
+  public var condition: MachineFaultState = MachineFaultState()
   var disk: EngineDisk
   var memory = EngineVolatileState()
   private var idRNG: SeededRNG
@@ -66,7 +66,7 @@ public struct Engine: Sendable {
     while let due = memory.deadlines.popFirst(upTo: now) {
       switch due.key {
       case .container(let number): handleContainerDeadline(number, at: due.instant, into: &out)
-      case .exec(let number): advanceExec(number, at: due.instant, into: &out)
+      case .exec(let number): handleExecDeadline(execNumber: number, at: due.instant, into: &out)
       case .program(let id): wakeProgram(id, at: due.instant, into: &out)
       case .push(let id): deliverPush(id, at: due.instant, into: &out)
       case .pull(let id): continuePull(id, at: due.instant, into: &out)
@@ -77,7 +77,7 @@ public struct Engine: Sendable {
   // MARK: Lookup
 
   /// Returns the container with this ID, name or ID prefix.
-  public func container(_ key: ContainerKey) throws(EngineError) -> Container {
+  public func container(_ key: ContainerReference) throws(EngineError) -> Container {
     disk.containers[existing: try findContainerNumber(key)]
   }
 
@@ -91,7 +91,7 @@ public struct Engine: Sendable {
 
   /// Looks up a container by full ID, name or unique ID prefix. Source: moby/moby `daemon/container.go`
   /// (`GetContainer`).
-  func findContainerNumber(_ key: ContainerKey) throws(EngineError) -> ContainerNumber {
+  func findContainerNumber(_ key: ContainerReference) throws(EngineError) -> ContainerNumber {
     switch key {
     case .typed(let text): return try findContainerNumber(text)
     case .id(let id):
@@ -107,7 +107,7 @@ public struct Engine: Sendable {
     if let number = disk.names[name] ?? disk.links[name].flatMap({ disk.numbers[$0] }) { return number }
     guard let lowest = ContainerID(lowestWithPrefix: text) else { throw .noSuchContainer(text) }
     var found: ContainerNumber?
-    for (id, number) in disk.numbers.from(lowest) {
+    for (id, number) in disk.numbers.entries(from: lowest) {
       if !id.description.hasPrefix(text) { break }
       if found != nil { throw .ambiguousPrefix(text) }
       found = number
@@ -153,7 +153,7 @@ struct EngineVolatileState: Sendable {
   var sparePID: Int?
   var plugins: [LegacyPlugin] = []
   /// The running network programs.
-  var programs: SortedMap<ProgramID, RunningProgram> = [:]
+  var programs: SortedMap<NetworkProgramID, RunningNetworkProgram> = [:]
   var nextProgram = 0
   var networkCalls: [NetworkCall] = []
   var endpointEvents: [EndpointEvent] = []
@@ -163,7 +163,7 @@ struct EngineVolatileState: Sendable {
   var nodeCommands: SortedMap<Int, NodeCommandCaller> = [:]
   /// Each node container's view of its node's files.
   var nodeViews: SortedMap<ContainerID, NodeFileView> = [:]
-  var nodeConditions: SortedMap<ContainerID, MachineCondition> = [:]
+  var nodeConditions: SortedMap<ContainerID, MachineFaultState> = [:]
   /// Writes made through node containers that have not been sent to their nodes yet.
   var nodeWrites: [(container: ContainerID, changes: FileChanges)] = []
   /// Each mount's contents when the container's process last ran, used to detect which side has changed since.
@@ -198,7 +198,7 @@ enum DeadlineKey: Hashable, Comparable, Sendable {
   case exec(Int)
   case pull(PullID)
   case push(PushID)
-  case program(ProgramID)
+  case program(NetworkProgramID)
 
   static func < (a: DeadlineKey, b: DeadlineKey) -> Bool { a.order < b.order }
 

@@ -32,28 +32,28 @@ extension EngineDisk: Archivable {
 
   /// Archives the changes since `old`. When reading, applies them to this disk.
   public mutating func archiveChanges(_ a: inout Archive, since old: EngineDisk) {
-    a.mapChanges(of: &images, since: old.images, ImageID(), Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.mapChanges(of: &images, since: old.images, blankKey: ImageID(), blankValue: Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.mapChanges(
-      of: &imageNames, since: old.imageNames, "", ImageID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
-    a.mapChanges(of: &tagged, since: old.tagged, ImageID(), .zero, key: { $0.field(&$1) }, value: { $0.field(&$1) })
+      of: &imageNames, since: old.imageNames, blankKey: "", blankValue: ImageID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.mapChanges(of: &tagged, since: old.tagged, blankKey: ImageID(), blankValue: .zero, key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.field(&nextContainer)
     let containersBefore = containers
     a.mapChanges(
-      of: &containers, since: old.containers, ContainerNumber(raw: 0), Container.blank,
+      of: &containers, since: old.containers, blankKey: ContainerNumber(raw: 0), blankValue: Container.blank,
       isSame: { $0.isUnchanged(since: $1) }, key: { $0.field(&$1.raw) },
       value: { $1.archiveChanges(&$0, since: $2) })
     a.mapChanges(
-      of: &volumes, since: old.volumes, "", Volume("", created: .zero), isSame: ==, key: { $0.field(&$1) },
+      of: &volumes, since: old.volumes, blankKey: "", blankValue: Volume("", created: .zero), isSame: ==, key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
     a.mapChanges(
-      of: &networks, since: old.networks, EngineNetworkID(), NetworkRecord(), key: { $0.field(&$1) },
+      of: &networks, since: old.networks, blankKey: EngineNetworkID(), blankValue: NetworkRecord(), key: { $0.field(&$1) },
       value: { $0.field(&$1) })
     machineFiles.archiveChanges(&a, since: old.machineFiles)
     a.field(&boots)
     a.field(&nextHostPort)
-    a.mapChanges(of: &links, since: old.links, "", ContainerID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.mapChanges(of: &links, since: old.links, blankKey: "", blankValue: ContainerID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.mapChanges(
-      of: &registries, since: old.registries, ContainerID(), RegistryCatalog(), isSame: ==, key: { $0.field(&$1) },
+      of: &registries, since: old.registries, blankKey: ContainerID(), blankValue: RegistryCatalog(), isSame: ==, key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
     if !a.isReading { return }
     let containers = containers
@@ -88,7 +88,7 @@ extension Container {
     a.field(&state)
     a.field(&endpoints)
     a.field(&gatewayEndpoint)
-    a.list(&boundPorts, BoundPort(ContainerPort(), address: .any, hostPort: 0)) {
+    a.list(&boundPorts, blank: BoundPort(ContainerPort(), address: .any, hostPort: 0)) {
       $0.field(&$1.port)
       $0.field(&$1.address)
       $0.field(&$1.hostPort)
@@ -113,7 +113,7 @@ extension Container {
     a.field(&id)
     a.field(&created)
     a.field(&config)
-    a.optional(&mark, TaskIdentity.blank) { $1.archive(&$0) }
+    a.optional(&mark, blank: TaskIdentity.blank) { $1.archive(&$0) }
     a.field(&image)
     a.field(&mounts)
     if !a.isReading { return }

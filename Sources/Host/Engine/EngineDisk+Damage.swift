@@ -3,7 +3,7 @@ import SimBase
 
 extension EngineDisk {
   /// Returns descriptions of the files and images whose content is `bytes`, for reporting data corruption.
-  public func describeFilesAndImages(of bytes: [UInt8]) -> [String] {
+  public func describeFilesAndImages(withContent bytes: [UInt8]) -> [String] {
     func matchingFiles(in tree: FileTree, of owner: String) -> [String] {
       tree.paths.filter { tree.entryWithoutFollowingLink($0)?.content == .file(bytes) }.map { "\($0) in \(owner)" }
     }

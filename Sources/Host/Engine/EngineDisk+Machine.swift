@@ -20,7 +20,7 @@ extension EngineDisk {
     guard path == "/etc/hostname", machineFiles.readText(path) == "" else { return machineFiles.subtree(at: path) }
     var named = FileTree()
     try? named.makeDirectory("/etc", at: .zero)
-    try? named.write(path, Array((hostname + "\n").utf8), at: .zero)
+    try? named.write(path, contents: Array((hostname + "\n").utf8), at: .zero)
     return named.subtree(at: path)
   }
 
@@ -30,7 +30,7 @@ extension EngineDisk {
     let fresh = EngineDisk.freshMachine
     for path in fresh.paths where !machineFiles.exists(path) {
       if case .file(let bytes)? = fresh.entry(path)?.content {
-        try? machineFiles.write(path, bytes, at: .zero)
+        try? machineFiles.write(path, contents: bytes, at: .zero)
       } else {
         try? machineFiles.makeDirectory(path, parents: true, at: .zero)
       }
@@ -50,7 +50,7 @@ extension EngineDisk {
     for path in directories.split(whereSeparator: \.isWhitespace) {
       try? tree.makeDirectory(String(path), parents: true, at: .zero)
     }
-    for path in ["/dev/shm", "/tmp", "/var/tmp"] { try? tree.setMode(path, 0o1777) }
+    for path in ["/dev/shm", "/tmp", "/var/tmp"] { try? tree.setMode(of: path, to: 0o1777) }
     let name = "NAME=\"Debian GNU/Linux\"\nVERSION_ID=\"13\"\nID=debian\n"
     let files = [
       ("/dev/kmsg", ""), ("/dev/null", ""), ("/dev/random", ""), ("/dev/urandom", ""), ("/dev/zero", ""),
@@ -61,7 +61,7 @@ extension EngineDisk {
       ("/etc/timezone", "Etc/UTC\n"), ("/proc/loadavg", "0.00 0.00 0.00 1/120 1\n"),
       ("/proc/version", "Linux version 6.12.48\n"), ("/run/docker.sock", ""), ("/var/run/docker.sock", ""),
     ]
-    for (path, text) in files { try? tree.write(path, Array(text.utf8), at: .zero) }
+    for (path, text) in files { try? tree.write(path, contents: Array(text.utf8), at: .zero) }
     return tree
   }()
 }

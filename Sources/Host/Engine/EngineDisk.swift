@@ -43,8 +43,8 @@ public struct EngineDisk: Sendable {
   }
 
   @discardableResult
-  mutating func remove(_ number: ContainerNumber) -> Container? {
-    guard let container = containers.removeValue(number) else { return nil }
+  mutating func remove(_ containerNumber: ContainerNumber) -> Container? {
+    guard let container = containers.removeValue(containerNumber) else { return nil }
     numbers[container.id] = nil
     names[container.name] = nil
     registries[container.id] = nil

@@ -188,8 +188,8 @@ extension EngineError.ConfigError {
     case .oomScore(let number): "Invalid value \(number), range for oom score adj is [-1000, 1000]"
     case .negativeSharedMemory: "SHM size can not be less than 0"
     case .lowSwap: "Minimum memoryswap limit should be larger than memory limit, see usage"
-    case .processors(let asked, 1): "Requested CPUs are not available - requested \(asked), available: 0"
-    case .processors(let asked, let count):
+    case .unavailableCPUs(let asked, 1): "Requested CPUs are not available - requested \(asked), available: 0"
+    case .unavailableCPUs(let asked, let count):
       "Requested CPUs are not available - requested \(asked), available: 0-\(count - 1)"
     case .badMode(let mode): "invalid mode: \(mode)"
     case .volumesFrom(let name): "No such container: \(name)"

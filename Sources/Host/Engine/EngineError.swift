@@ -217,7 +217,7 @@ public enum EngineError: Error, Sendable, Hashable {
     /// The memory-plus-swap limit is below the memory limit.
     case lowSwap
     /// `--cpuset-cpus` names CPUs that do not exist.
-    case processors(asked: String, available: Int)
+    case unavailableCPUs(requested: String, available: Int)
     /// The `--volumes-from` container does not exist.
     case volumesFrom(String)
     /// The mode of a `-v` or `--volumes-from` option is invalid.

@@ -15,7 +15,7 @@ public struct ExternalServerAddress: Sendable, Hashable, CustomStringConvertible
   }
 
   /// Parses `HOST`, `HOST:PORT` or a URL.
-  private init(_ address: String, usualPort: UInt16) {
+  private init(_ address: String, defaultPort usualPort: UInt16) {
     let rest = address.firstRange(of: "://").map { address[$0.upperBound...] } ?? address[...]
     let parts = rest.prefix { $0 != "/" }.split(separator: ":", omittingEmptySubsequences: false)
     self.init(host: String(parts[0]), port: parts.dropFirst().last.flatMap { UInt16($0) } ?? usualPort)
@@ -24,21 +24,21 @@ public struct ExternalServerAddress: Sendable, Hashable, CustomStringConvertible
   /// Returns the collector that a log driver connects to at startup; nil if it has none or connects lazily.
   public init?(logDriver: String, options: SortedMap<String, String>) {
     let address = options[logDriver + "-address"] ?? ""
-    func isOn(_ name: String) -> Bool? { options[name].map { ["1", "t", "true"].contains($0.lowercased()) } }
+    func booleanOption(named name: String) -> Bool? { options[name].map { ["1", "t", "true"].contains($0.lowercased()) } }
     switch logDriver {
-    case "fluentd" where isOn("fluentd-async") != true && !address.hasPrefix("unix"):
-      self.init(address, usualPort: 24_224)
+    case "fluentd" where booleanOption(named: "fluentd-async") != true && !address.hasPrefix("unix"):
+      self.init(address, defaultPort: 24_224)
     case "syslog" where address.hasPrefix("tcp"), "gelf" where address.hasPrefix("tcp"):
-      self.init(address, usualPort: 514)
-    case "splunk" where isOn("splunk-verify-connection") != false:
-      self.init(options["splunk-url"] ?? "", usualPort: 443)
-    case "awslogs": self.init("logs.\(options["awslogs-region"] ?? "us-east-1").amazonaws.com", usualPort: 443)
+      self.init(address, defaultPort: 514)
+    case "splunk" where booleanOption(named: "splunk-verify-connection") != false:
+      self.init(options["splunk-url"] ?? "", defaultPort: 443)
+    case "awslogs": self.init("logs.\(options["awslogs-region"] ?? "us-east-1").amazonaws.com", defaultPort: 443)
     default: return nil
     }
   }
 
   /// Returns whether `address`, written as `HOST` or `HOST:PORT`, refers to this server.
-  public func isNamed(by address: String) -> Bool { ExternalServerAddress(address, usualPort: port) == self }
+  public func matches(address: String) -> Bool { ExternalServerAddress(address, defaultPort: port) == self }
 }
 
 /// A directory exported by an NFS or SMB server.

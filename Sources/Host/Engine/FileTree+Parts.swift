@@ -9,31 +9,31 @@ extension FileTree {
   package func subtree(at path: String) -> FileTree {
     var tree = FileTree()
     if let entry = entry(path), case .file(let bytes) = entry.content {
-      try? tree.write(FileTree.singleFilePath, bytes, mode: entry.mode, at: entry.modified)
-      tree.copyPermissions(rightsOf: entry, at: FileTree.singleFilePath)
+      try? tree.write(FileTree.singleFilePath, contents: bytes, mode: entry.mode, at: entry.modified)
+      tree.copyPermissions(from: entry, to: FileTree.singleFilePath)
     } else if let entry = entry(path) {
       copyDirectoryContents(from: path, into: &tree, at: "/")
-      tree.copyPermissions(rightsOf: entry, at: "/")
+      tree.copyPermissions(from: entry, to: "/")
     }
     return tree
   }
 
   /// Replaces whatever is at `path` with the contents of `tree`.
-  package mutating func replaceSubtree(_ tree: FileTree, at path: String, at now: Instant) {
+  package mutating func replaceSubtree(with tree: FileTree, atPath path: String, at now: Instant) {
     if let entry = tree.entry(FileTree.singleFilePath), case .file(let bytes) = entry.content {
       makeParentDirectory(of: path, at: now)
-      try? write(path, bytes, mode: entry.mode, at: entry.modified)
-      return copyPermissions(rightsOf: entry, at: path)
+      try? write(path, contents: bytes, mode: entry.mode, at: entry.modified)
+      return copyPermissions(from: entry, to: path)
     }
     if path != "/" { try? remove(path, recursive: true) }
     try? makeDirectory(path, parents: true, at: now)
     tree.copyDirectoryContents(from: "/", into: &self, at: path)
-    if let root = tree.entry("/") { copyPermissions(rightsOf: root, at: path) }
+    if let root = tree.entry("/") { copyPermissions(from: root, to: path) }
   }
 
-  private mutating func copyPermissions(rightsOf entry: FileEntry, at path: String) {
-    try? setMode(path, entry.mode)
-    try? setOwner(path, user: entry.user, group: entry.group)
+  private mutating func copyPermissions(from entry: FileEntry, to path: String) {
+    try? setMode(of: path, to: entry.mode)
+    try? setOwner(of: path, user: entry.user, group: entry.group)
   }
 
   /// All paths except the root, with parents before their children.
@@ -60,13 +60,13 @@ extension FileTree {
       let to = target == "/" ? "/" + name : target + "/" + name
       guard let entry = entryWithoutFollowingLink(from) else { continue }
       switch entry.content {
-      case .file(let bytes): try? tree.write(to, bytes, mode: entry.mode, at: entry.modified)
+      case .file(let bytes): try? tree.write(to, contents: bytes, mode: entry.mode, at: entry.modified)
       case .link(let goal): try? tree.createSymlink(to, to: goal, at: entry.modified)
       case .directory:
         try? tree.makeDirectory(to, mode: entry.mode, at: entry.modified)
         copyDirectoryContents(from: from, into: &tree, at: to)
       }
-      if entry.user != 0 || entry.group != 0 { try? tree.setOwner(to, user: entry.user, group: entry.group) }
+      if entry.user != 0 || entry.group != 0 { try? tree.setOwner(of: to, user: entry.user, group: entry.group) }
     }
   }
 }

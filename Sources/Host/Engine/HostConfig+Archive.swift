@@ -28,7 +28,7 @@ extension ResourceLimit: Archivable {
 }
 
 extension Archive {
-  fileprivate mutating func field(_ list: inout [String]?) { optional(&list, []) { $0.field(&$1) } }
+  fileprivate mutating func field(_ list: inout [String]?) { optional(&list, blank: []) { $0.field(&$1) } }
 }
 
 extension HostConfig.DisplayOnlySettings: Archivable {
@@ -46,12 +46,12 @@ extension HostConfig: Archivable {
     a.field(&logDriver)
     a.field(&logOptions)
     a.field(&networkMode)
-    a.optional(&portBindings, []) { $0.field(&$1) }
+    a.optional(&portBindings, blank: []) { $0.field(&$1) }
     a.field(&restartPolicy)
     a.field(&autoRemove)
     a.field(&volumeDriver)
     a.field(&volumesFrom)
-    a.list(&consoleSize, 0) { $0.field(&$1) }
+    a.list(&consoleSize, blank: 0) { $0.field(&$1) }
     a.field(&capAdd)
     a.field(&capDrop)
     a.field(&dns)
@@ -67,13 +67,13 @@ extension HostConfig: Archivable {
     a.field(&cgroupnsMode)
     a.field(&isPrivileged)
     a.field(&publishesAllPorts)
-    a.field(&isReadOnly, adding: &notes)
+    a.field(&isReadOnly, adding: &displayOnly)
     a.field(&securityOptions)
     a.field(&shmSize)
     a.field(&runtime)
     a.field(&isolation)
     archiveResources(&a)
-    a.optional(&mounts, []) { $0.field(&$1) }
+    a.optional(&mounts, blank: []) { $0.field(&$1) }
     a.field(&tmpfs)
     a.field(&sysctls)
     a.field(&usesInit)
@@ -95,9 +95,9 @@ extension HostConfig: Archivable {
     a.field(&pidsLimit)
     a.field(&oomScoreAdjustment)
     a.field(&isOOMKillDisabled)
-    a.optional(&limits, []) { $0.field(&$1) }
+    a.optional(&limits, blank: []) { $0.field(&$1) }
     a.field(&blockIO)
-    a.optional(&devices, []) { $0.field(&$1) }
-    a.optional(&deviceRequests, []) { $0.field(&$1) }
+    a.optional(&devices, blank: []) { $0.field(&$1) }
+    a.optional(&deviceRequests, blank: []) { $0.field(&$1) }
   }
 }

@@ -173,7 +173,7 @@ public struct HostConfig: Equatable, Sendable {
   /// Whether the container runs an init process (`--init`); nil for the engine's default.
   public var usesInit: Bool?
   /// Settings that are stored only so that `docker inspect` can show them.
-  public var notes = DisplayOnlySettings()
+  public var displayOnly = DisplayOnlySettings()
 
   /// Host config settings that have no effect in the simulation.
   public struct DisplayOnlySettings: Equatable, Sendable {
@@ -221,7 +221,7 @@ extension HostConfig {
     if let message = limitError { return .limits(message) }
     if !(-1000...1000 ~= oomScoreAdjustment) { return .oomScore(oomScoreAdjustment) }
     if let last = lastProcessor, last >= cpus {
-      return .processors(asked: cpusetCpus, available: cpus)
+      return .unavailableCPUs(requested: cpusetCpus, available: cpus)
     }
     if !["", "runc", "io.containerd.runc.v2"].contains(runtime) { return .runtime(runtime) }
     if !["", "default"].contains(isolation) { return .isolation(isolation) }

@@ -74,7 +74,7 @@ extension EngineNetworkID: Archivable {
 }
 
 /// A reference to a container: either text that a user typed, or an exact ID.
-public enum ContainerKey: Hashable, Sendable, ExpressibleByStringLiteral, CustomStringConvertible {
+public enum ContainerReference: Hashable, Sendable, ExpressibleByStringLiteral, CustomStringConvertible {
   /// A container name, ID or ID prefix.
   case typed(String)
   case id(ContainerID)

@@ -95,7 +95,7 @@ public struct Image: Sendable, Equatable {
       let comment = command.hasPrefix("/bin/sh") ? "" : self.comment
       entries.append(HistoryEntry(created: created, createdBy: command, comment: comment, isEmpty: isEmpty))
     }
-    func formatQuotedList(_ words: [String]) -> String { "[" + words.map { "\"\($0)\"" }.joined(separator: " ") + "]" }
+    func formatQuotedList(_ strings: [String]) -> String { "[" + strings.map { "\"\($0)\"" }.joined(separator: " ") + "]" }
     for (index, layer) in layers.enumerated() {
       let isFirst = index == 0
       addEntry(
@@ -112,8 +112,8 @@ public struct Image: Sendable, Equatable {
   ///
   /// Call `setConfigDocument(with:)` on the result to give it its own ID.
   public func makeChildImage(
-    _ layer: Layer?, config: ImageConfig, step: [String], author: String, comment: String = "",
-    by dockerVersion: String, at now: Instant
+    layer: Layer?, config: ImageConfig, step: [String], author: String, comment: String = "",
+    dockerVersion: String, at now: Instant
   ) -> Image {
     var child = self
     child.parent = isBlank ? nil : id
@@ -169,9 +169,9 @@ extension Image: Archivable {
     a.field(&layers)
     a.field(&author)
     a.field(&dockerVersion)
-    a.optional(&parent, ImageID()) { $0.field(&$1) }
+    a.optional(&parent, blank: ImageID()) { $0.field(&$1) }
     a.field(&step)
-    a.list(&ownHistory, HistoryEntry(created: .zero)) {
+    a.list(&ownHistory, blank: HistoryEntry(created: .zero)) {
       $0.field(&$1.created)
       $0.field(&$1.createdBy)
       $0.field(&$1.comment)
@@ -179,7 +179,7 @@ extension Image: Archivable {
       $0.field(&$1.isEmpty)
     }
     var bytes = document?.value
-    a.optional(&bytes, []) { $0.field(sharing: &$1) }
+    a.optional(&bytes, blank: []) { $0.field(sharing: &$1) }
     if a.isReading { document = bytes.map { Shared($0) } }
   }
 }

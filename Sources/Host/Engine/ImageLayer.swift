@@ -137,7 +137,7 @@ extension TarArchive {
       switch change.kind {
       case .added, .changed:
         // A mount point may be missing from the tree if it was never accessed; add it as a directory.
-        add(path, tree.entryWithoutFollowingLink(change.path) ?? FileEntry(.directory, mode: 0o755, modified: .zero))
+        addEntry(at: path, entry: tree.entryWithoutFollowingLink(change.path) ?? FileEntry(.directory, mode: 0o755, modified: .zero))
       case .deleted:
         // The whiteout of a directory covers everything in it.
         if !gone.isEmpty && change.path.hasPrefix(gone + "/") { continue }
@@ -152,11 +152,11 @@ extension TarArchive {
 
 extension Persona {
   /// Returns `layers` with content added: the persona's files in the top layer, and empty archives below.
-  func addingContent(_ layers: [Image.Layer]) -> [Image.Layer] {
+  func addingContent(to layers: [Image.Layer]) -> [Image.Layer] {
     var archive = TarArchive()
     let tree = initialFiles()
     for path in tree.paths {
-      if let entry = tree.entryWithoutFollowingLink(path) { archive.add(String(path.dropFirst()), entry) }
+      if let entry = tree.entryWithoutFollowingLink(path) { archive.addEntry(at: String(path.dropFirst()), entry: entry) }
     }
     var layers = layers
     for index in layers.indices {

@@ -17,12 +17,12 @@ public struct ListeningSocketInfo: Sendable {
   }
 
   /// Returns the output of a `netstat` or `ss` command line for these sockets.
-  public static func formatListing(_ sockets: [ListeningSocketInfo], _ words: [String]) -> String {
-    let letters = words.dropFirst().filter { $0.hasPrefix("-") && !$0.hasPrefix("--") }.joined()
+  public static func formatListing(of sockets: [ListeningSocketInfo], commandLine: [String]) -> String {
+    let letters = commandLine.dropFirst().filter { $0.hasPrefix("-") && !$0.hasPrefix("--") }.joined()
     let wanted = [("t", TransportProtocol.tcp), ("u", .udp)].filter { letters.includes($0.0) }.map(\.1)
     let shown = sockets.filter { wanted.isEmpty || wanted.contains($0.transport) }
     func programColumn(_ socket: ListeningSocketInfo) -> String { letters.includes("p") ? socket.program : "" }
-    if words.first?.hasSuffix("ss") == true {
+    if commandLine.first?.hasSuffix("ss") == true {
       let rows = shown.map { socket in
         let address = socket.address == "::" ? "*" : socket.address
         return (socket.transport == .tcp ? "LISTEN" : "UNCONN").padded(to: 9) + "0".padded(to: 9) + "511".padded(to: 9)

@@ -50,7 +50,7 @@ public struct Mount: Hashable, Sendable {
   /// The file mode of the tmpfs root; 0 for the default.
   public var memoryMode: Int64 = 0
   /// Rarely used mount options.
-  public var details = MountDetails()
+  public var details = AdvancedMountOptions()
 
   public init(
     _ kind: Kind, source: String = "", target: String, isReadOnly: Bool = false, mode: String = "",
@@ -86,8 +86,8 @@ extension Mount {
   var emptyTmpfs: FileTree {
     var tree = FileTree()
     let mode = tmpfsOption("mode").flatMap { UInt16($0, radix: 8) } ?? UInt16(memoryMode & 0o7777)
-    try? tree.setMode("/", mode == 0 ? 0o1777 : mode)
-    try? tree.setOwner("/", user: UInt32(tmpfsOption("uid") ?? "") ?? 0, group: UInt32(tmpfsOption("gid") ?? "") ?? 0)
+    try? tree.setMode(of: "/", to: mode == 0 ? 0o1777 : mode)
+    try? tree.setOwner(of: "/", user: UInt32(tmpfsOption("uid") ?? "") ?? 0, group: UInt32(tmpfsOption("gid") ?? "") ?? 0)
     return tree
   }
 }
@@ -106,7 +106,7 @@ extension Mount: Archivable {
     a.field(&options)
     a.field(&isNoCopy)
     a.field(&hasDriverConfig, adding: &details)
-    a.optional(&memorySize, 0) { $0.field(&$1) }
+    a.optional(&memorySize, blank: 0) { $0.field(&$1) }
     a.field(&memoryMode)
   }
 }

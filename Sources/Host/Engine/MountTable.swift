@@ -46,7 +46,7 @@ struct MountTable {
       Row("mqueue", "/dev/mqueue", "mqueue", "rw,nosuid,nodev,noexec,relatime"),
       Row("shm", "/dev/shm", "tmpfs", "rw,nosuid,nodev,noexec,relatime,size=\(shared)k", size: shared),
     ].filter { row in !kernel.mounts.contains { $0.target == row.path } }
-    var own = kernel.mounts.filter { $0.kind == .tmpfs }.map { MountTable.makeTmpfsRow(ofMemory: $0, usualSize: half) }
+    var own = kernel.mounts.filter { $0.kind == .tmpfs }.map { MountTable.makeTmpfsRow(for: $0, defaultSize: half) }
     own += kernel.injectedFiles.map { Row("tmpfs", $0.path, "tmpfs", "ro,relatime", size: half) }
     for mount in kernel.mounts where mount.kind != .tmpfs {
       own.append(Row("/dev/vda1", mount.target, "ext4", mount.isReadOnly ? "ro,relatime" : "rw,relatime", size: disk))
@@ -57,7 +57,7 @@ struct MountTable {
     rows += own.indices.sorted { (own[$0].depth, $0) < (own[$1].depth, $1) }.map { own[$0] }
   }
 
-  private static func makeTmpfsRow(ofMemory mount: Mount, usualSize: Int64) -> Row {
+  private static func makeTmpfsRow(for mount: Mount, defaultSize usualSize: Int64) -> Row {
     var options = [mount.isReadOnly ? "ro" : "rw"]
     for power in ["suid", "dev", "exec"] where !mount.details.memoryOptions.contains(power) {
       options.append("no" + power)
@@ -100,12 +100,12 @@ struct MountTable {
     }
     let blockUnit = letters.contains("m") ? "1M-blocks" : "1K-blocks"
     let unit = letters.contains("h") ? "Size" : blockUnit
-    var text = "Filesystem           \(unit.rightAligned(9))      Used Available Use% Mounted on\n"
+    var text = "Filesystem           \(unit.rightAligned(toWidth: 9))      Used Available Use% Mounted on\n"
     for row in asked.isEmpty ? rows.filter({ $0.size > 0 }) : asked {
       let used = row.type == "tmpfs" ? 0 : row.size * usedPercent / 100
-      let cells = [row.size, used, row.size - used].map { formatSize($0).rightAligned(10) }.joined()
+      let cells = [row.size, used, row.size - used].map { formatSize($0).rightAligned(toWidth: 10) }.joined()
       text +=
-        "\(row.source.padded(to: 20))\(cells)\(String(used * 100 / max(1, row.size)).rightAligned(4))% \(row.path)\n"
+        "\(row.source.padded(to: 20))\(cells)\(String(used * 100 / max(1, row.size)).rightAligned(toWidth: 4))% \(row.path)\n"
     }
     return text
   }

@@ -78,7 +78,7 @@ public struct NetworkRecord: Equatable, Sendable {
   public var hasSwarmAddresses: Bool { isSwarm && driver == "overlay" }
 
   /// Copies the settings of a config-only network.
-  mutating func copySettings(_ template: NetworkRecord) {
+  mutating func copySettings(from template: NetworkRecord) {
     hasIPv4 = template.hasIPv4
     hasIPv6 = template.hasIPv6
     if let options = template.ipamOptions, !options.isEmpty { ipamOptions = options }
@@ -95,11 +95,11 @@ public struct NetworkRecord: Equatable, Sendable {
     subnets.lazy.compactMap { IPv4Address($0.gateway) }.first ?? impliedGateway
   }
   /// The IPv6 subnet and gateway; nil if the engine assigns no IPv6 addresses on this network.
-  public var ipv6Config: (subnet: NetworkPrefix, gateway: NetworkAddress)? {
+  public var ipv6Config: (subnet: DualStackSubnet, gateway: DualStackIPAddress)? {
     guard hasIPv6, !hasSwarmAddresses, let block = subnets.first(where: { $0.subnet.contains(":") }),
-      let subnet = NetworkPrefix(block.subnet)
+      let subnet = DualStackSubnet(block.subnet)
     else { return nil }
-    return (subnet, NetworkAddress(block.gateway) ?? subnet.address(at: 1))
+    return (subnet, DualStackIPAddress(block.gateway) ?? subnet.address(at: 1))
   }
   /// The range from which addresses are allocated dynamically.
   var range: IPv4Subnet? { subnets.lazy.compactMap { IPv4Subnet($0.range) }.first ?? subnet }
@@ -138,7 +138,7 @@ extension NetworkRecord: Archivable {
     a.field(&driver)
     a.field(&hasIPv4)
     a.field(&hasIPv6)
-    a.optional(&ipamOptions, [:]) { $0.field(&$1) }
+    a.optional(&ipamOptions, blank: [:]) { $0.field(&$1) }
     a.field(&subnets)
     a.field(&impliedGateway)
     a.field(&lacksSandbox)
@@ -151,7 +151,7 @@ extension NetworkRecord: Archivable {
     a.field(&options)
     a.field(&labels)
     var addresses = used.numbers.map { IPv4Address(raw: $0) }
-    a.list(&addresses, IPv4Address.any) { $0.field(&$1) }
+    a.list(&addresses, blank: IPv4Address.any) { $0.field(&$1) }
     if a.isReading { for address in addresses { _ = reserveAddress(address) } }
   }
 }

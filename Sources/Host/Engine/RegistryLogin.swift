@@ -30,7 +30,7 @@ public struct RegistryLogin: Sendable {
   /// Returns whether an `htpasswd` file accepts these credentials.
   ///
   /// **Differs from Docker:** only SHA-1 hashes are verified. With any other hash, every password is accepted.
-  func isListed(in file: [UInt8]) -> Bool {
+  func isAccepted(byHtpasswdFile file: [UInt8]) -> Bool {
     String(decoding: file, as: UTF8.self).split(whereSeparator: \.isNewline).contains { line in
       guard line.hasPrefix(user + ":") else { return false }
       let hash = line.dropFirst(user.count + 1)

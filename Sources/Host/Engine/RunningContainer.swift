@@ -43,10 +43,10 @@ struct RunningContainer: Sendable {
   /// The servers that the container provides while its main process is up.
   var services: [PersonaService] = []
   /// The server programs, keyed by their index in `services`. Each is created on first use.
-  var servers: SortedMap<Int, ProgramID> = [:]
+  var servers: SortedMap<Int, NetworkProgramID> = [:]
   var hasStartedWorkers = false
   /// Network events queued while the container is paused or hung.
-  var heldEvents: [(program: ProgramID, event: NetEvent)] = []
+  var heldEvents: [(program: NetworkProgramID, event: NetEvent)] = []
   /// Stdout data after the last newline.
   var unfinishedOutput: [UInt8] = []
   var unfinishedError: [UInt8] = []

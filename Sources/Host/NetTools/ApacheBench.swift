@@ -9,7 +9,7 @@ import SimSockets
 /// Source: Apache httpd `support/ab.c`.
 struct ApacheBench: NetProgram {
   /// The state of one HTTP request that is in flight.
-  private struct Exchange {
+  private struct InFlightRequest {
     var start: Instant
     var connected: Instant?
     var sent = Instant.zero
@@ -22,7 +22,7 @@ struct ApacheBench: NetProgram {
   private let options: ApacheBenchOptions
   private var request: [UInt8] = []
   private var report = ApacheBenchReport()
-  private var exchanges: SortedMap<Int, Exchange> = [:]
+  private var exchanges: SortedMap<Int, InFlightRequest> = [:]
   private var connections = 0
   private var started = 0
   private var address: IPv4Address?
@@ -41,21 +41,21 @@ struct ApacheBench: NetProgram {
     _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     switch event {
-    case .started: prepareBenchmark(context, now, &out)
+    case .started: prepareBenchmark(in: context, at: now, into: &out)
     case .resolved(_, let answer):
-      if case .addresses(let all) = answer, let first = all.first { return startBenchmark(first, now, &out) }
+      if case .addresses(let all) = answer, let first = all.first { return startBenchmark(against: first, at: now, into: &out) }
       out.writeError(
         "apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookupFailureMessage(answer)) (670002)")
       out.post(.exit(50))
     case .due:
-      if let duration = options.duration, start + duration <= now { return printReportAndExit(now, code: 0, &out) }
+      if let duration = options.duration, start + duration <= now { return printReportAndExit(at: now, code: 0, into: &out) }
       if lastActivity + options.timeout <= now {
-        exitWithError("apr_pollset_poll: The timeout specified has expired (70007)", code: 119, &out)
+        exitWithError("apr_pollset_poll: The timeout specified has expired (70007)", code: 119, into: &out)
       }
-    case .connected(.own(let number)):
+    case .connected(.outgoing(let number)):
       lastActivity = now
       exchanges.update(number) { $0.connected = now }
-      sendRequest(number, now, &out)
+      sendRequest(on: number, at: now, into: &out)
     case .failed(_, let failure):
       let code: Int32 =
         switch failure {
@@ -64,25 +64,25 @@ struct ApacheBench: NetProgram {
         case .timedOut: 110
         }
       exitWithError(
-        "apr_socket_recv: \(ToolErrorMessages.connectFailureMessage(failure, .debian)) (\(code))", code: code, &out)
-    case .received(.own(let number), let bytes):
+        "apr_socket_recv: \(ToolErrorMessages.connectFailureMessage(failure, flavor: .debian)) (\(code))", code: code, into: &out)
+    case .received(.outgoing(let number), let bytes):
       lastActivity = now
-      handleResponseBytes(bytes, number, now, &out)
-    case .finished(.own(let number)): finishExchange(number, isKept: false, now, &out)
-    case .reset(.own(let number)):
+      handleResponseBytes(bytes, from: number, at: now, into: &out)
+    case .finished(.outgoing(let number)): finishRequest(on: number, keepsConnection: false, at: now, into: &out)
+    case .reset(.outgoing(let number)):
       guard exchanges.contains(number) else { return }
       if !options.ignoresResets {
-        return exitWithError("apr_socket_recv: Connection reset by peer (104)", code: 104, &out)
+        return exitWithError("apr_socket_recv: Connection reset by peer (104)", code: 104, into: &out)
       }
       report.resets += 1
-      finishExchange(number, isKept: false, now, &out)
+      finishRequest(on: number, keepsConnection: false, at: now, into: &out)
     case .signal(let signal):
-      if signal == 2, address != nil { printReportAndExit(now, code: 1, &out) } else { out.exitFromSignal(of: signal) }
+      if signal == 2, address != nil { printReportAndExit(at: now, code: 1, into: &out) } else { out.exitFromSignal(signal) }
     case .input, .inputEnded, .accepted, .connected, .received, .finished, .reset, .echoed, .answered: break
     }
   }
 
-  private mutating func prepareBenchmark(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>)
+  private mutating func prepareBenchmark(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
   {
     var body: [UInt8]?
     if let file = options.postFile {
@@ -92,7 +92,7 @@ struct ApacheBench: NetProgram {
         return out.post(.exit(2))
       }
     }
-    request = options.requestBytes(body)
+    request = options.requestBytes(body: body)
     out.print(
       """
       This is ApacheBench, Version 2.3 <$Revision: 1923142 $>
@@ -102,7 +102,7 @@ struct ApacheBench: NetProgram {
       """)
     out.write("Benchmarking \(options.url.host) (be patient)" + (progressInterval == nil ? "..." : "\n"))
     if let address = IPv4Address(typed: options.url.host) {
-      startBenchmark(address, now, &out)
+      startBenchmark(against: address, at: now, into: &out)
     } else {
       out.post(.resolve(DNSLookup(options.url.host)))
     }
@@ -111,34 +111,34 @@ struct ApacheBench: NetProgram {
   /// The number of requests between progress messages; nil if none are printed.
   private var progressInterval: Int? { options.isQuiet || options.count <= 150 ? nil : max(100, options.count / 10) }
 
-  private mutating func startBenchmark(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startBenchmark(against address: IPv4Address, at now: Instant, into out: inout Outbox<NetAction>) {
     self.address = address
     start = now
     lastActivity = now
-    for _ in 0..<options.concurrency { openConnection(now, &out) }
+    for _ in 0..<options.concurrency { openConnection(at: now, into: &out) }
   }
 
-  private mutating func openConnection(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func openConnection(at now: Instant, into out: inout Outbox<NetAction>) {
     guard started < options.count, let address else { return }
     started += 1
-    exchanges[connections] = Exchange(start: now)
-    out.post(.dial(.own(connections), to: SocketAddress(address, options.url.port ?? 80)))
+    exchanges[connections] = InFlightRequest(start: now)
+    out.post(.dial(.outgoing(connections), to: SocketAddress(address, options.url.port ?? 80)))
     connections += 1
   }
 
-  private mutating func sendRequest(_ number: Int, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func sendRequest(on socketNumber: Int, at now: Instant, into out: inout Outbox<NetAction>) {
     let isHead = options.isHead
-    exchanges.update(number) { exchange in
+    exchanges.update(socketNumber) { exchange in
       exchange.sent = now
       exchange.reader = WebMessageReader(isAnswer: true, answersHead: isHead)
     }
-    out.post(.send(.own(number), request))
+    out.post(.send(.outgoing(socketNumber), request))
   }
 
   private mutating func handleResponseBytes(
-    _ bytes: [UInt8], _ number: Int, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ bytes: [UInt8], from socketNumber: Int, at now: Instant, into out: inout Outbox<NetAction>
   ) {
-    let isWhole = exchanges.update(number) { exchange in
+    let isWhole = exchanges.update(socketNumber) { exchange in
       exchange.answered = exchange.answered ?? now
       for part in exchange.reader.parseParts(bytes) {
         switch part {
@@ -150,52 +150,52 @@ struct ApacheBench: NetProgram {
       return false
     }
     guard isWhole == true else { return }
-    let isKept = options.keepsAlive && exchanges[number]?.head?.keepsAlive == true
-    if !isKept { out.post(.close(.own(number))) }
-    finishExchange(number, isKept: isKept, now, &out)
+    let isKept = options.keepsAlive && exchanges[socketNumber]?.head?.keepsAlive == true
+    if !isKept { out.post(.close(.outgoing(socketNumber))) }
+    finishRequest(on: socketNumber, keepsConnection: isKept, at: now, into: &out)
   }
 
   /// Records a response and starts the next request, on the same connection or a new one.
-  private mutating func finishExchange(_ number: Int, isKept: Bool, _ now: Instant, _ out: inout Outbox<NetAction>) {
-    guard let exchange = exchanges.removeValue(number), !isOver else { return }
-    recordStatistics(exchange, now)
-    if isKept { report.keepAliveCount += 1 }
-    if let interval = progressInterval, report.done % interval == 0 {
-      out.writeError("Completed \(report.done) requests")
+  private mutating func finishRequest(on socketNumber: Int, keepsConnection: Bool, at now: Instant, into out: inout Outbox<NetAction>) {
+    guard let exchange = exchanges.removeValue(socketNumber), !isOver else { return }
+    recordStatistics(for: exchange, at: now)
+    if keepsConnection { report.keepAliveCount += 1 }
+    if let interval = progressInterval, report.completedCount % interval == 0 {
+      out.writeError("Completed \(report.completedCount) requests")
     }
-    if report.done == options.count { return printReportAndExit(now, code: 0, &out) }
-    guard isKept, started < options.count else { return openConnection(now, &out) }
+    if report.completedCount == options.count { return printReportAndExit(at: now, code: 0, into: &out) }
+    guard keepsConnection, started < options.count else { return openConnection(at: now, into: &out) }
     started += 1
-    exchanges[number] = Exchange(start: now, connected: now)
-    sendRequest(number, now, &out)
+    exchanges[socketNumber] = InFlightRequest(start: now, connected: now)
+    sendRequest(on: socketNumber, at: now, into: &out)
   }
 
-  private mutating func recordStatistics(_ exchange: Exchange, _ now: Instant) {
-    let connected = exchange.connected ?? now
-    report.connect.add(connected - exchange.start)
+  private mutating func recordStatistics(for request: InFlightRequest, at now: Instant) {
+    let connected = request.connected ?? now
+    report.connect.add(connected - request.start)
     report.processing.add(now - connected)
-    report.waiting.add(exchange.answered.map { $0 - exchange.sent } ?? .zero)
-    report.total.add(now - exchange.start)
-    report.headBytes += exchange.reader.headSize
-    report.bodyBytes += exchange.body
-    if let head = exchange.head {
+    report.waiting.add(request.answered.map { $0 - request.sent } ?? .zero)
+    report.total.add(now - request.start)
+    report.headBytes += request.reader.headSize
+    report.bodyBytes += request.body
+    if let head = request.head {
       if report.server.isEmpty { report.server = head.header("Server") ?? "" }
       if (head.status ?? 0) / 100 != 2 { report.non2xxCount += 1 }
     }
-    if report.length == nil { report.length = exchange.body }
-    if report.length != exchange.body, !options.isVariable { report.wrongLengths += 1 }
+    if report.length == nil { report.length = request.body }
+    if report.length != request.body, !options.allowsVariableLength { report.wrongLengths += 1 }
   }
 
-  private mutating func exitWithError(_ reason: String, code: Int32, _ out: inout Outbox<NetAction>) {
+  private mutating func exitWithError(_ reason: String, code: Int32, into out: inout Outbox<NetAction>) {
     isOver = true
     out.writeError(reason)
-    if report.done > 0 { out.print("Total of \(report.done) requests completed") }
+    if report.completedCount > 0 { out.print("Total of \(report.completedCount) requests completed") }
     out.post(.exit(code))
   }
 
-  private mutating func printReportAndExit(_ now: Instant, code: Int32, _ out: inout Outbox<NetAction>) {
+  private mutating func printReportAndExit(at now: Instant, code: Int32, into out: inout Outbox<NetAction>) {
     isOver = true
-    if progressInterval == nil { out.print("..done") } else { out.writeError("Finished \(report.done) requests") }
+    if progressInterval == nil { out.print("..done") } else { out.writeError("Finished \(report.completedCount) requests") }
     out.write(report.formatReport(options, after: now - start))
     out.post(.exit(code))
   }

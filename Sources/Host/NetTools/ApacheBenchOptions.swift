@@ -8,7 +8,7 @@ struct ApacheBenchOptions {
   let concurrency: Int
   let keepsAlive: Bool
   /// Whether responses may differ in length (`-l`).
-  let isVariable: Bool
+  let allowsVariableLength: Bool
   let ignoresResets: Bool
   let isQuiet: Bool
   let showsPercentages: Bool
@@ -32,8 +32,8 @@ struct ApacheBenchOptions {
       throw ApacheBenchOptions.usageError("invalid URL")
     }
     if url.scheme == "https" { throw ToolUsageError("SSL not compiled in; no https support", code: 1) }
-    func parseIntegerOption(_ name: String, _ usual: Int, _ text: String) throws(ToolUsageError) -> Int {
-      guard let given = options[name] else { return usual }
+    func parseIntegerOption(_ name: String, defaultValue: Int, errorText text: String) throws(ToolUsageError) -> Int {
+      guard let given = options[name] else { return defaultValue }
       guard let number = Int(given), (1...10_000_000).contains(number) else {
         throw ApacheBenchOptions.usageError(text)
       }
@@ -41,15 +41,15 @@ struct ApacheBenchOptions {
     }
     let seconds = options["t"].flatMap { Int64($0) }
     duration = seconds.map { .seconds(max(1, min($0, 1_000_000))) }
-    count = try parseIntegerOption("n", seconds == nil ? 1 : 50_000, "Invalid number of requests")
-    concurrency = try parseIntegerOption("c", 1, "Invalid Concurrency [Range 0..20000]")
+    count = try parseIntegerOption("n", defaultValue: seconds == nil ? 1 : 50_000, errorText: "Invalid number of requests")
+    concurrency = try parseIntegerOption("c", defaultValue: 1, errorText: "Invalid Concurrency [Range 0..20000]")
     if concurrency > 20_000 { throw ApacheBenchOptions.usageError("Invalid Concurrency [Range 0..20000]") }
     if concurrency > count {
       throw ApacheBenchOptions.usageError("Cannot use concurrency level greater than total number of requests")
     }
-    timeout = .seconds(Int64(try parseIntegerOption("s", 30, "Invalid timeout")))
+    timeout = .seconds(Int64(try parseIntegerOption("s", defaultValue: 30, errorText: "Invalid timeout")))
     keepsAlive = options.has("k")
-    isVariable = options.has("l")
+    allowsVariableLength = options.has("l")
     ignoresResets = options.has("r")
     isQuiet = options.has("q")
     showsPercentages = !options.has("d")
@@ -58,7 +58,7 @@ struct ApacheBenchOptions {
   }
 
   /// Returns the bytes of the HTTP request.
-  func requestBytes(_ body: [UInt8]?) -> [UInt8] {
+  func requestBytes(body: [UInt8]?) -> [UInt8] {
     let defaultMethod = if options.has("i") { "HEAD" } else if body == nil { "GET" } else { "POST" }
     let method = options["m"] ?? defaultMethod
     var lines = ["\(method) \(url.target) HTTP/1.0"]
@@ -66,10 +66,10 @@ struct ApacheBenchOptions {
     if let body {
       lines += ["Content-length: \(body.count)", "Content-type: \(options["T"] ?? "text/plain")"]
     }
-    let cookies = options.allValues("C")
+    let cookies = options.allValues(of: "C")
     if !cookies.isEmpty { lines.append("Cookie: " + cookies.joined(separator: "; ")) }
     if let user = options["A"] { lines.append("Authorization: Basic " + Base64.encode(Array(user.utf8))) }
-    let given = options.allValues("H")
+    let given = options.allValues(of: "H")
     for line in ["Host: \(url.authority)", "User-Agent: ApacheBench/2.3", "Accept: */*"] {
       let name = line.prefix { $0 != ":" }.lowercased() + ":"
       if !given.contains(where: { $0.lowercased().hasPrefix(name) }) { lines.append(line) }

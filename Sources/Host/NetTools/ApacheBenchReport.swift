@@ -6,8 +6,8 @@ struct LatencyHistogram {
   private(set) var count = 0
   private var sum: Int64 = 0
 
-  mutating func add(_ time: Duration) {
-    let microseconds = max(0, time.nanoseconds / 1_000)
+  mutating func add(_ duration: Duration) {
+    let microseconds = max(0, duration.nanoseconds / 1_000)
     counts[microseconds, default: 0] += 1
     count += 1
     sum += microseconds
@@ -74,18 +74,18 @@ struct ApacheBenchReport {
   var bodyBytes = 0
 
   /// The number of completed requests.
-  var done: Int { total.count }
+  var completedCount: Int { total.count }
 
   /// Formats the report that `ab` prints after a benchmark of the given duration.
-  func formatReport(_ options: ApacheBenchOptions, after time: Duration) -> String {
+  func formatReport(_ options: ApacheBenchOptions, after duration: Duration) -> String {
     let bad = wrongLengths + resets
     var lines = [
       "", "", "Server Software:        \(server)", "Server Hostname:        \(options.url.host)",
       "Server Port:            \(options.url.port ?? 80)", "", "Document Path:          \(options.url.target)",
-      "Document Length:        \(options.isVariable ? "Variable" : "\(length ?? 0) bytes")", "",
+      "Document Length:        \(options.allowsVariableLength ? "Variable" : "\(length ?? 0) bytes")", "",
       "Concurrency Level:      \(options.concurrency)",
-      "Time taken for tests:   \(formatRatio(time.nanoseconds, 1_000_000, 3)) seconds",
-      "Complete requests:      \(done)", "Failed requests:        \(bad)",
+      "Time taken for tests:   \(formatRatio(duration.nanoseconds, dividedBy: 1_000_000, decimalPlaces: 3)) seconds",
+      "Complete requests:      \(completedCount)", "Failed requests:        \(bad)",
     ]
     if bad > 0 { lines.append("   (Connect: 0, Receive: \(resets), Length: \(wrongLengths), Exceptions: 0)") }
     if non2xxCount > 0 { lines.append("Non-2xx responses:      \(non2xxCount)") }
@@ -93,18 +93,18 @@ struct ApacheBenchReport {
     lines += [
       "Total transferred:      \(headBytes + bodyBytes) bytes", "HTML transferred:       \(bodyBytes) bytes",
     ]
-    let microseconds = time.nanoseconds / 1_000
-    if microseconds > 0, done > 0 {
-      let count = Int64(done)
+    let microseconds = duration.nanoseconds / 1_000
+    if microseconds > 0, completedCount > 0 {
+      let count = Int64(completedCount)
       let width = Int64(options.concurrency)
       lines += [
-        "Requests per second:    \(formatRatio(count * 100_000_000, microseconds, 2)) [#/sec] (mean)",
-        "Time per request:       \(formatRatio(microseconds * width, count, 3)) [ms] (mean)",
-        "Time per request:       \(formatRatio(microseconds, count, 3)) [ms] (mean, across all concurrent requests)",
-        "Transfer rate:          \(formatRatio(Int64(headBytes + bodyBytes) * 97_656, microseconds, 2)) [Kbytes/sec] received",
+        "Requests per second:    \(formatRatio(count * 100_000_000, dividedBy: microseconds, decimalPlaces: 2)) [#/sec] (mean)",
+        "Time per request:       \(formatRatio(microseconds * width, dividedBy: count, decimalPlaces: 3)) [ms] (mean)",
+        "Time per request:       \(formatRatio(microseconds, dividedBy: count, decimalPlaces: 3)) [ms] (mean, across all concurrent requests)",
+        "Transfer rate:          \(formatRatio(Int64(headBytes + bodyBytes) * 97_656, dividedBy: microseconds, decimalPlaces: 2)) [Kbytes/sec] received",
       ]
     }
-    if done > 0 { lines += formatConnectionTimes(options) }
+    if completedCount > 0 { lines += formatConnectionTimes(options) }
     return lines.joined(separator: "\n") + "\n"
   }
 
@@ -125,17 +125,17 @@ struct ApacheBenchReport {
         lines.append("        These results are probably not that reliable.")
       }
     }
-    guard options.showsPercentages, done > 1 else { return lines }
+    guard options.showsPercentages, completedCount > 1 else { return lines }
     lines += ["", "Percentage of the requests served within a certain time (ms)"]
     for part in [50, 66, 75, 80, 90, 95, 98, 99, 100] {
-      let time = String((total[done * part / 100] + 500) / 1_000).leftPadded(to: 5)
+      let time = String((total[completedCount * part / 100] + 500) / 1_000).leftPadded(to: 5)
       lines.append(part == 100 ? " 100%  \(time) (longest request)" : "  \(part)%  \(time)")
     }
     return lines
   }
 
   /// Formats `dividend / divisor`, rounded, as a fixed-point number with the given number of decimal places.
-  private func formatRatio(_ number: Int64, _ divisor: Int64, _ places: Int) -> String {
-    formatFixedPoint((number * 2 / divisor + 1) / 2, places: places)
+  private func formatRatio(_ dividend: Int64, dividedBy divisor: Int64, decimalPlaces places: Int) -> String {
+    formatFixedPoint((dividend * 2 / divisor + 1) / 2, places: places)
   }
 }

@@ -1,7 +1,7 @@
 /// The usage messages that busybox prints for invalid arguments.
 enum BusyboxUsage {
   /// Returns the usage error: the option error if there is one, the BusyBox banner and the applet's help text.
-  static func usageError(_ applet: String, _ optionError: ToolOptions.ParseError? = nil) -> ToolUsageError {
+  static func usageError(for applet: String, optionError: ToolOptions.ParseError? = nil) -> ToolUsageError {
     let reason = optionError.map { "\(applet): \($0.text)\n" } ?? ""
     return ToolUsageError("\(reason)BusyBox v1.37.0 multi-call binary.\n\nUsage: \(helpText(of: applet))")
   }

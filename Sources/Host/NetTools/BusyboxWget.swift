@@ -32,30 +32,30 @@ struct BusyboxWget: NetProgram {
     _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     switch event {
-    case .started: startNextURL(context, now, &out)
-    case .due: if let deadline, deadline <= now { exitWithError("download timed out", &out) }
+    case .started: startNextURL(in: context, at: now, into: &out)
+    case .due: if let deadline, deadline <= now { exitWithError("download timed out", into: &out) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
-        connect(to: first, isNew: true, now, &out)
+        connect(to: first, isNew: true, at: now, into: &out)
       } else {
-        exitWithError("bad address '\(url.host)'", &out)
+        exitWithError("bad address '\(url.host)'", into: &out)
       }
-    case .connected(.own(connection)):
-      out.post(.send(.own(connection), options.requestBytes(url)))
+    case .connected(.outgoing(connection)):
+      out.post(.send(.outgoing(connection), options.requestBytes(for: url)))
       resetTimeout(from: now)
-    case .failed(.own(connection), let failure):
+    case .failed(.outgoing(connection), let failure):
       exitWithError(
-        "can't connect to remote host (\(address)): \(ToolErrorMessages.connectFailureMessage(failure, .busybox))", &out
+        "can't connect to remote host (\(address)): \(ToolErrorMessages.connectFailureMessage(failure, flavor: .busybox))", into: &out
       )
-    case .received(.own(connection), let bytes):
+    case .received(.outgoing(connection), let bytes):
       resetTimeout(from: now)
-      for part in reader.parseParts(bytes) where !handleResponsePart(part, context, now, &out) { return }
-    case .finished(.own(connection)): handleConnectionClosed(context, now, &out)
-    case .reset(.own(connection)):
+      for part in reader.parseParts(bytes) where !handleResponsePart(part, in: context, at: now, into: &out) { return }
+    case .finished(.outgoing(connection)): handleConnectionClosed(in: context, at: now, into: &out)
+    case .reset(.outgoing(connection)):
       exitWithError(
         meter.isRunning ? "read error: Connection reset by peer" : "error getting response: Connection reset by peer",
-        &out)
-    case .signal(let signal): out.exitFromSignal(of: signal)
+        into: &out)
+    case .signal(let signal): out.exitFromSignal(signal)
     case .input, .inputEnded, .accepted, .echoed, .answered, .connected, .failed, .received, .finished, .reset: break
     }
   }
@@ -63,72 +63,72 @@ struct BusyboxWget: NetProgram {
   private mutating func resetTimeout(from now: Instant) { deadline = now + options.timeout }
 
   /// Exits with an error, saving any partial download.
-  private func exitWithError(_ reason: String, _ out: inout Outbox<NetAction>) {
+  private func exitWithError(_ reason: String, into out: inout Outbox<NetAction>) {
     if !content.isEmpty { out.post(.save(path: fileName, content)) }
     out.writeError("wget: \(reason)")
     out.post(.exit(1))
   }
 
-  private mutating func startNextURL(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startNextURL(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
     guard let text = urls.popFirst() else { return out.post(.exit(0)) }
     redirections = 0
-    startFetching(WebURL(text), now, &out)
+    startFetching(WebURL(text), at: now, into: &out)
     let path = url.target.dropFirst()
     let last = String(path[(path.lastIndex(of: "/").map { path.index(after: $0) } ?? path.startIndex)...])
     fileName = options.output ?? (options.folder.map { $0 + "/" } ?? "") + (last.isEmpty ? "index.html" : last)
   }
 
   /// Starts fetching a URL, resolving its host first if that is a name.
-  private mutating func startFetching(_ url: WebURL, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startFetching(_ url: WebURL, at now: Instant, into out: inout Outbox<NetAction>) {
     self.url = url
     deadline = nil
     if !["", "http", "https"].contains(url.scheme) {
-      return exitWithError("not an http or ftp url: \(url.text)", &out)
+      return exitWithError("not an http or ftp url: \(url.text)", into: &out)
     }
-    if url.port == nil { return exitWithError("bad port '\(url.portText ?? "")'", &out) }
+    if url.port == nil { return exitWithError("bad port '\(url.portText ?? "")'", into: &out) }
     if let address = IPv4Address(typed: url.host) {
-      connect(to: address, isNew: true, now, &out)
+      connect(to: address, isNew: true, at: now, into: &out)
     } else if url.host.isEmpty {
-      exitWithError("bad address ''", &out)
+      exitWithError("bad address ''", into: &out)
     } else {
       out.post(.resolve(DNSLookup(url.host)))
     }
   }
 
-  private mutating func connect(to address: IPv4Address, isNew: Bool, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func connect(to address: IPv4Address, isNew: Bool, at now: Instant, into out: inout Outbox<NetAction>) {
     self.address = address
     let end = SocketAddress(address, url.portText == nil && url.scheme == "https" ? 443 : url.port ?? 80)
     if isNew && !options.isQuiet { out.writeError("Connecting to \(url.authority) (\(end))") }
     // The simulation has no TLS.
-    if url.scheme == "https" { return exitWithError("error getting response: Connection reset by peer", &out) }
+    if url.scheme == "https" { return exitWithError("error getting response: Connection reset by peer", into: &out) }
     connection += 1
     reader = WebMessageReader(isAnswer: true)
-    out.post(.dial(.own(connection), to: end))
+    out.post(.dial(.outgoing(connection), to: end))
     resetTimeout(from: now)
   }
 
   /// Processes a response's headers, body bytes or end. Returns false if the rest of the response should not be read.
   private mutating func handleResponsePart(
-    _ part: WebMessageReader.Part, _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ part: WebMessageReader.MessagePart, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) -> Bool {
     switch part {
-    case .head(let head): return handleResponseHead(head, context, now, &out)
+    case .head(let head): return handleResponseHead(head, in: context, at: now, into: &out)
     case .body(let bytes):
       if fileName == "-" { out.post(.write(.output, Array(bytes))) } else { content += bytes }
-      meter.count += bytes.count
+      meter.receivedBytes += bytes.count
       if !options.isQuiet, let line = meter.progressLineIfDue(at: now) { out.writeError(line) }
       return true
-    case .end: finishDownload(context, now, &out)
+    case .end: finishDownload(in: context, at: now, into: &out)
     case .failure(.notHTTP), .failure(.headTooLarge):
       exitWithError(
-        "bad header line: \(String(decoding: reader.rest.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self))", &out)
-    case .failure: exitWithError(meter.isRunning ? "bad chunk length" : "bad header line", &out)
+        "bad header line: \(String(decoding: reader.rest.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self))", into: &out)
+    case .failure: exitWithError(meter.isRunning ? "bad chunk length" : "bad header line", into: &out)
     }
     return false
   }
 
   private mutating func handleResponseHead(
-    _ head: WebMessage, _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ head: WebMessage, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) -> Bool {
     if options.showsAnswer {
       for line in [head.start] + head.headers.map({ "\($0.name): \($0.value)" }) + [""] { out.writeError("  \(line)") }
@@ -140,29 +140,29 @@ struct BusyboxWget: NetProgram {
       guard let location = head.header("Location") else { break }
       redirections += 1
       if redirections == 16 {
-        exitWithError("too many redirections", &out)
+        exitWithError("too many redirections", into: &out)
         return false
       }
-      out.post(.close(.own(connection)))
+      out.post(.close(.outgoing(connection)))
       if location.hasPrefix("/") {
         url.target = location
-        connect(to: address, isNew: false, now, &out)
+        connect(to: address, isNew: false, at: now, into: &out)
       } else {
-        startFetching(url.resolvingRedirect(location), now, &out)
+        startFetching(url.resolvingRedirect(location), at: now, into: &out)
       }
       return false
     default:
-      exitWithError("server returned error: \(head.start)", &out)
+      exitWithError("server returned error: \(head.start)", into: &out)
       return false
     }
     if options.isSpider {
       if !options.isQuiet { out.writeError("remote file exists") }
-      out.post(.close(.own(connection)))
-      startNextURL(context, now, &out)
+      out.post(.close(.outgoing(connection)))
+      startNextURL(in: context, at: now, into: &out)
       return false
     }
     if fileName != "-", options.output == nil, context.read(fileName) != nil {
-      exitWithError("can't open '\(fileName)': File exists", &out)
+      exitWithError("can't open '\(fileName)': File exists", into: &out)
       return false
     }
     if !options.isQuiet { out.writeError(fileName == "-" ? "writing to stdout" : "saving to '\(fileName)'") }
@@ -173,17 +173,17 @@ struct BusyboxWget: NetProgram {
   }
 
   private mutating func handleConnectionClosed(
-    _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     if reader.mayEnd {
-      finishDownload(context, now, &out)
+      finishDownload(in: context, at: now, into: &out)
     } else {
-      exitWithError(meter.isRunning ? "connection closed prematurely" : "error getting response", &out)
+      exitWithError(meter.isRunning ? "connection closed prematurely" : "error getting response", into: &out)
     }
   }
 
-  private mutating func finishDownload(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
-    out.post(.close(.own(connection)))
+  private mutating func finishDownload(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+    out.post(.close(.outgoing(connection)))
     // With -O all the URLs go into one file.
     if fileName != "-", options.output == nil || urls.isEmpty {
       out.post(.save(path: fileName, content))
@@ -194,6 +194,6 @@ struct BusyboxWget: NetProgram {
       out.writeError(fileName == "-" ? "written to stdout" : "'\(fileName)' saved")
     }
     meter = BusyboxWgetProgressMeter()
-    startNextURL(context, now, &out)
+    startNextURL(in: context, at: now, into: &out)
   }
 }

@@ -10,7 +10,7 @@ struct BusyboxWgetProgressMeter {
   private let start: Instant
   private var lastSecond: Int64
   /// The number of bytes received.
-  var count = 0
+  var receivedBytes = 0
   /// Whether a body is being read.
   let isRunning: Bool
 
@@ -34,33 +34,33 @@ struct BusyboxWgetProgressMeter {
   /// Returns a progress line if a new second has started and the download is incomplete.
   mutating func progressLineIfDue(at now: Instant) -> String? {
     let second = now.nanoseconds / 1_000_000_000
-    if second == lastSecond || count >= size ?? .max { return nil }
+    if second == lastSecond || receivedBytes >= size ?? .max { return nil }
     lastSecond = second
-    return formatProgressLine(of: size, at: now)
+    return formatProgressLine(totalBytes: size, at: now)
   }
 
   /// Returns the final progress line, which always shows 100%, or nil for an empty body.
-  func finalProgressLine(at now: Instant) -> String? { count == 0 ? nil : formatProgressLine(of: count, at: now) }
+  func finalProgressLine(at now: Instant) -> String? { receivedBytes == 0 ? nil : formatProgressLine(totalBytes: receivedBytes, at: now) }
 
-  private func formatProgressLine(of size: Int?, at now: Instant) -> String {
+  private func formatProgressLine(totalBytes size: Int?, at now: Instant) -> String {
     let name = String(file.prefix(20)).padded(to: 20)
-    guard let size, size > 0 else { return "\(name) \(BusyboxWgetProgressMeter.formatSize(count)) --:--:-- ETA" }
+    guard let size, size > 0 else { return "\(name) \(BusyboxWgetProgressMeter.formatSize(receivedBytes)) --:--:-- ETA" }
     let elapsed = (now - start).seconds
-    let stars = String(repeating: "*", count: 32 * count / size).padded(to: 32)
-    let bar = "\(String(100 * count / size).leftPadded(to: 3))% |\(stars)| "
-    guard count > 0 else { return "\(name) \(bar)\(BusyboxWgetProgressMeter.formatSize(count)) --:--:-- ETA" }
-    let left = Int64(size) * elapsed / Int64(count) - elapsed
+    let stars = String(repeating: "*", count: 32 * receivedBytes / size).padded(to: 32)
+    let bar = "\(String(100 * receivedBytes / size).leftPadded(to: 3))% |\(stars)| "
+    guard receivedBytes > 0 else { return "\(name) \(bar)\(BusyboxWgetProgressMeter.formatSize(receivedBytes)) --:--:-- ETA" }
+    let left = Int64(size) * elapsed / Int64(receivedBytes) - elapsed
     let clock = [left % 3_600 / 60, left % 60].map { ($0 < 10 ? "0" : "") + "\($0)" }.joined(separator: ":")
     return
-      "\(name) \(bar)\(BusyboxWgetProgressMeter.formatSize(count))\("\(left / 3_600)".leftPadded(to: 3)):\(clock) ETA"
+      "\(name) \(bar)\(BusyboxWgetProgressMeter.formatSize(receivedBytes))\("\(left / 3_600)".leftPadded(to: 3)):\(clock) ETA"
   }
 
   /// Formats a byte count in five characters: `    6`, `12345`, `97.6k`, ` 123M`.
   ///
   /// Source: busybox `smart_ulltoa5`.
-  private static func formatSize(_ number: Int) -> String {
-    if number < 100_000 { return String(number).leftPadded(to: 5) }
-    var tenths = number
+  private static func formatSize(_ byteCount: Int) -> String {
+    if byteCount < 100_000 { return String(byteCount).leftPadded(to: 5) }
+    var tenths = byteCount
     var unit = -1
     tenths *= 10
     repeat {

@@ -4,7 +4,7 @@ import SimSockets
 // The second half of a curl transfer: sending the request, reading the response and finishing.
 
 extension Curl {
-  mutating func handleConnected(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func handleConnected(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
     connectDeadline = nil
     facts.connected = now
     facts.connects += 1
@@ -13,24 +13,24 @@ extension Curl {
       let end = "\(peer.host) (\(remote.ip) port \(remote.port))"
       out.writeError("* Established connection to \(end) from \(facts.local.ip) port \(facts.local.port) ")
     }
-    sendRequest(context, now, &out)
+    sendRequest(in: context, at: now, into: &out)
   }
 
-  mutating func sendRequest(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func sendRequest(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
     stage = .answering
     reader = WebMessageReader(isAnswer: true, answersHead: options.isHead)
     let isPlain = isRedirected || options.putsDataInURL
     let read = { [input] (name: String) in name == "-" ? input : context.read(name) }
-    let form = isPlain ? nil : options.multipartForm(to: url)
+    let form = isPlain ? nil : options.multipartForm(for: url)
     let body = isPlain ? nil : form.map { $0.encodeBody(read) } ?? options.buildRequestData(read)
-    if form != nil, body == nil { return failTransfer(.noFile, now, &out) }
-    let head = options.requestHead(of: url, body: body, form: form, isRedirected: isRedirected)
+    if form != nil, body == nil { return failTransfer(with: .noFile, at: now, into: &out) }
+    let head = options.requestHead(for: url, body: body, form: form, isRedirected: isRedirected)
     facts.method = String(head.prefix { $0 != " " })
     facts.requestSize += head.utf8.count + (body?.count ?? 0)
     facts.uploaded = body?.count ?? 0
     facts.sent = now
     facts.answered = nil
-    out.post(.send(.own(connection), Array(head.utf8) + (body ?? [])))
+    out.post(.send(.outgoing(connection), Array(head.utf8) + (body ?? [])))
     guard options.isVerbose else { return }
     for line in head.replacing("\r\n", with: "\n").split(separator: "\n", omittingEmptySubsequences: false).dropLast() {
       out.writeError("> \(line)\r")
@@ -46,30 +46,30 @@ extension Curl {
 
 extension Curl {
   mutating func handleResponseBytes(
-    _ bytes: [UInt8], _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ bytes: [UInt8], in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     facts.answered = facts.answered ?? now
     for part in reader.parseParts(bytes) {
       switch part {
       case .head(let head):
-        handleResponseHead(head, now, &out)
+        handleResponseHead(head, at: now, into: &out)
         if stage != .answering { return }
       case .body(let bytes):
         if location != nil { continue }
         facts.downloaded += bytes.count
         if options.isVerbose, !(isTerminal && sink.isStandard) { out.writeError("{ [\(bytes.count) bytes data]") }
-        writeToDestination(bytes, &out)
-      case .end: return finishResponse(context, now, &out)
-      case .failure(let failure): return failTransfer(failure == .notHTTP ? .notHTTP : .malformed, now, &out)
+        writeToDestination(bytes, into: &out)
+      case .end: return finishResponse(in: context, at: now, into: &out)
+      case .failure(let failure): return failTransfer(with: failure == .notHTTP ? .notHTTP : .malformed, at: now, into: &out)
       }
     }
   }
 
-  private mutating func writeToDestination(_ bytes: ArraySlice<UInt8>, _ out: inout Outbox<NetAction>) {
+  private mutating func writeToDestination(_ bytes: ArraySlice<UInt8>, into out: inout Outbox<NetAction>) {
     if sink.isStandard { out.post(.write(.output, Array(bytes))) } else { sink.append(bytes) }
   }
 
-  private mutating func handleResponseHead(_ head: WebMessage, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleResponseHead(_ head: WebMessage, at now: Instant, into out: inout Outbox<NetAction>) {
     let status = head.status ?? 0
     // With -f, curl stops before the empty line that ends the headers.
     let isRefused = status >= 400 && options.failsOnHTTPError
@@ -79,7 +79,7 @@ extension Curl {
       for line in lines { out.writeError("< \(line)\r") }
     }
     let text = lines.map { $0 + "\r\n" }.joined()
-    if options.includesHead { writeToDestination(Array(text.utf8)[...], &out) }
+    if options.includesHead { writeToDestination(Array(text.utf8)[...], into: &out) }
     if options.headFile == "-" { out.write(text) }
     if status / 100 == 1 { return }
     facts.status = status
@@ -97,39 +97,39 @@ extension Curl {
         facts.redirectURL = url.resolvingRedirect(next).text
       }
     }
-    if isRefused { return failTransfer(.httpError(status), now, &out) }
+    if isRefused { return failTransfer(with: .httpError(status), at: now, into: &out) }
     if status >= 400, options.failsWithBody { statusError = .httpError(status) }
   }
 
   /// Completes, retries or fails the transfer after the server has closed the connection.
   mutating func handleConnectionClosed(
-    isReset: Bool, _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+    isReset: Bool, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     isKept = false
-    if isReused, reader.isUntouched, let remote = facts.remote {
+    if isReused, reader.hasReceivedNothing, let remote = facts.remote {
       // The server closed a reused connection before responding, so retry on a new one.
-      return openConnection(remote.ip, now, &out)
+      return openConnection(to: remote.ip, at: now, into: &out)
     }
-    if isReset { return failTransfer(.reset, isGone: true, now, &out) }
-    if reader.mayEnd { return finishResponse(context, now, &out) }
-    if reader.isUntouched || facts.status == 0 { return failTransfer(.empty, now, &out) }
-    failTransfer(reader.missing.map { .responseTruncated(by: $0) } ?? .cutChunk, now, &out)
+    if isReset { return failTransfer(with: .reset, isConnectionClosed: true, at: now, into: &out) }
+    if reader.mayEnd { return finishResponse(in: context, at: now, into: &out) }
+    if reader.hasReceivedNothing || facts.status == 0 { return failTransfer(with: .empty, at: now, into: &out) }
+    failTransfer(with: reader.missingBodyBytes.map { .responseTruncated(by: $0) } ?? .cutChunk, at: now, into: &out)
   }
 
   /// Keeps or closes the connection after a complete response, and follows a redirect if there is one.
-  private mutating func finishResponse(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func finishResponse(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
     let host = "\(peer.host):\(peer.port ?? 80)"
     if isKept {
-      idle.append(IdleConnection(number: connection, place: host, remote: facts.remote))
+      idle.append(IdleConnection(number: connection, hostAndPort: host, remote: facts.remote))
       if options.isVerbose { out.writeError("* Connection #\(connection) to host \(host) left intact") }
     } else {
-      out.post(.close(.own(connection)))
+      out.post(.close(.outgoing(connection)))
       if options.isVerbose { out.writeError("* shutting down connection #\(connection)") }
     }
     connection = -1
-    guard let location else { return finishTransfer(statusError, now, &out) }
+    guard let location else { return finishTransfer(error: statusError, at: now, into: &out) }
     if facts.redirections == options.followLimit {
-      return finishTransfer(.tooManyRedirects(options.followLimit), now, &out)
+      return finishTransfer(error: .tooManyRedirects(options.followLimit), at: now, into: &out)
     }
     facts.redirections += 1
     facts.redirected = now
@@ -137,53 +137,53 @@ extension Curl {
     // A redirected POST becomes a GET, except for 307 and 308.
     if facts.status <= 303 { isRedirected = true }
     if options.isVerbose { out.writeError("* Issue another request to this URL: '\(url.text)'") }
-    requestCurrentURL(context, now, &out)
+    requestCurrentURL(in: context, at: now, into: &out)
   }
 
   // MARK: The end of a transfer
 
   /// Ends a transfer with an error, and closes its connection unless `isConnectionClosed` is true.
   mutating func failTransfer(
-    _ fault: CurlError, isGone: Bool = false, _ now: Instant, _ out: inout Outbox<NetAction>
+    with error: CurlError, isConnectionClosed: Bool = false, at now: Instant, into out: inout Outbox<NetAction>
   ) {
-    if connection >= 0, !isGone { out.post(.close(.own(connection))) }
+    if connection >= 0, !isConnectionClosed { out.post(.close(.outgoing(connection))) }
     if options.isVerbose {
-      out.writeError("* \(fault.text)")
+      out.writeError("* \(error.text)")
       if connection >= 0 { out.writeError("* closing connection #\(connection)") }
     }
     connection = -1
-    finishTransfer(fault, now, &out)
+    finishTransfer(error: error, at: now, into: &out)
   }
 
-  private mutating func finishTransfer(_ fault: CurlError?, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func finishTransfer(error: CurlError?, at now: Instant, into out: inout Outbox<NetAction>) {
     connectDeadline = nil
     deadline = nil
     facts.end = now
     if showsMeter { out.writeError(CurlProgressMeter.formatStatusLine(facts, at: now)) }
-    if let fault, options.showsErrors { out.writeError("curl: (\(fault.code)) \(fault.text)") }
-    if retriesLeft > 0, let reason = retryReason(fault) { return scheduleRetry(reason, now, &out) }
-    if let path = sink.path, path != "/dev/null", fault == nil || !sink.content.isEmpty {
+    if let error, options.showsErrors { out.writeError("curl: (\(error.code)) \(error.text)") }
+    if retriesLeft > 0, let reason = retryReason(for: error) { return scheduleRetry(reason: reason, at: now, into: &out) }
+    if let path = sink.path, path != "/dev/null", error == nil || !sink.content.isEmpty {
       out.post(.save(path: path, sink.content))
     }
     sink.removeAll()
-    code = fault?.code ?? 0
+    code = error?.code ?? 0
     if let format = options.writeOut {
-      for part in facts.expandWriteOut(format, code: code, message: fault?.text ?? "") where !part.text.isEmpty {
+      for part in facts.expandWriteOut(format, exitCode: code, errorMessage: error?.text ?? "") where !part.text.isEmpty {
         out.post(.write(part.output, Array(part.text.utf8)))
       }
     }
     stage = .between
   }
 
-  private func retryReason(_ fault: CurlError?) -> String? {
-    guard let fault else { return CurlError.httpError(facts.status).reason }
-    let isRefusal = fault.code == 7
-    if let reason = fault.reason, !isRefusal || options.retriesRefused { return reason }
+  private func retryReason(for error: CurlError?) -> String? {
+    guard let error else { return CurlError.httpError(facts.status).reason }
+    let isRefusal = error.code == 7
+    if let reason = error.reason, !isRefusal || options.retriesRefused { return reason }
     return options.retriesAll ? "(retrying all errors)" : nil
   }
 
   /// Schedules a retry, after `Retry-After` or `--retry-delay` if given, otherwise with exponential backoff.
-  private mutating func scheduleRetry(_ reason: String, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func scheduleRetry(reason: String, at now: Instant, into out: inout Outbox<NetAction>) {
     let asked = facts.headers.first { $0.name.lowercased() == "retry-after" }.flatMap { Int64($0.value) }
     let pause = asked.map { .seconds(max(0, min($0, 86_400))) } ?? options.retryDelay ?? retryPause
     retryPause = min(retryPause * 2, .minutes(10))
@@ -194,6 +194,6 @@ extension Curl {
     }
     retriesLeft -= 1
     stage = .pausing
-    wake = now + pause
+    wakeTime = now + pause
   }
 }

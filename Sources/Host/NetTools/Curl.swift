@@ -13,7 +13,7 @@ import SimSockets
 /// Source: curl `src/tool_operate.c`, `lib/multi.c`.
 struct Curl: NetProgram {
   /// The current phase of a transfer.
-  enum Stage: Equatable {
+  enum TransferPhase: Equatable {
     case readingInput
     /// The next transfer is about to start.
     case between
@@ -29,17 +29,17 @@ struct Curl: NetProgram {
   struct IdleConnection {
     let number: Int
     /// The host and port as they were typed.
-    let place: String
+    let hostAndPort: String
     let remote: SocketAddress?
   }
 
   /// The options of the current operation. An operation is a group of URLs and options, delimited by `--next`.
   var options: CurlOptions
   /// The remaining operations, which follow `--next`.
-  private var later: ArraySlice<CurlOptions>
+  private var remainingOperations: ArraySlice<CurlOptions>
   /// Whether standard output is a terminal.
   let isTerminal: Bool
-  var stage = Stage.between
+  var stage = TransferPhase.between
   var input: [UInt8] = []
 
   private var urlIndex = 0
@@ -68,18 +68,18 @@ struct Curl: NetProgram {
   var isKept = false
 
   /// The time of the next retry or of the next batch of URLs.
-  var wake: Instant?
+  var wakeTime: Instant?
   var connectDeadline: Instant?
   var deadline: Instant?
 
   init(_ words: ArraySlice<String>, isTerminal: Bool, version: String) throws(ToolUsageError) {
     let operations = try CurlOptions.parseOperations(words, version: version)
     options = operations[0]
-    later = operations.dropFirst()
+    remainingOperations = operations.dropFirst()
     self.isTerminal = isTerminal
   }
 
-  var nextDeadline: Instant? { earliest(wake, earliest(connectDeadline, deadline)) }
+  var nextDeadline: Instant? { earliest(wakeTime, earliest(connectDeadline, deadline)) }
 
   mutating func step(
     _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
@@ -88,44 +88,44 @@ struct Curl: NetProgram {
     case .started: stage = options.wantsInput ? .readingInput : .between
     case .input(let bytes): if stage == .readingInput { input += bytes }
     case .inputEnded: if stage == .readingInput { stage = .between }
-    case .due: handleTimer(context, now, &out)
-    case .resolved(_, let answer): if stage == .resolving { handleDNSAnswer(answer, now, &out) }
-    case .connected(.own(connection)): handleConnected(context, now, &out)
-    case .failed(.own(connection), let failure):
+    case .due: handleTimer(in: context, at: now, into: &out)
+    case .resolved(_, let answer): if stage == .resolving { handleDNSAnswer(answer, at: now, into: &out) }
+    case .connected(.outgoing(connection)): handleConnected(in: context, at: now, into: &out)
+    case .failed(.outgoing(connection), let failure):
       if options.isVerbose, let remote = facts.remote {
         let source = "\(context.addresses.first ?? .any) port \(facts.local.port)"
-        let reason = ToolErrorMessages.connectFailureMessage(failure, .busybox)
+        let reason = ToolErrorMessages.connectFailureMessage(failure, flavor: .busybox)
         out.writeError("* connect to \(remote.ip) port \(remote.port) from \(source) failed: \(reason)")
       }
       failTransfer(
-        .connectionFailed(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isGone: true, now,
-        &out)
-    case .received(.own(connection), let bytes):
-      if stage == .answering { handleResponseBytes(bytes, context, now, &out) }
-    case .finished(.own(connection)):
-      if stage == .answering { handleConnectionClosed(isReset: false, context, now, &out) }
-    case .reset(.own(connection)): if stage == .answering { handleConnectionClosed(isReset: true, context, now, &out) }
-    case .finished(.own(let number)), .reset(.own(let number)): idle.removeAll { $0.number == number }
+        with: .connectionFailed(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isConnectionClosed: true, at: now,
+        into: &out)
+    case .received(.outgoing(connection), let bytes):
+      if stage == .answering { handleResponseBytes(bytes, in: context, at: now, into: &out) }
+    case .finished(.outgoing(connection)):
+      if stage == .answering { handleConnectionClosed(isReset: false, in: context, at: now, into: &out) }
+    case .reset(.outgoing(connection)): if stage == .answering { handleConnectionClosed(isReset: true, in: context, at: now, into: &out) }
+    case .finished(.outgoing(let number)), .reset(.outgoing(let number)): idle.removeAll { $0.number == number }
     case .signal(let signal):
       stage = .over
-      out.exitFromSignal(of: signal)
+      out.exitFromSignal(signal)
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
     // Thousands of URLs may fail without any waiting, so handle at most a hundred per simulated millisecond.
-    for _ in 0..<100 where stage == .between { startNextTransfer(context, now, &out) }
-    if stage == .between { wake = now + .milliseconds(1) }
+    for _ in 0..<100 where stage == .between { startNextTransfer(in: context, at: now, into: &out) }
+    if stage == .between { wakeTime = now + .milliseconds(1) }
   }
 
-  private mutating func handleTimer(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
-    if let wake, wake <= now {
-      self.wake = nil
-      if stage == .pausing { startTransfer(context, now, &out) }
+  private mutating func handleTimer(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+    if let wake = wakeTime, wake <= now {
+      self.wakeTime = nil
+      if stage == .pausing { startTransfer(in: context, at: now, into: &out) }
     } else if [connectDeadline, deadline].contains(where: { $0.map { $0 <= now } ?? false }) {
       let time = now - facts.start
       switch stage {
-      case .resolving: failTransfer(.connectTimeout("Resolving", after: time), now, &out)
-      case .connecting: failTransfer(.connectTimeout("Connection", after: time), now, &out)
-      default: failTransfer(.transferTimeout(after: time, facts.downloaded, of: facts.expected), now, &out)
+      case .resolving: failTransfer(with: .connectTimeout(during: "Resolving", after: time), at: now, into: &out)
+      case .connecting: failTransfer(with: .connectTimeout(during: "Connection", after: time), at: now, into: &out)
+      default: failTransfer(with: .transferTimeout(after: time, receivedBytes: facts.downloaded, expectedBytes: facts.expected), at: now, into: &out)
       }
     }
   }
@@ -133,10 +133,10 @@ struct Curl: NetProgram {
   // MARK: Transfers
 
   /// Starts the transfer of the next URL, or exits if none is left.
-  private mutating func startNextTransfer(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>)
+  private mutating func startNextTransfer(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
   {
     if globIndex == glob?.count ?? 0 {
-      if urlIndex == options.urls.count, code == 0 || !options.endsEarly, let next = later.popFirst() {
+      if urlIndex == options.urls.count, code == 0 || !options.endsEarly, let next = remainingOperations.popFirst() {
         options = next
         urlIndex = 0
       }
@@ -166,13 +166,13 @@ struct Curl: NetProgram {
     facts.number = urlIndex - 1
     retriesLeft = options.retries
     retryPause = .seconds(1)
-    sink = CurlBodyDestination(options.outputDestination(of: urlIndex - 1), url: WebURL(text), words: words)
+    sink = CurlBodyDestination(options.outputDestination(forURLAt: urlIndex - 1), url: WebURL(text), globValues: words)
     if let warning = sink.warning, !options.isSilent { out.writeError("Warning: \(warning)") }
-    startTransfer(context, now, &out)
+    startTransfer(in: context, at: now, into: &out)
   }
 
   /// Starts or retries a transfer.
-  private mutating func startTransfer(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startTransfer(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
     var fresh = CurlTransferInfo()
     fresh.url = facts.url
     fresh.number = facts.number
@@ -192,38 +192,38 @@ struct Curl: NetProgram {
     if options.putsDataInURL, let data = options.buildRequestData({ $0 == "-" ? input : context.read($0) }) {
       url.target += (url.target.includes("?") ? "&" : "?") + String(decoding: data, as: UTF8.self)
     }
-    requestCurrentURL(context, now, &out)
+    requestCurrentURL(in: context, at: now, into: &out)
   }
 
   var showsMeter: Bool { options.showsMeter && !(isTerminal && sink.isStandard) }
 
   /// Requests the current URL, reusing an idle connection if there is one.
-  mutating func requestCurrentURL(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func requestCurrentURL(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
     facts.effectiveURL = url.text
     location = nil
     statusError = nil
-    if !["", "http"].contains(url.scheme) { return failTransfer(.unsupportedScheme(url.scheme), now, &out) }
+    if !["", "http"].contains(url.scheme) { return failTransfer(with: .unsupportedScheme(url.scheme), at: now, into: &out) }
     if facts.url.isEmpty || facts.url.contains(" ") {
-      return failTransfer(.urlRejected("Malformed input to a URL function"), now, &out)
+      return failTransfer(with: .urlRejected("Malformed input to a URL function"), at: now, into: &out)
     }
-    if url.host.isEmpty { return failTransfer(.urlRejected("No host part in the URL"), now, &out) }
+    if url.host.isEmpty { return failTransfer(with: .urlRejected("No host part in the URL"), at: now, into: &out) }
     peer = options.proxy(for: url) ?? url
     guard url.port != nil, let port = peer.port else {
-      return failTransfer(.urlRejected("Port number was not a decimal number between 0 and 65535"), now, &out)
+      return failTransfer(with: .urlRejected("Port number was not a decimal number between 0 and 65535"), at: now, into: &out)
     }
-    if let index = idle.firstIndex(where: { $0.place == "\(peer.host):\(port)" }) {
+    if let index = idle.firstIndex(where: { $0.hostAndPort == "\(peer.host):\(port)" }) {
       let kept = idle.remove(at: index)
       connection = kept.number
       facts.remote = kept.remote
       isReused = true
-      facts.named = now
+      facts.nameResolvedAt = now
       facts.connected = now
       if options.isVerbose { out.writeError("* Reusing existing http: connection with host \(peer.host)") }
-      return sendRequest(context, now, &out)
+      return sendRequest(in: context, at: now, into: &out)
     }
     isReused = false
-    if let address = IPv4Address(typed: options.addressOverride(peer.host, port) ?? peer.host) {
-      openConnection(address, now, &out)
+    if let address = IPv4Address(typed: options.addressOverride(forHost: peer.host, port: port) ?? peer.host) {
+      openConnection(to: address, at: now, into: &out)
     } else {
       stage = .resolving
       connectDeadline = now + options.connectDuration + .milliseconds(1)
@@ -231,20 +231,20 @@ struct Curl: NetProgram {
     }
   }
 
-  private mutating func handleDNSAnswer(_ answer: DNSLookupResult, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleDNSAnswer(_ answer: DNSLookupResult, at now: Instant, into out: inout Outbox<NetAction>) {
     guard case .addresses(let all) = answer, let first = all.first else {
-      return failTransfer(peer == url ? .unknownHost(url.host) : .unknownProxy(peer.host), now, &out)
+      return failTransfer(with: peer == url ? .unknownHost(url.host) : .unknownProxy(peer.host), at: now, into: &out)
     }
     if options.isVerbose {
       let addresses = all.map(\.description).joined(separator: ", ")
       out.writeError("* Host \(peer.host):\(peer.port ?? 80) was resolved.\n* IPv6: (none)\n* IPv4: \(addresses)")
     }
-    openConnection(first, now, &out)
+    openConnection(to: first, at: now, into: &out)
   }
 
-  mutating func openConnection(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func openConnection(to address: IPv4Address, at now: Instant, into out: inout Outbox<NetAction>) {
     let end = SocketAddress(address, peer.port ?? 80)
-    facts.named = now
+    facts.nameResolvedAt = now
     facts.remote = end
     connection = connections
     connections += 1
@@ -252,6 +252,6 @@ struct Curl: NetProgram {
     stage = .connecting
     connectDeadline = connectDeadline ?? now + options.connectDuration + .milliseconds(1)
     if options.isVerbose { out.writeError("*   Trying \(end)...") }
-    out.post(.dial(.own(connection), to: end))
+    out.post(.dial(.outgoing(connection), to: end))
   }
 }

@@ -16,14 +16,14 @@ struct CurlBodyDestination {
   }
 
   /// Creates a destination. `globValues` are the values of the URL's globs, which replace `#1`, `#2`… in the file name.
-  init(_ output: CurlOptions.Output, url: WebURL, words: [String]) {
+  init(_ output: CurlOptions.OutputDestination, url: WebURL, globValues: [String]) {
     switch output {
     case .standard:
       path = nil
       warning = nil
     case .file(let name):
       var path = name
-      for (index, word) in words.enumerated().reversed() { path = path.replacing("#\(index + 1)", with: word) }
+      for (index, word) in globValues.enumerated().reversed() { path = path.replacing("#\(index + 1)", with: word) }
       self.path = path
       warning = nil
     case .named:

@@ -17,7 +17,7 @@ struct CurlError: Error, Equatable {
   static func unknownHost(_ host: String) -> CurlError {
     CurlError(code: 6, text: "Could not resolve host: \(host)", reason: ": timeout")
   }
-  static func connectionFailed(_ failure: ConnectFailure, to place: String, after time: Duration) -> CurlError {
+  static func connectionFailed(_ failure: ConnectFailure, to hostAndPort: String, after duration: Duration) -> CurlError {
     let reason: String? =
       switch failure {
       case .refused: ": connection refused"
@@ -26,16 +26,16 @@ struct CurlError: Error, Equatable {
       }
     return CurlError(
       code: failure == .timedOut ? 28 : 7,
-      text: "Failed to connect to \(place) after \(time.milliseconds) ms: Could not connect to server",
+      text: "Failed to connect to \(hostAndPort) after \(duration.milliseconds) ms: Could not connect to server",
       reason: reason)
   }
-  static func connectTimeout(_ phase: String, after time: Duration) -> CurlError {
-    CurlError(code: 28, text: "\(phase) timed out after \(time.milliseconds) milliseconds", reason: ": timeout")
+  static func connectTimeout(during phase: String, after duration: Duration) -> CurlError {
+    CurlError(code: 28, text: "\(phase) timed out after \(duration.milliseconds) milliseconds", reason: ": timeout")
   }
-  static func transferTimeout(after time: Duration, _ count: Int, of size: Int?) -> CurlError {
+  static func transferTimeout(after duration: Duration, receivedBytes count: Int, expectedBytes size: Int?) -> CurlError {
     let size = size.map { " out of \($0)" } ?? ""
     return CurlError(
-      code: 28, text: "Operation timed out after \(time.milliseconds) milliseconds with \(count)\(size) bytes received",
+      code: 28, text: "Operation timed out after \(duration.milliseconds) milliseconds with \(count)\(size) bytes received",
       reason: ": timeout")
   }
   static func httpError(_ status: Int) -> CurlError {
@@ -43,8 +43,8 @@ struct CurlError: Error, Equatable {
     return CurlError(
       code: 22, text: "The requested URL returned error: \(status)", reason: isPassing ? ": HTTP error" : nil)
   }
-  static func responseTruncated(by missing: Int) -> CurlError {
-    CurlError(code: 18, text: "end of response with \(missing) bytes missing")
+  static func responseTruncated(by missingBytes: Int) -> CurlError {
+    CurlError(code: 18, text: "end of response with \(missingBytes) bytes missing")
   }
 
   static func unknownProxy(_ host: String) -> CurlError {

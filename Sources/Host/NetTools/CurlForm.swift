@@ -10,7 +10,7 @@ struct CurlForm {
 
   /// Creates the form from the options, or returns nil if they have no form fields. `seed` determines the boundary.
   init?(_ options: ToolOptions, seed: String) {
-    fields = options.given.filter { $0.name == "F" || $0.name == "form-string" }
+    fields = options.parsedOptions.filter { $0.name == "F" || $0.name == "form-string" }
     if fields.isEmpty { return nil }
     let first = FNV.hash(seed)
     let second = FNV.hash(seed + "/")
@@ -19,7 +19,7 @@ struct CurlForm {
   }
 
   /// Returns the multipart body, or nil if a file cannot be read.
-  func encodeBody(_ read: (String) -> [UInt8]?) -> [UInt8]? {
+  func encodeBody(_ readFile: (String) -> [UInt8]?) -> [UInt8]? {
     var body: [UInt8] = []
     for field in fields {
       let parts = field.value.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
@@ -28,10 +28,10 @@ struct CurlForm {
       let content: [UInt8]
       if field.name == "F", let mark = value.first, mark == "@" || mark == "<" {
         let words = value.dropFirst().split(separator: ";").map { $0.trimmed() }
-        guard let path = words.first, let bytes = read(path) else { return nil }
+        guard let path = words.first, let bytes = readFile(path) else { return nil }
         let name =
-          CurlForm.attributeValue("filename", words) ?? path.split(separator: "/").last.map(String.init) ?? path
-        let type = CurlForm.attributeValue("type", words) ?? CurlForm.mimeType(of: name)
+          CurlForm.attributeValue(named: "filename", in: words) ?? path.split(separator: "/").last.map(String.init) ?? path
+        let type = CurlForm.attributeValue(named: "type", in: words) ?? CurlForm.mimeType(forFile: name)
         if mark == "@" {
           lines[1] += "; filename=\"\(name)\""
           lines.append("Content-Type: \(type)")
@@ -39,7 +39,7 @@ struct CurlForm {
         content = bytes
       } else {
         let words = value.split(separator: ";", omittingEmptySubsequences: false).map(String.init)
-        let type = field.name == "F" ? CurlForm.attributeValue("type", words) : nil
+        let type = field.name == "F" ? CurlForm.attributeValue(named: "type", in: words) : nil
         if let type { lines.append("Content-Type: \(type)") }
         content = Array((type == nil ? value : words[0]).utf8)
       }
@@ -48,11 +48,11 @@ struct CurlForm {
     return body + Array("--\(boundary)--\r\n".utf8)
   }
 
-  private static func attributeValue(_ name: String, _ words: [String]) -> String? {
-    words.dropFirst().first { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
+  private static func attributeValue(named name: String, in attributes: [String]) -> String? {
+    attributes.dropFirst().first { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
   }
 
-  private static func mimeType(of name: String) -> String {
+  private static func mimeType(forFile name: String) -> String {
     switch name.split(separator: ".").last?.lowercased() {
     case "gif": "image/gif"
     case "jpg", "jpeg": "image/jpeg"

@@ -12,7 +12,7 @@ struct CurlGlob {
     let place: Int
   }
 
-  private enum Part {
+  private enum PatternSegment {
     case text(String)
     case words([String])
     case numbers(from: Int, count: Int, step: Int, width: Int)
@@ -39,7 +39,7 @@ struct CurlGlob {
     }
   }
 
-  private var parts: [Part] = []
+  private var parts: [PatternSegment] = []
   /// The number of URLs that the pattern expands to.
   private(set) var count = 1
 
@@ -101,12 +101,12 @@ struct CurlGlob {
     return (url, words)
   }
 
-  private static func parseAlternatives(_ text: String) -> Part? {
+  private static func parseAlternatives(_ text: String) -> PatternSegment? {
     text.isEmpty ? nil : .words(text.split(separator: ",", omittingEmptySubsequences: false).map(String.init))
   }
 
   /// Parses a range such as `1-5`, `001-100` or `a-z`, with an optional step such as `:2`.
-  private static func parseRange(_ text: String) -> Part? {
+  private static func parseRange(_ text: String) -> PatternSegment? {
     let halves = text.split(separator: ":", maxSplits: 1).map(String.init)
     let ends = (halves.first ?? "").split(separator: "-", omittingEmptySubsequences: false).map(String.init)
     guard ends.count == 2, let step = halves.count == 2 ? Int(halves[1]) : 1, step > 0 else { return nil }

@@ -3,7 +3,7 @@ import SimBase
 /// The parsed command-line options of one `curl` operation.
 struct CurlOptions {
   /// The destination of a response body.
-  enum Output: Equatable {
+  enum OutputDestination: Equatable {
     case standard
     case file(String)
     /// A file named after the last path component of the URL (`-O`).
@@ -12,7 +12,7 @@ struct CurlOptions {
 
   let urls: [String]
   /// The destination for each URL, in order. Any further URLs go to standard output.
-  private let outputs: [Output]
+  private let outputs: [OutputDestination]
   private var options: ToolOptions
   /// The curl version to report.
   let version: String
@@ -20,15 +20,15 @@ struct CurlOptions {
   private static let help = "curl: try 'curl --help' or 'curl --manual' for more information"
 
   /// Parses the arguments into operations, which are separated by `--next`.
-  static func parseOperations(_ words: ArraySlice<String>, version: String) throws(ToolUsageError) -> [CurlOptions] {
-    if words.isEmpty { throw ToolUsageError(help, code: 2) }
-    if words.contains("-V") || words.contains("--version") { throw ToolUsageError(versionText(version), code: 0) }
+  static func parseOperations(_ arguments: ArraySlice<String>, version: String) throws(ToolUsageError) -> [CurlOptions] {
+    if arguments.isEmpty { throw ToolUsageError(help, code: 2) }
+    if arguments.contains("-V") || arguments.contains("--version") { throw ToolUsageError(versionText(version), code: 0) }
     var all: [CurlOptions] = []
-    for part in words.split(omittingEmptySubsequences: false, whereSeparator: { $0 == "--next" || $0 == "-:" }) {
+    for part in arguments.split(omittingEmptySubsequences: false, whereSeparator: { $0 == "--next" || $0 == "-:" }) {
       var next = try CurlOptions(part, version: version)
       // These options are global and carry over to later operations; all others are reset.
-      let kept = all.last?.options.given.filter { ["s", "S", "v", "fail-early"].contains($0.name) } ?? []
-      next.options.given = kept + next.options.given
+      let kept = all.last?.options.parsedOptions.filter { ["s", "S", "v", "fail-early"].contains($0.name) } ?? []
+      next.options.parsedOptions = kept + next.options.parsedOptions
       all.append(next)
     }
     return all
@@ -58,9 +58,9 @@ struct CurlOptions {
       let option = name == "m" ? "-m" : "--\(name)"
       throw ToolUsageError("curl: option \(option): expected a proper numerical parameter\(advice)", code: 2)
     }
-    urls = options.given.filter { $0.name == "url" }.map(\.value) + options.operands
+    urls = options.parsedOptions.filter { $0.name == "url" }.map(\.value) + options.operands
     if urls.isEmpty { throw ToolUsageError("curl: (2) no URL specified\(advice)", code: 2) }
-    outputs = options.given.compactMap { given in
+    outputs = options.parsedOptions.compactMap { given in
       switch given.name {
       case "o": given.value == "-" ? .standard : .file(given.value)
       case "O": .named
@@ -92,7 +92,7 @@ struct CurlOptions {
   ]
 
   /// Returns the destination for the URL at this index.
-  func outputDestination(of index: Int) -> Output {
+  func outputDestination(forURLAt index: Int) -> OutputDestination {
     if index < outputs.count { return outputs[index] }
     return options.has("remote-name-all") ? .named : .standard
   }
@@ -136,8 +136,8 @@ struct CurlOptions {
   }
 
   /// Returns the address that `--resolve` sets for a host and port, if any.
-  func addressOverride(_ host: String, _ port: UInt16) -> String? {
-    for entry in options.allValues("resolve").reversed() {
+  func addressOverride(forHost host: String, port: UInt16) -> String? {
+    for entry in options.allValues(of: "resolve").reversed() {
       let parts = entry.drop { $0 == "+" }.split(separator: ":", maxSplits: 2).map(String.init)
       if parts.count == 3, parts[0] == host || parts[0] == "*", parts[1] == "\(port)" {
         return parts[2].split(separator: ",").first.map(String.init)
@@ -151,20 +151,20 @@ struct CurlOptions {
   /// Whether request data is read from standard input.
   var wantsInput: Bool { dataGiven.contains { $0.value == "@-" && $0.name != "data-raw" } }
   private var dataGiven: [ToolOptions.ParsedOption] {
-    options.given.filter { ["d", "data-raw", "data-binary", "data-urlencode", "json"].contains($0.name) }
+    options.parsedOptions.filter { ["d", "data-raw", "data-binary", "data-urlencode", "json"].contains($0.name) }
   }
 
   /// Returns the combined data of `-d` and related options, or nil if there is none. `readFile` loads an `@file` value.
-  func buildRequestData(_ read: (String) -> [UInt8]?) -> [UInt8]? {
+  func buildRequestData(_ readFile: (String) -> [UInt8]?) -> [UInt8]? {
     let given = dataGiven
     if given.isEmpty { return nil }
     var body: [UInt8] = []
     for (index, item) in given.enumerated() {
       if index > 0, item.name != "json" { body.append(UInt8(ascii: "&")) }
       if item.name == "data-urlencode" {
-        body += CurlOptions.urlEncodeData(item.value, read)
+        body += CurlOptions.urlEncodeData(item.value, readFile: readFile)
       } else if item.value.hasPrefix("@"), item.name != "data-raw" {
-        let bytes = read(String(item.value.dropFirst())) ?? []
+        let bytes = readFile(String(item.value.dropFirst())) ?? []
         body += item.name == "d" ? bytes.filter { $0 != 10 && $0 != 13 } : bytes
       } else {
         body += Array(item.value.utf8)
@@ -174,26 +174,26 @@ struct CurlOptions {
   }
 
   /// Encodes a `--data-urlencode` value: `name=content`, `=content`, `content` or `name@file`. The name is not encoded.
-  private static func urlEncodeData(_ text: String, _ read: (String) -> [UInt8]?) -> [UInt8] {
+  private static func urlEncodeData(_ text: String, readFile: (String) -> [UInt8]?) -> [UInt8] {
     let mark = text.firstIndex { $0 == "=" || $0 == "@" }
     let name = mark.map { text[..<$0] } ?? ""
     let rest = mark.map { String(text[text.index(after: $0)...]) } ?? text
-    let content = mark.map { text[$0] } == "@" ? read(rest) ?? [] : Array(rest.utf8)
+    let content = mark.map { text[$0] } == "@" ? readFile(rest) ?? [] : Array(rest.utf8)
     let prefix = name.isEmpty ? "" : "\(name)="
     return Array((prefix + PercentEncoding.encode(content)).utf8)
   }
 
   /// Returns the multipart form to send, or nil if there is none.
-  func multipartForm(to url: WebURL) -> CurlForm? { CurlForm(options, seed: url.text) }
+  func multipartForm(for url: WebURL) -> CurlForm? { CurlForm(options, seed: url.text) }
 
   /// Whether the data is sent as the URL's query (`-G`).
   var putsDataInURL: Bool { options.has("G") }
 
   /// Builds the request line and headers. `isRedirected` is true once a redirect has changed a POST into a GET.
-  func requestHead(of url: WebURL, body: [UInt8]?, form: CurlForm?, isRedirected: Bool) -> String {
+  func requestHead(for url: WebURL, body: [UInt8]?, form: CurlForm?, isRedirected: Bool) -> String {
     let defaultMethod = if isHead { "HEAD" } else if body == nil { "GET" } else { "POST" }
     let method = options["X"] ?? defaultMethod
-    var given = options.allValues("H")
+    var given = options.allValues(of: "H")
     if options.has("json") {
       for line in ["Content-Type: application/json", "Accept: application/json"] {
         let name = line.prefix { $0 != ":" }.lowercased()
@@ -213,22 +213,22 @@ struct CurlOptions {
     } else {
       lines.append("Host: \(url.authority)")
     }
-    func addDefaultHeader(_ name: String, _ value: String?) {
+    func addDefaultHeader(_ name: String, value: String?) {
       if let value, !hasCustomHeader(name.lowercased()) { lines.append("\(name): \(value)") }
     }
     if let user = proxy.map({ options["U"] ?? $0.credentials }) ?? nil {
-      addDefaultHeader("Proxy-Authorization", "Basic " + Base64.encode(Array(user.utf8)))
+      addDefaultHeader("Proxy-Authorization", value: "Basic " + Base64.encode(Array(user.utf8)))
     }
     addDefaultHeader(
-      "Authorization", (options["u"] ?? url.credentials).map { "Basic " + Base64.encode(Array($0.utf8)) })
-    addDefaultHeader("Range", options["r"].map { "bytes=" + $0 })
+      "Authorization", value: (options["u"] ?? url.credentials).map { "Basic " + Base64.encode(Array($0.utf8)) })
+    addDefaultHeader("Range", value: options["r"].map { "bytes=" + $0 })
     let agent = options["A"] ?? "curl/\(version)"
-    addDefaultHeader("User-Agent", agent.isEmpty ? nil : agent)
-    addDefaultHeader("Accept", "*/*")
-    addDefaultHeader("Proxy-Connection", proxy == nil ? nil : "Keep-Alive")
-    addDefaultHeader("Accept-Encoding", options.has("compressed") ? "deflate, gzip, br, zstd" : nil)
-    addDefaultHeader("Referer", options["e"])
-    addDefaultHeader("Cookie", options["b"].flatMap { $0.includes("=") ? $0 : nil })
+    addDefaultHeader("User-Agent", value: agent.isEmpty ? nil : agent)
+    addDefaultHeader("Accept", value: "*/*")
+    addDefaultHeader("Proxy-Connection", value: proxy == nil ? nil : "Keep-Alive")
+    addDefaultHeader("Accept-Encoding", value: options.has("compressed") ? "deflate, gzip, br, zstd" : nil)
+    addDefaultHeader("Referer", value: options["e"])
+    addDefaultHeader("Cookie", value: options["b"].flatMap { $0.includes("=") ? $0 : nil })
     for line in given {
       // `Name:` removes a header, and `Name;` sends it empty.
       if line.hasSuffix(";"), !line.includes(":") {
@@ -238,9 +238,9 @@ struct CurlOptions {
       }
     }
     if let body {
-      addDefaultHeader("Content-Length", "\(body.count)")
+      addDefaultHeader("Content-Length", value: "\(body.count)")
       let type = form.map { "multipart/form-data; boundary=" + $0.boundary }
-      addDefaultHeader("Content-Type", type ?? "application/x-www-form-urlencoded")
+      addDefaultHeader("Content-Type", value: type ?? "application/x-www-form-urlencoded")
     }
     return lines.joined(separator: "\r\n") + "\r\n\r\n"
   }

@@ -11,19 +11,19 @@ enum CurlProgressMeter {
     """
 
   /// Returns the status line for a transfer at the given time.
-  static func formatStatusLine(_ facts: CurlTransferInfo, at now: Instant) -> String {
-    var facts = facts
-    facts.end = now
-    let speed = (down: facts.bytesPerSecond(facts.downloaded), up: facts.bytesPerSecond(facts.uploaded))
+  static func formatStatusLine(_ transfer: CurlTransferInfo, at now: Instant) -> String {
+    var transfer = transfer
+    transfer.end = now
+    let speed = (down: transfer.bytesPerSecond(forByteCount: transfer.downloaded), up: transfer.bytesPerSecond(forByteCount: transfer.uploaded))
     // Cap the size, because a server may announce an absurd `Content-Length`.
-    let size = min(facts.expected ?? facts.downloaded, 1 << 50)
-    let total = size + facts.uploaded
-    let spent = (now - facts.start).seconds
-    let all = facts.expected == nil || speed.down == 0 ? 0 : Int64(size / speed.down)
+    let size = min(transfer.expected ?? transfer.downloaded, 1 << 50)
+    let total = size + transfer.uploaded
+    let spent = (now - transfer.start).seconds
+    let all = transfer.expected == nil || speed.down == 0 ? 0 : Int64(size / speed.down)
     let fields = [
-      formatPercentage(facts.downloaded + facts.uploaded, of: total), formatSize(total),
-      formatPercentage(facts.expected == nil ? 0 : facts.downloaded, of: size), formatSize(facts.downloaded),
-      formatPercentage(facts.uploaded, of: facts.uploaded), formatSize(facts.uploaded), formatSize(speed.down),
+      formatPercentage(transfer.downloaded + transfer.uploaded, of: total), formatSize(total),
+      formatPercentage(transfer.expected == nil ? 0 : transfer.downloaded, of: size), formatSize(transfer.downloaded),
+      formatPercentage(transfer.uploaded, of: transfer.uploaded), formatSize(transfer.uploaded), formatSize(speed.down),
       formatSize(speed.up),
       formatDuration(all), formatDuration(spent), formatDuration(max(0, all - spent)),
       formatSize(speed.down + speed.up),

@@ -30,17 +30,17 @@ struct CurlTransferInfo {
   var start = Instant.zero
   var end = Instant.zero
   /// When the last request finished name resolution; nil if the request did not get that far.
-  var named: Instant?
+  var nameResolvedAt: Instant?
   var connected: Instant?
   var sent: Instant?
   var answered: Instant?
   var redirected: Instant?
 
   /// Returns the average rate over the whole transfer, in bytes a second.
-  func bytesPerSecond(_ count: Int) -> Int { count * 1_000_000 / max(1, Int((end - start).nanoseconds / 1_000)) }
+  func bytesPerSecond(forByteCount count: Int) -> Int { count * 1_000_000 / max(1, Int((end - start).nanoseconds / 1_000)) }
 
   /// Expands a `-w` format. Returns the text in parts, each with its output stream.
-  func expandWriteOut(_ format: String, code: Int32, message: String) -> [(output: NetAction.Output, text: String)] {
+  func expandWriteOut(_ format: String, exitCode: Int32, errorMessage: String) -> [(output: NetAction.Output, text: String)] {
     var parts: [(output: NetAction.Output, text: String)] = [(.output, "")]
     func appendText(_ text: String) { parts[parts.count - 1].text += text }
     var rest = format[...]
@@ -68,10 +68,10 @@ struct CurlTransferInfo {
           switch name {
           case "stderr": parts.append((.error, ""))
           case "stdout": parts.append((.output, ""))
-          case "onerror": if code == 0 { return parts }
-          case "json": appendText("{" + jsonFields(code, message) + "}")
+          case "onerror": if exitCode == 0 { return parts }
+          case "json": appendText("{" + jsonFields(exitCode: exitCode, errorMessage: errorMessage) + "}")
           default:
-            if let value = writeOutValue(of: name, code: code, message: message) {
+            if let value = writeOutValue(ofVariable: name, exitCode: exitCode, errorMessage: errorMessage) {
               appendText(value)
             } else {
               parts.append((.error, "curl: unknown --write-out variable: '\(name)'\n"))
@@ -87,8 +87,8 @@ struct CurlTransferInfo {
     return parts
   }
 
-  private func writeOutValue(of name: String, code: Int32, message: String) -> String? {
-    func formatElapsedTime(_ moment: Instant?) -> String { (moment.map { $0 - start } ?? .zero).secondsText }
+  private func writeOutValue(ofVariable name: String, exitCode: Int32, errorMessage: String) -> String? {
+    func formatElapsedTime(until moment: Instant?) -> String { (moment.map { $0 - start } ?? .zero).secondsText }
     return switch name {
     case "http_code", "response_code": String(status).padded(zerosTo: 3)
     case "http_connect": "000"
@@ -113,25 +113,25 @@ struct CurlTransferInfo {
     case "size_upload": "\(uploaded)"
     case "size_header": "\(headSize)"
     case "size_request": "\(requestSize)"
-    case "speed_download": "\(bytesPerSecond(downloaded))"
-    case "speed_upload": "\(bytesPerSecond(uploaded))"
-    case "time_total": formatElapsedTime(end)
-    case "time_namelookup": formatElapsedTime(named)
-    case "time_connect": formatElapsedTime(connected)
+    case "speed_download": "\(bytesPerSecond(forByteCount: downloaded))"
+    case "speed_upload": "\(bytesPerSecond(forByteCount: uploaded))"
+    case "time_total": formatElapsedTime(until: end)
+    case "time_namelookup": formatElapsedTime(until: nameResolvedAt)
+    case "time_connect": formatElapsedTime(until: connected)
     case "time_appconnect": "0.000000"
-    case "time_pretransfer", "time_posttransfer": formatElapsedTime(sent)
-    case "time_starttransfer": formatElapsedTime(answered)
-    case "time_redirect": formatElapsedTime(redirected)
+    case "time_pretransfer", "time_posttransfer": formatElapsedTime(until: sent)
+    case "time_starttransfer": formatElapsedTime(until: answered)
+    case "time_redirect": formatElapsedTime(until: redirected)
     case "ssl_verify_result", "proxy_ssl_verify_result", "num_certs": "0"
-    case "exitcode": "\(code)"
-    case "errormsg": message
+    case "exitcode": "\(exitCode)"
+    case "errormsg": errorMessage
     case "referer", "certs", "ftp_entry_path": ""
     default: nil
     }
   }
 
   /// Returns the fields of `%{json}` in alphabetical order.
-  private func jsonFields(_ code: Int32, _ message: String) -> String {
+  private func jsonFields(exitCode code: Int32, errorMessage message: String) -> String {
     let texts = [
       "content_type", "errormsg", "filename_effective", "http_version", "local_ip", "method", "redirect_url",
       "remote_ip",
@@ -144,7 +144,7 @@ struct CurlTransferInfo {
       "time_namelookup", "time_pretransfer", "time_redirect", "time_starttransfer", "time_total", "urlnum",
     ]
     let fields = (texts + numbers).sorted().map { name in
-      let value = writeOutValue(of: name, code: code, message: message) ?? ""
+      let value = writeOutValue(ofVariable: name, exitCode: code, errorMessage: message) ?? ""
       if texts.contains(name) { return "\"\(name)\":" + (value.isEmpty ? "null" : value.goQuoted) }
       // In JSON a status is a plain number, not padded to three digits.
       return "\"\(name)\":" + (name.hasSuffix("_code") ? "\(status)" : value)

@@ -14,18 +14,18 @@ struct DatabaseReadinessCheck: NetProgram {
   init(_ name: String, _ words: ArraySlice<String>) {
     isPostgres = name == "pg_isready"
     host = DatabaseReadinessCheck.parseHostOption(words) ?? "localhost"
-    let text = DatabaseReadinessCheck.parseOptionValue(["--port", isPostgres ? "-p" : "-P"], words)
+    let text = DatabaseReadinessCheck.parseOptionValue(named: ["--port", isPostgres ? "-p" : "-P"], in: words)
     port = text.flatMap { UInt16($0) } ?? (isPostgres ? 5_432 : 3_306)
     isQuiet = words.contains("-q") || words.contains("--quiet")
   }
 
   /// Returns the host given with `-h` or `--host`, or nil if there is none.
-  static func parseHostOption(_ words: some Collection<String>) -> String? {
-    parseOptionValue(["--host", "-h"], words)
+  static func parseHostOption(_ arguments: some Collection<String>) -> String? {
+    parseOptionValue(named: ["--host", "-h"], in: arguments)
   }
 
-  private static func parseOptionValue(_ names: [String], _ words: some Collection<String>) -> String? {
-    var rest = words[...]
+  private static func parseOptionValue(named names: [String], in arguments: some Collection<String>) -> String? {
+    var rest = arguments[...]
     while let word = rest.popFirst() {
       guard let name = names.first(where: word.hasPrefix) else { continue }
       if word == name { return rest.first }
@@ -43,28 +43,28 @@ struct DatabaseReadinessCheck: NetProgram {
     case .started:
       deadline = now + .seconds(3)
       if let address = IPv4Address(typed: host) {
-        openConnection(address, &out)
+        openConnection(to: address, into: &out)
       } else {
         out.post(.resolve(DNSLookup(host)))
       }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
-        openConnection(first, &out)
+        openConnection(to: first, into: &out)
       } else {
-        reportAndExit(isUp: false, &out)
+        reportAndExit(isUp: false, into: &out)
       }
-    case .connected: reportAndExit(isUp: true, &out)
-    case .failed, .due: reportAndExit(isUp: false, &out)
-    case .signal(let signal): out.exitFromSignal(of: signal)
+    case .connected: reportAndExit(isUp: true, into: &out)
+    case .failed, .due: reportAndExit(isUp: false, into: &out)
+    case .signal(let signal): out.exitFromSignal(signal)
     case .input, .inputEnded, .accepted, .received, .finished, .reset, .echoed, .answered: break
     }
   }
 
-  private func openConnection(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
-    out.post(.dial(.own(0), to: SocketAddress(address, port)))
+  private func openConnection(to address: IPv4Address, into out: inout Outbox<NetAction>) {
+    out.post(.dial(.outgoing(0), to: SocketAddress(address, port)))
   }
 
-  private func reportAndExit(isUp: Bool, _ out: inout Outbox<NetAction>) {
+  private func reportAndExit(isUp: Bool, into out: inout Outbox<NetAction>) {
     if isPostgres {
       if !isQuiet { out.print("\(host):\(port) - \(isUp ? "accepting connections" : "no response")") }
     } else if isUp {

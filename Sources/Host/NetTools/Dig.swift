@@ -13,7 +13,7 @@ struct Dig: NetProgram {
   private let question: DNSLookup
   private let server: String?
   /// The display options, such as `+noall +answer`.
-  private let shown: SortedMap<String, Bool>
+  private let displayOptions: SortedMap<String, Bool>
   private var start = Instant.zero
 
   init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
@@ -26,7 +26,7 @@ struct Dig: NetProgram {
       if word.hasPrefix("@") {
         server = String(word.dropFirst())
       } else if word.hasPrefix("+") {
-        Dig.applyDisplayOption(word.dropFirst(), in: &shown)
+        Dig.applyDisplayOption(word.dropFirst(), to: &shown)
       } else if word == "-x" {
         name = rest.popFirst()
         type = "PTR"
@@ -42,10 +42,10 @@ struct Dig: NetProgram {
         name = word
       }
     }
-    let kind: DNSLookup.Kind = type.isEmpty ? .a : DNSLookup.recordTypes(of: "", type: type)[0]
+    let kind: DNSLookup.Kind = type.isEmpty ? .a : DNSLookup.recordTypes(for: "", type: type)[0]
     question = name.map { DNSLookup($0, kind) } ?? DNSLookup(".", .other("NS"))
     self.server = server
-    self.shown = shown
+    self.displayOptions = shown
   }
 
   private static let types = ["A", "AAAA", "PTR", "MX", "TXT", "NS", "SOA", "SRV", "CNAME", "ANY", "HTTPS"]
@@ -57,17 +57,17 @@ struct Dig: NetProgram {
     Use "dig -h" (or "dig -h | more") for complete list of options
     """
 
-  private static func applyDisplayOption(_ option: Substring, in shown: inout SortedMap<String, Bool>) {
+  private static func applyDisplayOption(_ option: Substring, to options: inout SortedMap<String, Bool>) {
     let isOff = option.hasPrefix("no")
     let name = String(isOff ? option.dropFirst(2) : option)
     if name == "all" {
-      for part in ["cmd", "comments", "question", "answer", "stats"] { shown[part] = !isOff }
+      for part in ["cmd", "comments", "question", "answer", "stats"] { options[part] = !isOff }
     } else {
-      shown[name] = !isOff
+      options[name] = !isOff
     }
   }
 
-  private func showsSection(_ part: String) -> Bool { shown[part] ?? true }
+  private func showsSection(_ section: String) -> Bool { displayOptions[section] ?? true }
 
   var nextDeadline: Instant? { nil }
 
@@ -78,20 +78,20 @@ struct Dig: NetProgram {
     case .started:
       start = now
       out.post(.resolve(question))
-    case .resolved(_, let answer): printResponse(answer, server ?? "\(context.nameserver)", now, &out)
-    case .signal(let signal): out.exitFromSignal(of: signal)
+    case .resolved(_, let answer): printResponse(answer, server: server ?? "\(context.nameserver)", at: now, into: &out)
+    case .signal(let signal): out.exitFromSignal(signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break
     }
   }
 
   private func printResponse(
-    _ answer: DNSLookupResult, _ server: String, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ answer: DNSLookupResult, server: String, at now: Instant, into out: inout Outbox<NetAction>
   ) {
-    let isShort = shown["short"] ?? false
+    let isShort = displayOptions["short"] ?? false
     let version = flavor == .debian ? "9.18.49-1~deb12u3-Debian" : "9.20.10"
     let banner = "\n; <<>> DiG \(version) <<>> \(arguments)\n;; global options: +cmd"
-    if answer == .silence {
+    if answer == .timedOut {
       for _ in 0..<3 { out.print(";; communications error to \(server)#53: timed out") }
       if !isShort, showsSection("cmd") { out.print(banner) }
       out.print(";; no servers could be reached")
@@ -119,12 +119,12 @@ struct Dig: NetProgram {
       for value in values { out.print(Dig.padWithTabs(name, to: 24) + "600\tIN\t\(question.typeName)\t\(value)") }
       if showsSection("comments") { out.print("") }
     }
-    if showsSection("stats") { out.print(formatQueryStatistics(name, values, server, now)) }
+    if showsSection("stats") { out.print(formatQueryStatistics(name, recordValues: values, server: server, at: now)) }
     out.post(.exit(0))
   }
 
-  private func formatQueryStatistics(_ name: String, _ values: [String], _ server: String, _ now: Instant) -> String {
-    let words = Epoch.fixed.date(now).rfc1123("UTC").split { $0 == " " || $0 == "," }
+  private func formatQueryStatistics(_ name: String, recordValues values: [String], server: String, at now: Instant) -> String {
+    let words = Epoch.fixed.date(now).rfc1123Text(zone: "UTC").split { $0 == " " || $0 == "," }
     let date = "\(words[0]) \(words[2]) \(words[1]) \(words[4]) UTC \(words[3])"
     // The header, the question, and for each record a name pointer, ten fixed bytes and the value.
     let sizes = values.map { question.kind == .a ? 16 : 13 + $0.utf8.count }

@@ -51,54 +51,54 @@ struct GNUWget: NetProgram {
     switch event {
     case .started:
       start = now
-      if options.isSpider { logProgress("Spider mode enabled. Check if remote file exists.\n", &out) }
-      startNextURL(place, now, &out)
+      if options.isSpider { logProgress("Spider mode enabled. Check if remote file exists.\n", into: &out) }
+      startNextURL(in: place, at: now, into: &out)
     case .due:
       if let wake, wake <= now {
         self.wake = nil
-        requestCurrentURL(now, &out)
+        requestCurrentURL(at: now, into: &out)
       } else if let deadline, deadline <= now {
         self.deadline = nil
-        out.post(.close(.own(connection)))
-        if !isUp { logProgress("failed: Connection timed out.\n", &out) }
-        retryOrGiveUp(isUp ? "Read error (Connection timed out) in headers." : nil, place, now, &out)
+        out.post(.close(.outgoing(connection)))
+        if !isUp { logProgress("failed: Connection timed out.\n", into: &out) }
+        retryOrGiveUp(reason: isUp ? "Read error (Connection timed out) in headers." : nil, in: place, at: now, into: &out)
       }
-    case .resolved(_, let answer): handleDNSAnswer(answer, place, now, &out)
-    case .connected(.own(connection)):
+    case .resolved(_, let answer): handleDNSAnswer(answer, in: place, at: now, into: &out)
+    case .connected(.outgoing(connection)):
       isUp = true
-      logProgress("connected.\n", &out)
-      sendRequest(now, &out)
-    case .failed(.own(connection), let failure):
+      logProgress("connected.\n", into: &out)
+      sendRequest(at: now, into: &out)
+    case .failed(.outgoing(connection), let failure):
       deadline = nil
-      logProgress("failed: \(ToolErrorMessages.connectFailureMessage(failure, .debian)).\n", &out)
-      if failure == .timedOut { return retryOrGiveUp(nil, place, now, &out) }
-      finishURL(4, place, now, &out)
-    case .received(.own(connection), let bytes): handleResponseBytes(bytes, place, now, &out)
-    case .finished(.own(connection)): handleConnectionClosed("No data received.", place, now, &out)
-    case .reset(.own(connection)):
-      handleConnectionClosed("Read error (Connection reset by peer) in headers.", place, now, &out)
-    case .signal(let signal): out.exitFromSignal(of: signal)
+      logProgress("failed: \(ToolErrorMessages.connectFailureMessage(failure, flavor: .debian)).\n", into: &out)
+      if failure == .timedOut { return retryOrGiveUp(reason: nil, in: place, at: now, into: &out) }
+      finishCurrentURL(exitCode: 4, in: place, at: now, into: &out)
+    case .received(.outgoing(connection), let bytes): handleResponseBytes(bytes, in: place, at: now, into: &out)
+    case .finished(.outgoing(connection)): handleConnectionClosed(reason: "No data received.", in: place, at: now, into: &out)
+    case .reset(.outgoing(connection)):
+      handleConnectionClosed(reason: "Read error (Connection reset by peer) in headers.", in: place, at: now, into: &out)
+    case .signal(let signal): out.exitFromSignal(signal)
     case .input, .inputEnded, .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
   }
 
-  private func logProgress(_ text: String, _ out: inout Outbox<NetAction>) {
+  private func logProgress(_ text: String, into out: inout Outbox<NetAction>) {
     if !options.isQuiet, !options.isBrief { out.post(.write(.error, Array(text.utf8))) }
   }
 
-  private func formatTimestamp(_ now: Instant) -> String { String(Epoch.fixed.date(now).dateAndTime(" ").prefix(19)) }
+  private func formatTimestamp(at now: Instant) -> String { String(Epoch.fixed.date(now).dateAndTime(separator: " ").prefix(19)) }
 
   // MARK: Connecting
 
-  private mutating func startNextURL(_ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startNextURL(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
     guard let text = urls.popFirst() else {
       if options.urls.count > 1, files > 0 {
-        let speed = GNUWgetProgressMeter.formatSpeed(total, in: totalTime)
+        let speed = GNUWgetProgressMeter.formatSpeed(byteCount: total, in: totalTime)
         logProgress(
-          "FINISHED --\(formatTimestamp(now))--\nTotal wall clock time: \(GNUWgetProgressMeter.formatSeconds(now - start))s\n",
-          &out)
+          "FINISHED --\(formatTimestamp(at: now))--\nTotal wall clock time: \(GNUWgetProgressMeter.formatSeconds(now - start))s\n",
+          into: &out)
         logProgress(
-          "Downloaded: \(files) files, \(total) in \(GNUWgetProgressMeter.formatSeconds(totalTime))s (\(speed))\n", &out
+          "Downloaded: \(files) files, \(total) in \(GNUWgetProgressMeter.formatSeconds(totalTime))s (\(speed))\n", into: &out
         )
       }
       return out.post(.exit(code))
@@ -110,17 +110,17 @@ struct GNUWget: NetProgram {
     let name = (options.folder.map { $0 + "/" } ?? "") + (last.isEmpty ? "index.html" : last)
     fileName = options.output ?? name
     var number = 0
-    while options.output == nil, place.read(fileName) != nil {
+    while options.output == nil, context.read(fileName) != nil {
       number += 1
       fileName = "\(name).\(number)"
     }
-    requestCurrentURL(now, &out)
+    requestCurrentURL(at: now, into: &out)
   }
 
-  private mutating func requestCurrentURL(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func requestCurrentURL(at now: Instant, into out: inout Outbox<NetAction>) {
     tries += 1
     logProgress(
-      "--\(formatTimestamp(now))--  \(tries > 1 ? "(try:\(String(tries).leftPadded(to: 2)))  " : "")\(url.text)\n", &out
+      "--\(formatTimestamp(at: now))--  \(tries > 1 ? "(try:\(String(tries).leftPadded(to: 2)))  " : "")\(url.text)\n", into: &out
     )
     head = nil
     content = []
@@ -128,174 +128,174 @@ struct GNUWget: NetProgram {
     let end = "\(url.host):\(url.port ?? 80)"
     isReused = idleEndpoint == end
     if isReused {
-      logProgress("Reusing existing connection to \(end).\n", &out)
-      return sendRequest(now, &out)
+      logProgress("Reusing existing connection to \(end).\n", into: &out)
+      return sendRequest(at: now, into: &out)
     }
-    if idleEndpoint != nil { out.post(.close(.own(connection))) }
+    if idleEndpoint != nil { out.post(.close(.outgoing(connection))) }
     idleEndpoint = nil
-    if let address = IPv4Address(typed: url.host) { return openConnection(address, now, &out) }
-    logProgress("Resolving \(url.host) (\(url.host))... ", &out)
+    if let address = IPv4Address(typed: url.host) { return openConnection(to: address, at: now, into: &out) }
+    logProgress("Resolving \(url.host) (\(url.host))... ", into: &out)
     out.post(.resolve(DNSLookup(url.host)))
   }
 
   private mutating func handleDNSAnswer(
-    _ answer: DNSLookupResult, _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ answer: DNSLookupResult, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard case .addresses(let all) = answer, let first = all.first else {
       logProgress(
         "failed: \(ToolErrorMessages.lookupFailureMessage(answer)).\nwget: unable to resolve host address ‘\(url.host)’\n",
-        &out)
-      return finishURL(4, place, now, &out)
+        into: &out)
+      return finishCurrentURL(exitCode: 4, in: context, at: now, into: &out)
     }
-    logProgress(all.map(\.description).joined(separator: ", ") + "\n", &out)
-    openConnection(first, now, &out)
+    logProgress(all.map(\.description).joined(separator: ", ") + "\n", into: &out)
+    openConnection(to: first, at: now, into: &out)
   }
 
-  private mutating func openConnection(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func openConnection(to address: IPv4Address, at now: Instant, into out: inout Outbox<NetAction>) {
     let port = url.port ?? 80
     let isNamed = IPv4Address(typed: url.host) == nil
-    logProgress("Connecting to \(isNamed ? "\(url.host) (\(url.host))|\(address)|" : url.host):\(port)... ", &out)
+    logProgress("Connecting to \(isNamed ? "\(url.host) (\(url.host))|\(address)|" : url.host):\(port)... ", into: &out)
     connection += 1
     isUp = false
     self.address = address
-    deadline = options.isTimed ? now + options.timeout : nil
-    out.post(.dial(.own(connection), to: SocketAddress(address, port)))
+    deadline = options.hasExplicitTimeout ? now + options.timeout : nil
+    out.post(.dial(.outgoing(connection), to: SocketAddress(address, port)))
   }
 
-  private mutating func sendRequest(_ now: Instant, _ out: inout Outbox<NetAction>) {
-    logProgress("HTTP request sent, awaiting response... ", &out)
+  private mutating func sendRequest(at now: Instant, into out: inout Outbox<NetAction>) {
+    logProgress("HTTP request sent, awaiting response... ", into: &out)
     reader = WebMessageReader(isAnswer: true, answersHead: options.isSpider)
     idleEndpoint = nil
     deadline = now + options.timeout
-    out.post(.send(.own(connection), options.requestBytes(url)))
+    out.post(.send(.outgoing(connection), options.requestBytes(for: url)))
   }
 
   // MARK: The response
 
   private mutating func handleResponseBytes(
-    _ bytes: [UInt8], _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ bytes: [UInt8], in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     deadline = now + options.timeout
     for part in reader.parseParts(bytes) {
       switch part {
-      case .head(let head): if !handleResponseHead(head, place, now, &out) { return }
+      case .head(let head): if !handleResponseHead(head, in: context, at: now, into: &out) { return }
       case .body(let bytes):
         // The body of an error or a redirect is discarded.
         guard (head?.status ?? 0) / 100 == 2 else { continue }
         count += bytes.count
         if fileName == "-" { out.post(.write(.output, Array(bytes))) } else { content += bytes }
-      case .end: return finishResponse(place, now, &out)
-      case .failure: return retryOrGiveUp("Read error in headers.", place, now, &out)
+      case .end: return finishResponse(in: context, at: now, into: &out)
+      case .failure: return retryOrGiveUp(reason: "Read error in headers.", in: context, at: now, into: &out)
       }
     }
   }
 
   /// Logs and stores the response headers. Returns false if the rest of the response should not be read.
   private mutating func handleResponseHead(
-    _ head: WebMessage, _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ head: WebMessage, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) -> Bool {
     let status = head.status ?? 0
     if status / 100 == 1 { return true }
     self.head = head
     let words = head.start.split(separator: " ", maxSplits: 1).last.map(String.init) ?? ""
     let lines = [head.start] + head.headers.map { "\($0.name): \($0.value)" }
-    logProgress(options.showsAnswer ? "\n" + lines.map { "  \($0)\n" }.joined() : words + "\n", &out)
+    logProgress(options.showsAnswer ? "\n" + lines.map { "  \($0)\n" }.joined() : words + "\n", into: &out)
     bodyStart = now
     guard status / 100 == 2 else { return true }
     let type = head.header("Content-Type").map { " [\($0.prefix { $0 != ";" }.trimmed())]" } ?? ""
     let length = head.header("Content-Length").flatMap { Int($0) }
-    logProgress("Length: \(length.map(GNUWgetProgressMeter.formatContentLength) ?? "unspecified")\(type)\n", &out)
+    logProgress("Length: \(length.map(GNUWgetProgressMeter.formatContentLength) ?? "unspecified")\(type)\n", into: &out)
     if options.isSpider {
-      logProgress("Remote file exists.\n\n", &out)
-      out.post(.close(.own(connection)))
-      finishURL(0, place, now, &out)
+      logProgress("Remote file exists.\n\n", into: &out)
+      out.post(.close(.outgoing(connection)))
+      finishCurrentURL(exitCode: 0, in: context, at: now, into: &out)
       return false
     }
-    logProgress("Saving to: ‘\(fileName == "-" ? "STDOUT" : fileName)’\n", &out)
+    logProgress("Saving to: ‘\(fileName == "-" ? "STDOUT" : fileName)’\n", into: &out)
     return true
   }
 
-  private mutating func finishResponse(_ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
-    guard let head, let status = head.status else { return finishURL(4, place, now, &out) }
+  private mutating func finishResponse(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+    guard let head, let status = head.status else { return finishCurrentURL(exitCode: 4, in: context, at: now, into: &out) }
     deadline = nil
-    if head.keepsAlive { idleEndpoint = "\(url.host):\(url.port ?? 80)" } else { out.post(.close(.own(connection))) }
+    if head.keepsAlive { idleEndpoint = "\(url.host):\(url.port ?? 80)" } else { out.post(.close(.outgoing(connection))) }
     if status / 100 == 3, let location = head.header("Location") {
-      logProgress("Location: \(location) [following]\n", &out)
+      logProgress("Location: \(location) [following]\n", into: &out)
       redirections += 1
       if redirections > 20 {
-        logProgress("20 redirections exceeded.\n", &out)
-        return finishURL(8, place, now, &out)
+        logProgress("20 redirections exceeded.\n", into: &out)
+        return finishCurrentURL(exitCode: 8, in: context, at: now, into: &out)
       }
       url = url.resolvingRedirect(location)
       tries = 0
-      return requestCurrentURL(now, &out)
+      return requestCurrentURL(at: now, into: &out)
     }
     guard status / 100 == 2 else {
       let reason = head.start.split(separator: " ", maxSplits: 2).dropFirst(2).first ?? ""
-      if options.isSpider { logProgress("Remote file does not exist -- broken link!!!\n\n", &out) }
-      let text = "\(formatTimestamp(now)) ERROR \(status): \(reason)."
+      if options.isSpider { logProgress("Remote file does not exist -- broken link!!!\n\n", into: &out) }
+      let text = "\(formatTimestamp(at: now)) ERROR \(status): \(reason)."
       if options.isBrief {
         out.writeError("\(url.text):\n\(text)")
       } else if !options.isSpider {
-        logProgress("\(text)\n\n", &out)
+        logProgress("\(text)\n\n", into: &out)
       }
-      return finishURL(8, place, now, &out)
+      return finishCurrentURL(exitCode: 8, in: context, at: now, into: &out)
     }
     let time = now - bodyStart
     let size = head.header("Content-Length").flatMap { Int($0) }
     let sizes = "[\(count)\(size.map { "/\($0)" } ?? "")]"
-    logProgress("\n" + GNUWgetProgressMeter.formatDotRows(count, of: size, in: time), &out)
+    logProgress("\n" + GNUWgetProgressMeter.formatDotRows(receivedBytes: count, totalBytes: size, in: time), into: &out)
     let target = fileName == "-" ? "written to stdout" : "‘\(fileName)’ saved"
     logProgress(
-      "\n\(formatTimestamp(now)) (\(GNUWgetProgressMeter.formatSpeed(count, in: time))) - \(target) \(sizes)\n\n", &out)
+      "\n\(formatTimestamp(at: now)) (\(GNUWgetProgressMeter.formatSpeed(byteCount: count, in: time))) - \(target) \(sizes)\n\n", into: &out)
     if options.isBrief {
-      out.writeError("\(formatTimestamp(now)) URL:\(url.text) \(sizes) -> \"\(fileName)\" [\(tries)]")
+      out.writeError("\(formatTimestamp(at: now)) URL:\(url.text) \(sizes) -> \"\(fileName)\" [\(tries)]")
     }
     if fileName != "-" { out.post(.save(path: fileName, content)) }
     files += 1
     total += count
     totalTime += time
-    finishURL(0, place, now, &out)
+    finishCurrentURL(exitCode: 0, in: context, at: now, into: &out)
   }
 
   private mutating func handleConnectionClosed(
-    _ reason: String, _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+    reason: String, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     if idleEndpoint != nil {
       idleEndpoint = nil
-    } else if isReused, reader.isUntouched, let address {
+    } else if isReused, reader.hasReceivedNothing, let address {
       // The server closed the reused connection before the request arrived.
       isReused = false
-      openConnection(address, now, &out)
+      openConnection(to: address, at: now, into: &out)
     } else if reader.mayEnd {
-      finishResponse(place, now, &out)
+      finishResponse(in: context, at: now, into: &out)
     } else if count > 0 {
       let size = head?.header("Content-Length").flatMap { Int($0) }
-      let speed = GNUWgetProgressMeter.formatSpeed(count, in: now - bodyStart)
-      logProgress("\n" + GNUWgetProgressMeter.formatDotRows(count, of: size, in: now - bodyStart), &out)
-      retryOrGiveUp("\n\(formatTimestamp(now)) (\(speed)) - Connection closed at byte \(count).", place, now, &out)
+      let speed = GNUWgetProgressMeter.formatSpeed(byteCount: count, in: now - bodyStart)
+      logProgress("\n" + GNUWgetProgressMeter.formatDotRows(receivedBytes: count, totalBytes: size, in: now - bodyStart), into: &out)
+      retryOrGiveUp(reason: "\n\(formatTimestamp(at: now)) (\(speed)) - Connection closed at byte \(count).", in: context, at: now, into: &out)
     } else {
-      retryOrGiveUp(reason, place, now, &out)
+      retryOrGiveUp(reason: reason, in: context, at: now, into: &out)
     }
   }
 
   /// Retries after a broken connection, waiting one second longer each time, until the tries are used up.
   private mutating func retryOrGiveUp(
-    _ reason: String?, _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+    reason: String?, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     deadline = nil
     let mayTry = options.tries == 0 || tries < options.tries
     logProgress(
-      (reason.map { $0 + (count > 0 ? " " : "\n") } ?? "") + (mayTry ? "Retrying.\n\n" : "Giving up.\n\n"), &out)
-    if !mayTry { return finishURL(4, place, now, &out) }
+      (reason.map { $0 + (count > 0 ? " " : "\n") } ?? "") + (mayTry ? "Retrying.\n\n" : "Giving up.\n\n"), into: &out)
+    if !mayTry { return finishCurrentURL(exitCode: 4, in: context, at: now, into: &out) }
     wake = now + .seconds(Int64(min(tries, 10)))
   }
 
-  private mutating func finishURL(
-    _ code: Int32, _ place: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+  private mutating func finishCurrentURL(
+    exitCode code: Int32, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     deadline = nil
     if code != 0 { self.code = self.code == 0 ? code : min(self.code, code) }
-    startNextURL(place, now, &out)
+    startNextURL(in: context, at: now, into: &out)
   }
 }

@@ -5,7 +5,7 @@ import SimBase
 /// Source: GNU Wget 1.21 `src/progress.c`, `src/utils.c`.
 enum GNUWgetProgressMeter {
   /// Returns the dot rows for a download. Only the last rows of a very large download are included.
-  static func formatDotRows(_ count: Int, of size: Int?, in time: Duration) -> String {
+  static func formatDotRows(receivedBytes count: Int, totalBytes size: Int?, in duration: Duration) -> String {
     let last = max(0, count - 1) / 51_200
     var text = ""
     for row in max(0, last - 1_000)...last {
@@ -16,16 +16,16 @@ enum GNUWgetProgressMeter {
         text += " " + String(repeating: ".", count: max(0, min(10, dots - group * 10))).padded(to: 10)
       }
       if let size { text += "\(size == 0 ? 100 : end * 100 / size)%".leftPadded(to: 4) }
-      text += " " + formatRate(count, in: time, units: ["B", "K", "M", "G"]).leftPadded(to: 5)
-      let ending = if row == last { "=\(formatSeconds(time))s\n" } else if size == nil { "\n" } else { " 0s\n" }
+      text += " " + formatRate(byteCount: count, in: duration, units: ["B", "K", "M", "G"]).leftPadded(to: 5)
+      let ending = if row == last { "=\(formatSeconds(duration))s\n" } else if size == nil { "\n" } else { " 0s\n" }
       text += ending
     }
     return text
   }
 
   /// Formats a transfer rate, such as `763 KB/s`.
-  static func formatSpeed(_ count: Int, in time: Duration) -> String {
-    formatRate(count, in: time, units: [" B/s", " KB/s", " MB/s", " GB/s"])
+  static func formatSpeed(byteCount count: Int, in duration: Duration) -> String {
+    formatRate(byteCount: count, in: duration, units: [" B/s", " KB/s", " MB/s", " GB/s"])
   }
 
   /// Formats a content length, such as `70000 (68K)`.
@@ -42,8 +42,8 @@ enum GNUWgetProgressMeter {
   }
 
   /// Formats a duration in seconds with few significant digits: `0`, `0.004`, `0.5`, `2.3`, `15`.
-  static func formatSeconds(_ time: Duration) -> String {
-    let microseconds = time.nanoseconds / 1_000
+  static func formatSeconds(_ duration: Duration) -> String {
+    let microseconds = duration.nanoseconds / 1_000
     switch microseconds {
     case ..<500: return "0"
     case ..<950_000:
@@ -62,9 +62,9 @@ enum GNUWgetProgressMeter {
   }
 
   /// Formats a rate as three digits and a unit.
-  private static func formatRate(_ count: Int, in time: Duration, units: [String]) -> String {
+  private static func formatRate(byteCount count: Int, in duration: Duration, units: [String]) -> String {
     // In hundredths of a byte a second; a zero duration counts as one microsecond.
-    var value = min(count, 1 << 33) * 100_000_000 / max(1, Int(time.nanoseconds / 1_000))
+    var value = min(count, 1 << 33) * 100_000_000 / max(1, Int(duration.nanoseconds / 1_000))
     var unit = 0
     while value >= 102_400, unit < 3 {
       value /= 1_024

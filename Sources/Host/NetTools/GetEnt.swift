@@ -42,24 +42,24 @@ struct GetEnt: NetProgram {
     _ event: NetEvent, in place: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     switch event {
-    case .started: if isWhole { printAllEntries(place, &out) } else { lookUpNextKey(place, &out) }
-    case .resolved(let question, let answer): handleDNSAnswer(question, answer, place, &out)
-    case .signal(let signal): out.exitFromSignal(of: signal)
+    case .started: if isWhole { printAllEntries(in: place, into: &out) } else { lookUpNextKey(in: place, into: &out) }
+    case .resolved(let question, let answer): handleDNSAnswer(question, answer: answer, in: place, into: &out)
+    case .signal(let signal): out.exitFromSignal(signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break
     }
   }
 
-  private mutating func lookUpNextKey(_ place: ProgramEnvironment, _ out: inout Outbox<NetAction>) {
+  private mutating func lookUpNextKey(in context: ProgramEnvironment, into out: inout Outbox<NetAction>) {
     while let key = keys.popFirst() {
       if database.includes("hosts") {
         let address = IPv4Address(typed: key)
         if let address, database != "hosts" {
-          return handleDNSAnswer(DNSLookup(key), .addresses([address]), place, &out)
+          return handleDNSAnswer(DNSLookup(key), answer: .addresses([address]), in: context, into: &out)
         }
         return out.post(.resolve(address.map { DNSLookup("\($0)", .pointer) } ?? DNSLookup(key)))
       }
-      guard let line = readDatabaseLines(place).first(where: { isEntryMatching($0, to: key) }) else {
+      guard let line = readDatabaseLines(in: context).first(where: { isEntryMatching($0, to: key) }) else {
         return out.post(.exit(2))
       }
       out.print(line)
@@ -68,32 +68,32 @@ struct GetEnt: NetProgram {
   }
 
   private mutating func handleDNSAnswer(
-    _ question: DNSLookup, _ answer: DNSLookupResult, _ place: ProgramEnvironment, _ out: inout Outbox<NetAction>
+    _ query: DNSLookup, answer: DNSLookupResult, in context: ProgramEnvironment, into out: inout Outbox<NetAction>
   ) {
     guard let first = answer.values.first else { return out.post(.exit(2)) }
-    if question.kind == .pointer {
-      printHost(question.name, first, &out)
+    if query.kind == .pointer {
+      printHost(address: query.name, name: first, into: &out)
     } else if database == "hosts" {
       // Alpine's getent prints only the first address.
-      for address in flavor == .busybox ? [first] : answer.values { printHost(address, question.name, &out) }
+      for address in flavor == .busybox ? [first] : answer.values { printHost(address: address, name: query.name, into: &out) }
     } else {
       for (index, address) in answer.values.enumerated() {
         for type in flavor == .busybox ? ["STREAM", "DGRAM"] : ["STREAM", "DGRAM", "RAW"] {
           let isNamed = flavor == .busybox || (index == 0 && type == "STREAM")
-          out.print("\(address.padded(to: 15)) \(type.padded(to: 6)) \(isNamed ? question.name : "")")
+          out.print("\(address.padded(to: 15)) \(type.padded(to: 6)) \(isNamed ? query.name : "")")
         }
       }
     }
-    lookUpNextKey(place, &out)
+    lookUpNextKey(in: context, into: &out)
   }
 
-  private func printHost(_ address: String, _ name: String, _ out: inout Outbox<NetAction>) {
+  private func printHost(address: String, name: String, into out: inout Outbox<NetAction>) {
     // musl counts a host's name among its aliases.
     out.print(flavor == .busybox ? "\(address.padded(to: 16))  \(name)  \(name)" : "\(address.padded(to: 15)) \(name)")
   }
 
-  private func printAllEntries(_ place: ProgramEnvironment, _ out: inout Outbox<NetAction>) {
-    for line in readDatabaseLines(place) {
+  private func printAllEntries(in context: ProgramEnvironment, into out: inout Outbox<NetAction>) {
+    for line in readDatabaseLines(in: context) {
       let words = line.split { $0 == " " || $0 == "\t" }.map(String.init)
       if !database.includes("hosts") {
         out.print(line)
@@ -104,9 +104,9 @@ struct GetEnt: NetProgram {
     out.post(.exit(0))
   }
 
-  private func readDatabaseLines(_ place: ProgramEnvironment) -> [String] {
+  private func readDatabaseLines(in context: ProgramEnvironment) -> [String] {
     let file = database.includes("hosts") ? "hosts" : database
-    return String(decoding: place.read("/etc/\(file)") ?? [], as: UTF8.self).split(separator: "\n").map(String.init)
+    return String(decoding: context.read("/etc/\(file)") ?? [], as: UTF8.self).split(separator: "\n").map(String.init)
       .filter { !$0.hasPrefix("#") }
   }
 

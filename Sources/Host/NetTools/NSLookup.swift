@@ -28,17 +28,17 @@ struct NSLookup: NetProgram {
       if parts.count == 2, ["type", "query", "querytype", "q", "t"].contains(parts[0]) {
         type = parts[1].uppercased()
       } else if flavor == .busybox, parts.first != "debug" {
-        throw BusyboxUsage.usageError("nslookup", .unknown(String(word.dropFirst())))
+        throw BusyboxUsage.usageError(for: "nslookup", optionError: .unknown(String(word.dropFirst())))
       }
     }
     guard let name = operands.first, operands.count < 3 else {
       // BIND's nslookup would read names from standard input.
-      throw flavor == .busybox ? BusyboxUsage.usageError("nslookup") : ToolUsageError("", code: 0)
+      throw flavor == .busybox ? BusyboxUsage.usageError(for: "nslookup") : ToolUsageError("", code: 0)
     }
     self.flavor = flavor
     self.name = name
     server = operands.count > 1 ? operands[1] : nil
-    questions = DNSLookup.recordTypes(of: name, type: type).map { DNSLookup(name, $0) }
+    questions = DNSLookup.recordTypes(for: name, type: type).map { DNSLookup(name, $0) }
     answers = Array(repeating: nil, count: questions.count)
   }
 
@@ -53,18 +53,18 @@ struct NSLookup: NetProgram {
       guard let index = questions.firstIndex(of: question) else { return }
       answers[index] = answer
       let all = answers.compactMap { $0 }
-      if all.count == questions.count { printAnswers(all, context, &out) }
-    case .signal(let signal): out.exitFromSignal(of: signal)
+      if all.count == questions.count { printAnswers(all, in: context, into: &out) }
+    case .signal(let signal): out.exitFromSignal(signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break
     }
   }
 
-  private func printAnswers(_ answers: [DNSLookupResult], _ context: ProgramEnvironment, _ out: inout Outbox<NetAction>)
+  private func printAnswers(_ answers: [DNSLookupResult], in context: ProgramEnvironment, into out: inout Outbox<NetAction>)
   {
     let server = self.server ?? "\(context.nameserver)"
-    if flavor == .debian { return printAnswersLikeBind(answers, server, &out) }
-    if answers.allSatisfy({ $0 == .silence }) {
+    if flavor == .debian { return printAnswersLikeBind(answers, server: server, into: &out) }
+    if answers.allSatisfy({ $0 == .timedOut }) {
       out.print(";; connection timed out; no servers could be reached\n")
       return out.post(.exit(1))
     }
@@ -73,15 +73,15 @@ struct NSLookup: NetProgram {
       if let rcode = answer.rcode {
         out.print("** server can't find \(question.wireName): \(rcode)\n")
       } else {
-        out.print("Non-authoritative answer:\n" + answer.formatRecords(question, dot: "").map { $0 + "\n" }.joined())
+        out.print("Non-authoritative answer:\n" + answer.formatRecords(for: question, nameSuffix: "").map { $0 + "\n" }.joined())
       }
     }
     out.post(.exit(answers.contains { $0.rcode != nil } ? 1 : 0))
   }
 
-  private func printAnswersLikeBind(_ answers: [DNSLookupResult], _ server: String, _ out: inout Outbox<NetAction>) {
+  private func printAnswersLikeBind(_ answers: [DNSLookupResult], server: String, into out: inout Outbox<NetAction>) {
     let first = answers[0]
-    if first == .silence {
+    if first == .timedOut {
       for _ in 0..<3 { out.print(";; communications error to \(server)#53: timed out") }
       out.print(";; no servers could be reached\n")
       return out.post(.exit(1))
@@ -93,7 +93,7 @@ struct NSLookup: NetProgram {
       out.print("** server can't find \(questions[0].wireName): \(rcode)\n")
       return out.post(.exit(1))
     }
-    let lines = zip(questions, answers).flatMap { $1.formatRecords($0, dot: ".") }
+    let lines = zip(questions, answers).flatMap { $1.formatRecords(for: $0, nameSuffix: ".") }
     if !isPointer { out.print("Non-authoritative answer:") }
     out.write((lines.isEmpty ? ["*** Can't find \(name): No answer"] : lines).map { $0 + "\n" }.joined() + "\n")
     // This line is printed for every query type except A and AAAA.

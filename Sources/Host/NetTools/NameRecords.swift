@@ -5,7 +5,7 @@ import SimSockets
 
 extension DNSLookup {
   /// Returns the record types to query: `type` if it is given, otherwise PTR for an address and A and AAAA for a name.
-  static func recordTypes(of name: String, type: String) -> [Kind] {
+  static func recordTypes(for name: String, type: String) -> [Kind] {
     switch type {
     case "": IPv4Address(typed: name) != nil ? [.pointer] : [.a, .aaaa]
     case "A": [.a]
@@ -34,8 +34,8 @@ extension DNSLookupResult {
   var rcode: String? {
     switch self {
     case .unknown: "NXDOMAIN"
-    case .failure, .silence: "SERVFAIL"
-    case .addresses, .names, .nothing: nil
+    case .failure, .timedOut: "SERVFAIL"
+    case .addresses, .names, .noRecords: nil
     }
   }
 
@@ -44,17 +44,17 @@ extension DNSLookupResult {
     switch self {
     case .addresses(let addresses): addresses.map(\.description)
     case .names(let names): names
-    case .nothing, .unknown, .failure, .silence: []
+    case .noRecords, .unknown, .failure, .timedOut: []
     }
   }
 
   /// Formats the records as `nslookup` does. `nameSuffix` is appended to host names that lack a trailing dot.
-  func formatRecords(_ question: DNSLookup, dot: String) -> [String] {
-    let name = question.wireName
+  func formatRecords(for query: DNSLookup, nameSuffix: String) -> [String] {
+    let name = query.wireName
     return values.map { value in
-      switch question.kind {
+      switch query.kind {
       case .host, .a, .aaaa: "Name:\t\(name)\nAddress: \(value)"
-      case .pointer: "\(name)\tname = \(value)\(value.hasSuffix(".") ? "" : dot)"
+      case .pointer: "\(name)\tname = \(value)\(value.hasSuffix(".") ? "" : nameSuffix)"
       case .other("TXT"): "\(name)\ttext = \"\(value)\""
       case .other("MX"): "\(name)\tmail exchanger = \(value)"
       case .other("NS"): "\(name)\tnameserver = \(value)"

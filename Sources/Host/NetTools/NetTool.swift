@@ -24,24 +24,24 @@ public enum NetTool {
   /// Creates the program for a command line, or returns nil if the command is not a network tool. `isTerminal` says
   /// whether standard output is a terminal.
   public static func makeProgram(
-    for words: [String], flavor: Flavor, isTerminal: Bool, curl: String = defaultCurlVersion
+    for arguments: [String], flavor: Flavor, isTerminal: Bool, curlVersion: String = defaultCurlVersion
   ) -> (any NetProgram)? {
-    guard let name = words.first?.split(separator: "/").last else { return nil }
-    let words = words.dropFirst()
+    guard let name = arguments.first?.split(separator: "/").last else { return nil }
+    let arguments = arguments.dropFirst()
     do throws(ToolUsageError) {
       switch name {
-      case "ab": return try ApacheBench(words)
-      case "curl": return try Curl(words, isTerminal: isTerminal, version: curl)
-      case "dig": return try Dig(words, flavor: flavor)
-      case "getent": return try GetEnt(words, flavor: flavor)
-      case "nc": return try Netcat.makeProgram(words, flavor: flavor)
-      case "mariadb-admin", "mysqladmin", "pg_isready": return DatabaseReadinessCheck(String(name), words)
-      case "nslookup": return try NSLookup(words, flavor: flavor)
-      case "ping": return try Ping(words, flavor: flavor)
-      case "redis-cli": return try RedisCLI(words, isTerminal: isTerminal)
-      case "telnet": return try Telnet(words, flavor: flavor, isTerminal: isTerminal)
-      case "traceroute": return try Traceroute(words, flavor: flavor)
-      case "wget": return flavor == .busybox ? try BusyboxWget(words) : try GNUWget(words)
+      case "ab": return try ApacheBench(arguments)
+      case "curl": return try Curl(arguments, isTerminal: isTerminal, version: curlVersion)
+      case "dig": return try Dig(arguments, flavor: flavor)
+      case "getent": return try GetEnt(arguments, flavor: flavor)
+      case "nc": return try Netcat.makeProgram(arguments, flavor: flavor)
+      case "mariadb-admin", "mysqladmin", "pg_isready": return DatabaseReadinessCheck(String(name), arguments)
+      case "nslookup": return try NSLookup(arguments, flavor: flavor)
+      case "ping": return try Ping(arguments, flavor: flavor)
+      case "redis-cli": return try RedisCLI(arguments, isTerminal: isTerminal)
+      case "telnet": return try Telnet(arguments, flavor: flavor, isTerminal: isTerminal)
+      case "traceroute": return try Traceroute(arguments, flavor: flavor)
+      case "wget": return flavor == .busybox ? try BusyboxWget(arguments) : try GNUWget(arguments)
       default: return nil
       }
     } catch {

@@ -32,15 +32,15 @@ struct Netcat: NetProgram {
   private var isPeerOver = false
 
   /// Creates the `nc` program for these arguments: a client, or with `-l` a listener.
-  static func makeProgram(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) -> any NetProgram
+  static func makeProgram(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) -> any NetProgram
   {
     let options: ToolOptions
     do throws(ToolOptions.ParseError) {
       options = try ToolOptions(
-        words, short: flavor == .busybox ? "nuvzlkw:i:p:s:o:" : "46CDdFhklNnrStUuvZzI:i:M:m:O:p:q:s:T:V:W:w:X:x:")
+        arguments, short: flavor == .busybox ? "nuvzlkw:i:p:s:o:" : "46CDdFhklNnrStUuvZzI:i:M:m:O:p:q:s:T:V:W:w:X:x:")
     } catch {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError("nc", error) : ToolUsageError("nc: \(error.text)\n\(Netcat.usage)")
+        ? BusyboxUsage.usageError(for: "nc", optionError: error) : ToolUsageError("nc: \(error.text)\n\(Netcat.usage)")
     }
     return options.has("l")
       ? try NetcatListener(options, flavor: flavor) : try Netcat(options, flavor: flavor)
@@ -48,10 +48,10 @@ struct Netcat: NetProgram {
 
   private init(_ options: ToolOptions, flavor: NetTool.Flavor) throws(ToolUsageError) {
     guard let host = options.operands.first else {
-      throw flavor == .busybox ? BusyboxUsage.usageError("nc") : ToolUsageError(Netcat.usage)
+      throw flavor == .busybox ? BusyboxUsage.usageError(for: "nc") : ToolUsageError(Netcat.usage)
     }
     guard options.operands.count > 1 else {
-      throw flavor == .busybox ? BusyboxUsage.usageError("nc") : ToolUsageError("nc: missing port number")
+      throw flavor == .busybox ? BusyboxUsage.usageError(for: "nc") : ToolUsageError("nc: missing port number")
     }
     let text = options.operands[1]
     let ends = text.split(separator: "-", omittingEmptySubsequences: false).compactMap { UInt16($0) }
@@ -69,7 +69,7 @@ struct Netcat: NetProgram {
       timeout = nil
     }
     isScan = options.has("z")
-    verbosity = options.allValues("v").count
+    verbosity = options.allValues(of: "v").count
     halfClosesAtEOF = flavor == .busybox || options.has("N")
   }
 
@@ -90,81 +90,81 @@ struct Netcat: NetProgram {
     case .started:
       if let address = IPv4Address(typed: host) {
         self.address = address
-        openConnection(now, &out)
+        openConnection(at: now, into: &out)
       } else {
         out.post(.resolve(DNSLookup(host)))
       }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
         address = first
-        openConnection(now, &out)
+        openConnection(at: now, into: &out)
       } else {
         let reason =
           "getaddrinfo for host \"\(host)\" port \(ports[0]): \(ToolErrorMessages.lookupFailureMessage(answer))"
         out.writeError(
-          "nc: " + (flavor == .busybox ? ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) : reason))
+          "nc: " + (flavor == .busybox ? ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) : reason))
         out.post(.exit(1))
       }
-    case .due: if let deadline, deadline <= now { handleTimeout(context, now, &out) }
-    case .connected(.own(index)): handleConnected(context, now, &out)
-    case .failed(.own(index), let failure):
-      handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, flavor), now, &out)
-    case .received(.own(index), let bytes):
+    case .due: if let deadline, deadline <= now { handleTimeout(in: context, at: now, into: &out) }
+    case .connected(.outgoing(index)): handleConnected(in: context, at: now, into: &out)
+    case .failed(.outgoing(index), let failure):
+      handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, flavor: flavor), at: now, into: &out)
+    case .received(.outgoing(index), let bytes):
       out.post(.write(.output, bytes))
       resetIdleTimer(from: now)
-    case .finished(.own(index)), .reset(.own(index)):
+    case .finished(.outgoing(index)), .reset(.outgoing(index)):
       // In a UDP scan, this means that the port is unreachable.
-      if isScan { return handleConnectFailure(ToolErrorMessages.connectFailureMessage(.refused, flavor), now, &out) }
+      if isScan { return handleConnectFailure(ToolErrorMessages.connectFailureMessage(.refused, flavor: flavor), at: now, into: &out) }
       isPeerOver = true
-      exitIfFinished(&out)
-    case .input(let bytes): handleInput(bytes, now, &out)
+      exitIfFinished(into: &out)
+    case .input(let bytes): handleInput(bytes, at: now, into: &out)
     case .inputEnded:
       isInputOver = true
-      if isUp, !isScan { handleEndOfInput(&out) }
-    case .signal(let signal): out.exitFromSignal(of: signal)
+      if isUp, !isScan { handleEndOfInput(into: &out) }
+    case .signal(let signal): out.exitFromSignal(signal)
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
   }
 
-  private mutating func openConnection(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func openConnection(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let address else { return }
     deadline = timeout.map { now + $0 }
-    out.post(.dial(.own(index), to: SocketAddress(address, ports[index]), over: transport))
+    out.post(.dial(.outgoing(index), to: SocketAddress(address, ports[index]), over: transport))
   }
 
-  private mutating func handleConnected(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleConnected(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
     if isScan, transport == .udp {
       // A UDP port can only be tested by sending to it.
-      out.post(.send(.own(index), Array("X".utf8)))
+      out.post(.send(.outgoing(index), Array("X".utf8)))
       deadline = now + (timeout ?? .milliseconds(20))
       return
     }
-    handlePortOpen(context, now, &out)
+    handlePortOpen(in: context, at: now, into: &out)
   }
 
-  private mutating func handlePortOpen(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handlePortOpen(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
     hasSucceeded = true
     if verbosity > 0, let address {
       switch flavor {
       case .busybox: out.writeError("\(host) (\(address):\(ports[index])) open")
       case .debian:
-        let service = serviceName(ports[index], context)
+        let service = serviceName(forPort: ports[index], in: context)
         out.writeError("Connection to \(hostText) \(ports[index]) port [\(transport.name)/\(service)] succeeded!")
       }
     }
     if isScan {
-      out.post(.close(.own(index)))
-      return tryNextPort(now, &out)
+      out.post(.close(.outgoing(index)))
+      return tryNextPort(at: now, into: &out)
     }
     isUp = true
-    if !early.isEmpty { out.post(.send(.own(index), early)) }
+    if !early.isEmpty { out.post(.send(.outgoing(index), early)) }
     early = []
     resetIdleTimer(from: now)
-    if isInputOver { handleEndOfInput(&out) }
+    if isInputOver { handleEndOfInput(into: &out) }
   }
 
-  private mutating func handleConnectFailure(_ reason: String, _ now: Instant, _ out: inout Outbox<NetAction>) {
-    let isRefusal = reason == ToolErrorMessages.connectFailureMessage(.refused, flavor)
+  private mutating func handleConnectFailure(_ reason: String, at now: Instant, into out: inout Outbox<NetAction>) {
+    let isRefusal = reason == ToolErrorMessages.connectFailureMessage(.refused, flavor: flavor)
     switch flavor {
     case .busybox:
       if verbosity > 1 || (verbosity == 1 && !isRefusal), let address {
@@ -175,55 +175,55 @@ struct Netcat: NetProgram {
         out.writeError("nc: connect to \(hostText) port \(ports[index]) (\(transport.name)) failed: \(reason)")
       }
     }
-    tryNextPort(now, &out)
+    tryNextPort(at: now, into: &out)
   }
 
   /// Tries the next port of the range, or exits if none is left.
-  private mutating func tryNextPort(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func tryNextPort(at now: Instant, into out: inout Outbox<NetAction>) {
     index += 1
-    if index < ports.count { return openConnection(now, &out) }
+    if index < ports.count { return openConnection(at: now, into: &out) }
     out.post(.exit(hasSucceeded ? 0 : 1))
   }
 
-  private mutating func handleTimeout(_ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleTimeout(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
     deadline = nil
     if isUp {
       idleTimeouts += 1
       if flavor == .busybox, idleTimeouts < 2 { return resetIdleTimer(from: now) }
       return out.post(.exit(0))
     }
-    if transport == .udp { return handlePortOpen(context, now, &out) }
-    out.post(.close(.own(index)))
+    if transport == .udp { return handlePortOpen(in: context, at: now, into: &out) }
+    out.post(.close(.outgoing(index)))
     guard flavor == .debian else {
-      return handleConnectFailure(ToolErrorMessages.connectFailureMessage(.timedOut, flavor), now, &out)
+      return handleConnectFailure(ToolErrorMessages.connectFailureMessage(.timedOut, flavor: flavor), at: now, into: &out)
     }
     if verbosity > 0 {
       out.writeError(
         "nc: connect to \(hostText) port \(ports[index]) (\(transport.name)) timed out: Operation now in progress")
     }
-    tryNextPort(now, &out)
+    tryNextPort(at: now, into: &out)
   }
 
   // MARK: Relaying data
 
   private mutating func resetIdleTimer(from now: Instant) { deadline = timeout.map { now + $0 } }
 
-  private mutating func handleInput(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleInput(_ bytes: [UInt8], at now: Instant, into out: inout Outbox<NetAction>) {
     if isScan || isPeerOver { return }
     if isUp {
-      out.post(.send(.own(index), bytes))
+      out.post(.send(.outgoing(index), bytes))
       resetIdleTimer(from: now)
     } else {
       early += bytes
     }
   }
 
-  private mutating func handleEndOfInput(_ out: inout Outbox<NetAction>) {
-    if halfClosesAtEOF, !isPeerOver { out.post(.finish(.own(index))) }
-    exitIfFinished(&out)
+  private mutating func handleEndOfInput(into out: inout Outbox<NetAction>) {
+    if halfClosesAtEOF, !isPeerOver { out.post(.finish(.outgoing(index))) }
+    exitIfFinished(into: &out)
   }
 
-  private func exitIfFinished(_ out: inout Outbox<NetAction>) {
+  private func exitIfFinished(into out: inout Outbox<NetAction>) {
     if isPeerOver, isInputOver || flavor == .debian { out.post(.exit(0)) }
   }
 
@@ -233,7 +233,7 @@ struct Netcat: NetProgram {
   }
 
   /// Returns a port's service name from `/etc/services`, or `*` if it has none.
-  private func serviceName(_ port: UInt16, _ context: ProgramEnvironment) -> String {
+  private func serviceName(forPort port: UInt16, in context: ProgramEnvironment) -> String {
     let lines = String(decoding: context.read("/etc/services") ?? [], as: UTF8.self).split(separator: "\n")
     let words = lines.lazy.map { $0.split { $0 == " " || $0 == "\t" } }
     return words.first { $0.count > 1 && $0[1] == "\(port)/\(transport.name)" }.map { String($0[0]) } ?? "*"

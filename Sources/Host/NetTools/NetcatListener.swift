@@ -16,11 +16,11 @@ struct NetcatListener: NetProgram {
   private let halfClosesAtEOF: Bool
 
   /// The connected clients with their unread data. The first is being served.
-  private var peers: [Peer] = []
+  private var peers: [ConnectedClient] = []
   private var input: [UInt8] = []
   private var isInputOver = false
 
-  private struct Peer {
+  private struct ConnectedClient {
     let socket: SocketNumber
     let address: SocketAddress
     var unread: [UInt8] = []
@@ -55,30 +55,30 @@ struct NetcatListener: NetProgram {
         out.writeError(flavor == .busybox ? "listening on [::]:\(port) ..." : "Listening on 0.0.0.0 \(port)")
       }
     case .accepted(let socket, _, let address):
-      peers.append(Peer(socket: socket, address: address))
-      if peers.count == 1 { serveNextClient(&out) }
+      peers.append(ConnectedClient(socket: socket, address: address))
+      if peers.count == 1 { serveNextClient(into: &out) }
     case .received(let socket, let bytes):
       if peers.first?.socket == socket { return out.post(.write(.output, bytes)) }
-      updatePeer(socket) { $0.unread += bytes }
+      updateClient(on: socket) { $0.unread += bytes }
     case .finished(let socket), .reset(let socket):
-      updatePeer(socket) { $0.isOver = true }
-      closeClientIfFinished(&out)
+      updateClient(on: socket) { $0.isOver = true }
+      closeClientIfFinished(into: &out)
     case .input(let bytes): if let peer = peers.first { out.post(.send(peer.socket, bytes)) } else { input += bytes }
     case .inputEnded:
       isInputOver = true
       if let peer = peers.first, halfClosesAtEOF { out.post(.finish(peer.socket)) }
-      closeClientIfFinished(&out)
-    case .signal(let signal): out.exitFromSignal(of: signal)
+      closeClientIfFinished(into: &out)
+    case .signal(let signal): out.exitFromSignal(signal)
     case .due, .resolved, .connected, .failed, .echoed, .answered: break
     }
   }
 
-  private mutating func updatePeer(_ socket: SocketNumber, _ body: (inout Peer) -> Void) {
+  private mutating func updateClient(on socket: SocketNumber, _ body: (inout ConnectedClient) -> Void) {
     if let index = peers.firstIndex(where: { $0.socket == socket }) { body(&peers[index]) }
   }
 
   /// Starts serving the first waiting client.
-  private mutating func serveNextClient(_ out: inout Outbox<NetAction>) {
+  private mutating func serveNextClient(into out: inout Outbox<NetAction>) {
     guard let peer = peers.first else { return }
     if isVerbose {
       let ip = peer.address.ip
@@ -91,14 +91,14 @@ struct NetcatListener: NetProgram {
     if !input.isEmpty { out.post(.send(peer.socket, input)) }
     input = []
     if isInputOver, halfClosesAtEOF { out.post(.finish(peer.socket)) }
-    closeClientIfFinished(&out)
+    closeClientIfFinished(into: &out)
   }
 
-  private mutating func closeClientIfFinished(_ out: inout Outbox<NetAction>) {
+  private mutating func closeClientIfFinished(into out: inout Outbox<NetAction>) {
     guard let peer = peers.first, peer.isOver, isInputOver || flavor == .debian else { return }
     out.post(.close(peer.socket))
     if !isLasting { return out.post(.exit(0)) }
     peers.removeFirst()
-    serveNextClient(&out)
+    serveNextClient(into: &out)
   }
 }

@@ -37,11 +37,11 @@ struct Ping: NetProgram {
     do throws(ToolOptions.ParseError) {
       options = try ToolOptions(words, short: "qvAc:s:t:w:W:I:np:i:46DOf")
     } catch {
-      if flavor == .busybox { throw BusyboxUsage.usageError("ping", error) }
+      if flavor == .busybox { throw BusyboxUsage.usageError(for: "ping", optionError: error) }
       throw ToolUsageError("ping: \(error.text)", code: 2)
     }
     guard let host = options.operands.first, options.operands.count == 1 || flavor == .debian else {
-      if flavor == .busybox { throw BusyboxUsage.usageError("ping") }
+      if flavor == .busybox { throw BusyboxUsage.usageError(for: "ping") }
       throw ToolUsageError("ping: usage error: Destination address required")
     }
     self.flavor = flavor
@@ -69,29 +69,29 @@ struct Ping: NetProgram {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
-        startPinging(address, context, now, &out)
+        startPinging(address, in: context, at: now, into: &out)
       } else {
         out.post(.resolve(DNSLookup(host)))
       }
     case .resolved(let question, let answer):
       if question.kind == .pointer {
-        handleReverseLookup(answer, now, &out)
+        handleReverseLookup(answer, at: now, into: &out)
       } else if case .addresses(let addresses) = answer, let first = addresses.first {
-        startPinging(first, context, now, &out)
+        startPinging(first, in: context, at: now, into: &out)
       } else {
-        out.writeError("ping: " + ToolErrorMessages.unresolvedHostMessage(host, answer, flavor))
+        out.writeError("ping: " + ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor))
         out.post(.exit(flavor == .busybox ? 1 : 2))
       }
-    case .due: sendNextPingOrExit(now, &out)
-    case .echoed(let number, let from, let trip, let isExpired): handleReply(number, from, trip, isExpired, now, &out)
+    case .due: sendNextPingOrExit(at: now, into: &out)
+    case .echoed(let number, let from, let trip, let isExpired): handleReply(sequenceNumber: number, from: from, roundTripTime: trip, isTTLExpired: isExpired, at: now, into: &out)
     case .signal(let signal):
-      if signal == 2, address != nil { printStatisticsAndExit(&out) } else { out.exitFromSignal(of: signal) }
+      if signal == 2, address != nil { printStatisticsAndExit(into: &out) } else { out.exitFromSignal(signal) }
     case .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .answered: break
     }
   }
 
   private mutating func startPinging(
-    _ address: IPv4Address, _ context: ProgramEnvironment, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ address: IPv4Address, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     self.address = address
     switch flavor {
@@ -104,14 +104,14 @@ struct Ping: NetProgram {
     }
     deadline = duration.map { now + $0 }
     nextPing = now
-    sendNextPingOrExit(now, &out)
+    sendNextPingOrExit(at: now, into: &out)
   }
 
   /// Sends the next echo request if it is due, or exits if a deadline has passed.
-  private mutating func sendNextPingOrExit(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func sendNextPingOrExit(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let address else { return }
-    if let deadline, deadline <= now { return printStatisticsAndExit(&out) }
-    if let limit = replyDeadline, limit <= now { return printStatisticsAndExit(&out) }
+    if let deadline, deadline <= now { return printStatisticsAndExit(into: &out) }
+    if let limit = replyDeadline, limit <= now { return printStatisticsAndExit(into: &out) }
     guard let due = nextPing, due <= now else { return }
     account.recordSent(at: now)
     out.post(.echo(account.sent, to: address, hops: hops, size: size))
@@ -127,8 +127,8 @@ struct Ping: NetProgram {
   }
 
   private mutating func handleReply(
-    _ number: Int, _ from: IPv4Address, _ trip: Duration, _ isExpired: Bool, _ now: Instant,
-    _ out: inout Outbox<NetAction>
+    sequenceNumber number: Int, from: IPv4Address, roundTripTime: Duration, isTTLExpired isExpired: Bool, at now: Instant,
+    into out: inout Outbox<NetAction>
   ) {
     if isExpired {
       // busybox ignores ICMP time-exceeded messages.
@@ -136,20 +136,20 @@ struct Ping: NetProgram {
       account.errors += 1
       if !isQuiet { out.print("From \(from) icmp_seq=\(number) Time to live exceeded") }
     } else {
-      account.recordReply(trip)
-      if !isQuiet { printReply(number, from, trip, &out) }
+      account.recordReply(roundTripTime)
+      if !isQuiet { printReply(sequenceNumber: number, from: from, roundTripTime: roundTripTime, into: &out) }
     }
-    if let count, account.received + account.errors >= count, heldLines.isEmpty { printStatisticsAndExit(&out) }
+    if let count, account.received + account.errors >= count, heldLines.isEmpty { printStatisticsAndExit(into: &out) }
   }
 
-  private mutating func printReply(_ number: Int, _ from: IPv4Address, _ trip: Duration, _ out: inout Outbox<NetAction>)
+  private mutating func printReply(sequenceNumber number: Int, from: IPv4Address, roundTripTime: Duration, into out: inout Outbox<NetAction>)
   {
     // The timestamp is in the payload, so a time is printed only if the payload is large enough.
     if flavor == .busybox {
-      let time = size >= 4 ? " time=\(trip.millisecondsText) ms" : ""
+      let time = size >= 4 ? " time=\(roundTripTime.millisecondsText) ms" : ""
       return out.print("\(size + 8) bytes from \(from): seq=\(number - 1) ttl=64\(time)")
     }
-    let time = size >= 16 ? " time=\(PingStatistics.formatRoundTripTime(trip)) ms" : ""
+    let time = size >= 16 ? " time=\(PingStatistics.formatRoundTripTime(roundTripTime)) ms" : ""
     let line = "icmp_seq=\(number) ttl=64\(time)"
     guard let peer else {
       if heldLines.isEmpty { out.post(.resolve(DNSLookup("\(from)", .pointer))) }
@@ -160,13 +160,13 @@ struct Ping: NetProgram {
   }
 
   /// Stores the responder's host name from the reverse lookup and prints the buffered reply lines.
-  private mutating func handleReverseLookup(_ answer: DNSLookupResult, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleReverseLookup(_ answer: DNSLookupResult, at now: Instant, into out: inout Outbox<NetAction>) {
     if case .names(let names) = answer, let first = names.first { peer = first }
-    printHeldLines(&out)
-    if let count, account.received + account.errors >= count { printStatisticsAndExit(&out) }
+    printBufferedLines(into: &out)
+    if let count, account.received + account.errors >= count { printStatisticsAndExit(into: &out) }
   }
 
-  private mutating func printHeldLines(_ out: inout Outbox<NetAction>) {
+  private mutating func printBufferedLines(into out: inout Outbox<NetAction>) {
     guard let address else { return }
     let peer = self.peer ?? "\(address)"
     for line in heldLines { out.print("\(size + 8) bytes from \(peer) (\(address)): \(line)") }
@@ -174,9 +174,9 @@ struct Ping: NetProgram {
     heldLines = []
   }
 
-  private mutating func printStatisticsAndExit(_ out: inout Outbox<NetAction>) {
-    if !heldLines.isEmpty { printHeldLines(&out) }
-    out.write(account.formatSummary(of: host, flavor: flavor, isTimed: size >= (flavor == .busybox ? 4 : 16)))
+  private mutating func printStatisticsAndExit(into out: inout Outbox<NetAction>) {
+    if !heldLines.isEmpty { printBufferedLines(into: &out) }
+    out.write(account.formatSummary(of: host, flavor: flavor, includesRoundTripTimes: size >= (flavor == .busybox ? 4 : 16)))
     let isShort = deadline != nil && account.received < count ?? 0
     out.post(.exit(account.received == 0 || isShort ? 1 : 0))
   }
@@ -189,7 +189,7 @@ extension Ping {
     func parseIntegerOption(_ name: String) throws(ToolUsageError) -> Int? {
       guard let text = options[name] else { return nil }
       guard let number = Int(text), (0...Int(Int32.max)).contains(number) else {
-        throw invalidNumberError(text, flavor)
+        throw invalidNumberError(for: text, flavor: flavor)
       }
       return number
     }
@@ -198,11 +198,11 @@ extension Ping {
 
   private static func parseDuration(_ text: String?, flavor: NetTool.Flavor) throws(ToolUsageError) -> Duration? {
     guard let text else { return nil }
-    guard let duration = Duration(seconds: text) else { throw invalidNumberError(text, flavor) }
+    guard let duration = Duration(seconds: text) else { throw invalidNumberError(for: text, flavor: flavor) }
     return duration
   }
 
-  private static func invalidNumberError(_ text: String, _ flavor: NetTool.Flavor) -> ToolUsageError {
+  private static func invalidNumberError(for text: String, flavor: NetTool.Flavor) -> ToolUsageError {
     ToolUsageError(flavor == .busybox ? "ping: invalid number '\(text)'" : "ping: invalid argument: '\(text)'")
   }
 }

@@ -20,21 +20,21 @@ struct PingStatistics {
     last = now
   }
 
-  mutating func recordReply(_ trip: Duration) {
-    shortest = received == 0 ? trip : min(shortest, trip)
-    longest = max(longest, trip)
+  mutating func recordReply(_ roundTripTime: Duration) {
+    shortest = received == 0 ? roundTripTime : min(shortest, roundTripTime)
+    longest = max(longest, roundTripTime)
     received += 1
-    let microseconds = trip.nanoseconds / 1_000
+    let microseconds = roundTripTime.nanoseconds / 1_000
     sum += microseconds
     squares &+= microseconds &* microseconds
   }
 
   /// Formats the final statistics, including the empty line before them.
-  func formatSummary(of host: String, flavor: NetTool.Flavor, isTimed: Bool) -> String {
+  func formatSummary(of host: String, flavor: NetTool.Flavor, includesRoundTripTimes: Bool) -> String {
     let average = Duration.microseconds(received == 0 ? 0 : sum / Int64(received))
     let head = "\n--- \(host) ping statistics ---\n\(sent) packets transmitted, "
     let figures = [shortest, average, longest].map(\.millisecondsText).joined(separator: "/")
-    let hasFigures = received > 0 && isTimed
+    let hasFigures = received > 0 && includesRoundTripTimes
     switch flavor {
     case .busybox:
       let loss = sent == 0 ? 0 : (sent - received) * 100 / sent
@@ -70,8 +70,8 @@ struct PingStatistics {
   }
 
   /// Formats a round-trip time as iputils does, with fewer decimals for longer times.
-  static func formatRoundTripTime(_ trip: Duration) -> String {
-    let microseconds = trip.nanoseconds / 1_000
+  static func formatRoundTripTime(_ roundTripTime: Duration) -> String {
+    let microseconds = roundTripTime.nanoseconds / 1_000
     return switch microseconds {
     case 99_950...: "\((microseconds + 500) / 1_000)"
     case 9_995...: formatFixedPoint((microseconds + 50) / 100, places: 1)

@@ -35,7 +35,7 @@ struct RedisCLI: NetProgram {
   private var isInputOver = false
   private var database = 0
   /// The time of the next repetition, with `-i`.
-  private var wake: Instant?
+  private var wakeTime: Instant?
 
   init(_ words: ArraySlice<String>, isTerminal: Bool) throws(ToolUsageError) {
     do throws(ToolOptions.ParseError) {
@@ -44,7 +44,7 @@ struct RedisCLI: NetProgram {
         long: [
           "raw": "raw", "no-raw": "no-raw", "user": "user:", "pass": "a:", "no-auth-warning": "no-auth-warning",
           "version": "version",
-        ], stops: true)
+        ], stopsAtFirstOperand: true)
     } catch {
       let name =
         switch error {
@@ -66,7 +66,7 @@ struct RedisCLI: NetProgram {
     }
   }
 
-  var nextDeadline: Instant? { wake }
+  var nextDeadline: Instant? { wakeTime }
 
   mutating func step(
     _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
@@ -77,36 +77,36 @@ struct RedisCLI: NetProgram {
         out.writeError(
           "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.")
       }
-      queueHandshake(context)
-      if !options.has("x") || isInteractive { connect(&out) }
+      queueHandshake(in: context)
+      if !options.has("x") || isInteractive { connect(into: &out) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
         address = first
-        connect(&out)
+        connect(into: &out)
       } else {
-        handleConnectFailure(ToolErrorMessages.lookupFailureMessage(answer), &out)
+        handleConnectFailure(ToolErrorMessages.lookupFailureMessage(answer), into: &out)
       }
-    case .connected(.own(connection)):
+    case .connected(.outgoing(connection)):
       isUp = true
-      sendNextCommand(&out)
-      if isUp, !isWaiting { printPrompt(&out) }
-    case .failed(.own(connection), let failure):
-      handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, .debian), &out)
-    case .received(.own(connection), let bytes): handleReplies(bytes, now, &out)
-    case .finished(.own(connection)), .reset(.own(connection)): handleDisconnect(&out)
-    case .input(let bytes): handleInput(bytes, &out)
-    case .inputEnded: handleEndOfInput(&out)
-    case .signal(let signal): out.exitFromSignal(of: signal)
+      sendNextCommand(into: &out)
+      if isUp, !isWaiting { printPrompt(into: &out) }
+    case .failed(.outgoing(connection), let failure):
+      handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, flavor: .debian), into: &out)
+    case .received(.outgoing(connection), let bytes): handleReplies(bytes, at: now, into: &out)
+    case .finished(.outgoing(connection)), .reset(.outgoing(connection)): handleDisconnect(into: &out)
+    case .input(let bytes): handleInput(bytes, into: &out)
+    case .inputEnded: handleEndOfInput(into: &out)
+    case .signal(let signal): out.exitFromSignal(signal)
     case .due:
-      wake = nil
-      sendNextCommand(&out)
+      wakeTime = nil
+      sendNextCommand(into: &out)
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
   }
 
   // MARK: The connection
 
-  private mutating func queueHandshake(_ context: ProgramEnvironment) {
+  private mutating func queueHandshake(in context: ProgramEnvironment) {
     var first: [[String]] = []
     if let password = options["a"] ?? context.environmentVariable("REDISCLI_AUTH") {
       first.append(["AUTH"] + (options["user"].map { [$0] } ?? []) + [password])
@@ -119,26 +119,26 @@ struct RedisCLI: NetProgram {
     queue = first.map { $0.map { Array($0.utf8) } } + queue
   }
 
-  private mutating func connect(_ out: inout Outbox<NetAction>) {
+  private mutating func connect(into out: inout Outbox<NetAction>) {
     isGone = false
     if let address = address ?? IPv4Address(typed: host) {
-      out.post(.dial(.own(connection), to: SocketAddress(address, port)))
+      out.post(.dial(.outgoing(connection), to: SocketAddress(address, port)))
     } else {
       out.post(.resolve(DNSLookup(host)))
     }
   }
 
-  private mutating func handleConnectFailure(_ reason: String, _ out: inout Outbox<NetAction>) {
+  private mutating func handleConnectFailure(_ reason: String, into out: inout Outbox<NetAction>) {
     out.writeError("Could not connect to Redis at \(host):\(port): \(reason)")
     if !isInteractive { return out.post(.exit(1)) }
     // In interactive mode, the next line triggers a new connection attempt.
     isGone = true
     connection += 1
     queue = []
-    if isInputOver { out.post(.exit(0)) } else { printPrompt(&out) }
+    if isInputOver { out.post(.exit(0)) } else { printPrompt(into: &out) }
   }
 
-  private mutating func handleDisconnect(_ out: inout Outbox<NetAction>) {
+  private mutating func handleDisconnect(into out: inout Outbox<NetAction>) {
     isUp = false
     isGone = true
     connection += 1
@@ -155,7 +155,7 @@ struct RedisCLI: NetProgram {
 
   // MARK: Commands and replies
 
-  private mutating func sendNextCommand(_ out: inout Outbox<NetAction>) {
+  private mutating func sendNextCommand(into out: inout Outbox<NetAction>) {
     guard isUp, !isWaiting, !isListening else { return }
     guard let words = queue.first else {
       if !isInteractive || isInputOver { out.post(.exit(0)) }
@@ -167,10 +167,10 @@ struct RedisCLI: NetProgram {
     isListening = ["subscribe", "psubscribe", "ssubscribe", "monitor"].contains(name)
     if isListening, isShown { out.print("Reading messages... (press Ctrl-C to quit)") }
     if name == "select", words.count == 2 { database = RedisProtocolParser.parseInteger(words[1]) ?? database }
-    out.post(.send(.own(connection), RedisReply.bulkArray(words).bytes))
+    out.post(.send(.outgoing(connection), RedisReply.bulkArray(words).bytes))
   }
 
-  private mutating func handleReplies(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleReplies(_ bytes: [UInt8], at now: Instant, into out: inout Outbox<NetAction>) {
     do throws(RedisProtocolError) {
       for reply in try reader.parse(bytes) {
         isWaiting = false
@@ -183,14 +183,14 @@ struct RedisCLI: NetProgram {
           out.post(.write(.output, reply.raw + [10]))
         }
         if let pause, !queue.isEmpty, greetings == 0 {
-          wake = now + pause
+          wakeTime = now + pause
           return
         }
-        sendNextCommand(&out)
-        if !isWaiting, !isListening { printPrompt(&out) }
+        sendNextCommand(into: &out)
+        if !isWaiting, !isListening { printPrompt(into: &out) }
       }
     } catch {
-      let mark = String(UnicodeScalar(error.mark ?? 0))
+      let mark = String(UnicodeScalar(error.typeByte ?? 0))
       out.writeError("Error: Protocol error, got \"\(mark)\" as reply type byte")
       out.post(.exit(1))
     }
@@ -198,46 +198,46 @@ struct RedisCLI: NetProgram {
 
   // MARK: Standard input
 
-  private func printPrompt(_ out: inout Outbox<NetAction>) {
+  private func printPrompt(into out: inout Outbox<NetAction>) {
     guard isInteractive, isTerminal, !isInputOver else { return }
     out.write(isGone ? "not connected> " : "\(host):\(port)\(database == 0 ? "" : "[\(database)]")> ")
   }
 
-  private mutating func handleInput(_ bytes: [UInt8], _ out: inout Outbox<NetAction>) {
+  private mutating func handleInput(_ bytes: [UInt8], into out: inout Outbox<NetAction>) {
     line += bytes
     while isInteractive, let end = line.firstIndex(where: { $0 == 10 || $0 == 13 }) {
       let words = RedisArgumentSplitter.split(line[..<end])
       line.removeFirst(end + 1)
-      handleCommandLine(words, &out)
+      handleCommandLine(words, into: &out)
     }
   }
 
   /// Queues the Redis command of one input line, or quits. `arguments` is nil if the line has an unclosed quote.
-  private mutating func handleCommandLine(_ words: [[UInt8]]?, _ out: inout Outbox<NetAction>) {
-    guard let words else {
+  private mutating func handleCommandLine(_ arguments: [[UInt8]]?, into out: inout Outbox<NetAction>) {
+    guard let arguments else {
       out.print("Invalid argument(s)")
-      return printPrompt(&out)
+      return printPrompt(into: &out)
     }
-    guard let first = words.first else { return printPrompt(&out) }
+    guard let first = arguments.first else { return printPrompt(into: &out) }
     let name = String(decoding: first, as: UTF8.self).lowercased()
     if name == "quit" || name == "exit" {
       isInputOver = true
       if queue.isEmpty, !isWaiting { out.post(.exit(0)) }
       return
     }
-    queue.append(words)
-    if isGone { connect(&out) } else { sendNextCommand(&out) }
+    queue.append(arguments)
+    if isGone { connect(into: &out) } else { sendNextCommand(into: &out) }
   }
 
-  private mutating func handleEndOfInput(_ out: inout Outbox<NetAction>) {
+  private mutating func handleEndOfInput(into out: inout Outbox<NetAction>) {
     if isInputOver { return }
     if !isInteractive {
       // With -x, the last argument is read from standard input.
       guard options.has("x") else { return }
       for index in queue.indices.dropFirst(greetings) { queue[index].append(line) }
-      return connect(&out)
+      return connect(into: &out)
     }
-    if !line.isEmpty { handleInput([10], &out) }
+    if !line.isEmpty { handleInput([10], into: &out) }
     isInputOver = true
     if isGone || (isUp && queue.isEmpty && !isWaiting && !isListening) { out.post(.exit(0)) }
   }

@@ -3,7 +3,7 @@ import SimSockets
 
 extension RedisReply {
   /// Formats the reply for a terminal: `(integer) 1`, `1) "a"`. `indent` prefixes every line but the first.
-  func formatted(lead: String = "") -> String {
+  func formatted(indent: String = "") -> String {
     switch self {
     case .status(let text): return text + "\n"
     case .error(let text): return "(error) \(text)\n"
@@ -13,9 +13,9 @@ extension RedisReply {
     case .array(let parts):
       if parts.isEmpty { return "(empty array)\n" }
       let width = String(parts.count).count
-      let inner = lead + String(repeating: " ", count: width + 2)
+      let inner = indent + String(repeating: " ", count: width + 2)
       return parts.enumerated().map { index, part in
-        (index == 0 ? "" : lead) + String(index + 1).leftPadded(to: width) + ") " + part.formatted(lead: inner)
+        (index == 0 ? "" : indent) + String(index + 1).leftPadded(to: width) + ") " + part.formatted(indent: inner)
       }.joined()
     }
   }

@@ -22,10 +22,10 @@ struct Telnet: NetProgram {
       options = try ToolOptions(words, short: flavor == .busybox ? "al:" : "468acdEe:FfKkLl:n:rS:X:x")
     } catch {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError("telnet", error) : ToolUsageError("telnet: \(error.text)", code: 64)
+        ? BusyboxUsage.usageError(for: "telnet", optionError: error) : ToolUsageError("telnet: \(error.text)", code: 64)
     }
     guard let host = options.operands.first else {
-      throw flavor == .busybox ? BusyboxUsage.usageError("telnet") : ToolUsageError("telnet> ", code: 0)
+      throw flavor == .busybox ? BusyboxUsage.usageError(for: "telnet") : ToolUsageError("telnet> ", code: 0)
     }
     let text = options.operands.count > 1 ? options.operands[1] : "23"
     guard let port = UInt16(text) else {
@@ -48,15 +48,15 @@ struct Telnet: NetProgram {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
-        openConnection(address, &out)
+        openConnection(to: address, into: &out)
       } else {
         out.post(.resolve(DNSLookup(host)))
       }
     case .resolved(_, let answer):
-      if case .addresses(let all) = answer, let first = all.first { return openConnection(first, &out) }
+      if case .addresses(let all) = answer, let first = all.first { return openConnection(to: first, into: &out) }
       let reason = "Server lookup failure:  \(host):\(port), \(ToolErrorMessages.lookupFailureMessage(answer))"
       out.writeError(
-        flavor == .busybox ? "telnet: " + ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) : reason)
+        flavor == .busybox ? "telnet: " + ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) : reason)
       out.post(.exit(1))
     case .connected:
       isUp = true
@@ -65,11 +65,11 @@ struct Telnet: NetProgram {
       } else if isTerminal {
         out.print("Connected to \(host)")
       }
-      sendInput(early, &out)
+      sendInput(early, into: &out)
       early = []
-      if isInputOver { flushAndExit(0, &out) }
+      if isInputOver { flushAndExit(code: 0, into: &out) }
     case .failed(_, let failure):
-      let reason = ToolErrorMessages.connectFailureMessage(failure, flavor)
+      let reason = ToolErrorMessages.connectFailureMessage(failure, flavor: flavor)
       out.writeError(
         flavor == .busybox
           ? "telnet: can't connect to remote host (\(address)): \(reason)"
@@ -78,29 +78,29 @@ struct Telnet: NetProgram {
     case .received(_, let bytes): out.post(.write(.output, bytes))
     case .finished, .reset:
       out.write(flavor == .busybox ? "Connection closed by foreign host\r\n" : "Connection closed by foreign host.\n")
-      flushAndExit(flavor == .busybox ? 1 : 0, &out)
-    case .input(let bytes): if isUp { sendInput(bytes, &out) } else { early += bytes }
+      flushAndExit(code: flavor == .busybox ? 1 : 0, into: &out)
+    case .input(let bytes): if isUp { sendInput(bytes, into: &out) } else { early += bytes }
     case .inputEnded:
       isInputOver = true
-      if isUp { flushAndExit(0, &out) }
-    case .signal(let signal): out.exitFromSignal(of: signal)
+      if isUp { flushAndExit(code: 0, into: &out) }
+    case .signal(let signal): out.exitFromSignal(signal)
     case .due, .accepted, .echoed, .answered: break
     }
   }
 
-  private mutating func openConnection(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
+  private mutating func openConnection(to address: IPv4Address, into out: inout Outbox<NetAction>) {
     self.address = address
     if flavor == .debian { out.print("Trying \(address)...") }
-    out.post(.dial(.own(0), to: SocketAddress(address, port)))
+    out.post(.dial(.outgoing(0), to: SocketAddress(address, port)))
   }
 
   /// Sends input, with each line ending as CR LF. Source: RFC 1123, 3.3.1.
-  private func sendInput(_ bytes: [UInt8], _ out: inout Outbox<NetAction>) {
+  private func sendInput(_ bytes: [UInt8], into out: inout Outbox<NetAction>) {
     if bytes.isEmpty { return }
-    out.post(.send(.own(0), bytes.flatMap { $0 == 10 || $0 == 13 ? [13, 10] : [$0] }))
+    out.post(.send(.outgoing(0), bytes.flatMap { $0 == 10 || $0 == 13 ? [13, 10] : [$0] }))
   }
 
-  private func flushAndExit(_ code: Int32, _ out: inout Outbox<NetAction>) {
+  private func flushAndExit(code: Int32, into out: inout Outbox<NetAction>) {
     // Without a terminal, busybox's first line stays buffered until exit.
     if flavor == .busybox, !isTerminal { out.print("Connected to \(host)") }
     out.post(.exit(code))

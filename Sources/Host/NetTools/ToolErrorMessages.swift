@@ -4,7 +4,7 @@ import SimSockets
 /// The error messages of busybox and the C library for failed lookups and connections.
 enum ToolErrorMessages {
   /// Returns the message for an unresolvable host: `bad address 'db'` or `db: Name or service not known`.
-  static func unresolvedHostMessage(_ host: String, _ answer: DNSLookupResult, _ flavor: NetTool.Flavor) -> String {
+  static func unresolvedHostMessage(_ host: String, lookupResult answer: DNSLookupResult, flavor: NetTool.Flavor) -> String {
     flavor == .busybox ? "bad address '\(host)'" : "\(host): \(lookupFailureMessage(answer))"
   }
 
@@ -12,13 +12,13 @@ enum ToolErrorMessages {
   static func lookupFailureMessage(_ answer: DNSLookupResult) -> String {
     switch answer {
     case .unknown, .addresses, .names: "Name or service not known"
-    case .nothing: "No address associated with hostname"
-    case .failure, .silence: "Temporary failure in name resolution"
+    case .noRecords: "No address associated with hostname"
+    case .failure, .timedOut: "Temporary failure in name resolution"
     }
   }
 
   /// Returns the message for a failed connection. Source: `strerror` of musl, and of glibc for Debian's tools.
-  static func connectFailureMessage(_ failure: ConnectFailure, _ flavor: NetTool.Flavor) -> String {
+  static func connectFailureMessage(_ failure: ConnectFailure, flavor: NetTool.Flavor) -> String {
     switch failure {
     case .refused: "Connection refused"
     case .noRoute: flavor == .busybox ? "Host is unreachable" : "No route to host"

@@ -24,32 +24,32 @@ struct ToolOptions {
   }
 
   /// The options in command-line order.
-  var given: [ParsedOption] = []
+  var parsedOptions: [ParsedOption] = []
   /// The arguments that are not options.
   private(set) var operands: [String] = []
 
   /// Parses arguments. `short` is a getopt string, with a colon after each letter that takes a value. `long` maps each
   /// long option to its getopt letter and colon. With `stopsAtFirstOperand`, the first operand ends option parsing.
   init(
-    _ words: ArraySlice<String>, short: String, long: SortedMap<String, String> = [:], stops: Bool = false
+    _ arguments: ArraySlice<String>, short: String, long: SortedMap<String, String> = [:], stopsAtFirstOperand: Bool = false
   ) throws(ParseError) {
-    var reader = OptionReader(Array(words), permutes: !stops)
+    var reader = OptionReader(Array(arguments), permutes: !stopsAtFirstOperand)
     while let option = reader.nextOption() {
       if option.hasPrefix("--") {
-        given.append(try Self.lookUpLongOption(option, in: long, reader: &reader))
+        parsedOptions.append(try Self.lookUpLongOption(option, in: long, reader: &reader))
       } else {
-        given.append(try Self.lookUpShortOption(option, in: short, reader: &reader))
+        parsedOptions.append(try Self.lookUpShortOption(option, in: short, reader: &reader))
       }
     }
     operands = reader.operands
   }
 
   /// The value of the last occurrence of an option; nil if the option is absent.
-  subscript(name: String) -> String? { given.last { $0.name == name }?.value }
+  subscript(name: String) -> String? { parsedOptions.last { $0.name == name }?.value }
   /// Returns whether the command line contains the option.
-  func has(_ name: String) -> Bool { given.contains { $0.name == name } }
+  func has(_ name: String) -> Bool { parsedOptions.contains { $0.name == name } }
   /// Returns the values of all occurrences of an option, in command-line order.
-  func allValues(_ name: String) -> [String] { given.filter { $0.name == name }.map(\.value) }
+  func allValues(of name: String) -> [String] { parsedOptions.filter { $0.name == name }.map(\.value) }
 
   /// Looks up `--name` or `--name=value`, and reads its value if it needs one.
   private static func lookUpLongOption(

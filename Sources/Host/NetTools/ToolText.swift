@@ -11,7 +11,7 @@ extension Outbox<NetAction> {
   /// Writes a line on standard error.
   mutating func writeError(_ line: String) { post(.write(.error, Array((line + "\n").utf8))) }
   /// Exits with 128 plus the signal number, which is how a shell reports death by signal.
-  mutating func exitFromSignal(of signal: Int) { post(.exit(Int32(truncatingIfNeeded: 128 + signal))) }
+  mutating func exitFromSignal(_ signal: Int) { post(.exit(Int32(truncatingIfNeeded: 128 + signal))) }
 }
 
 extension IPv4Address {

@@ -26,7 +26,7 @@ struct Traceroute: NetProgram {
   private var address: IPv4Address?
   private var probes: [Probe] = []
   /// The number of hops printed so far.
-  private var written = 0
+  private var printedHopCount = 0
   private var names: SortedMap<IPv4Address, String> = [:]
   private var isAsking = false
 
@@ -36,15 +36,15 @@ struct Traceroute: NetProgram {
       options = try ToolOptions(words, short: "46FIlnrvdTUf:m:q:p:t:w:s:i:z:N:")
     } catch {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError("traceroute", error) : ToolUsageError("traceroute: \(error.text)", code: 2)
+        ? BusyboxUsage.usageError(for: "traceroute", optionError: error) : ToolUsageError("traceroute: \(error.text)", code: 2)
     }
     guard let host = options.operands.first else {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError("traceroute")
+        ? BusyboxUsage.usageError(for: "traceroute")
         : ToolUsageError("Usage:\n  traceroute [ options ] host [ packetlen ]", code: 0)
     }
-    func parseIntegerOption(_ name: String, _ usual: Int, _ range: ClosedRange<Int>) throws(ToolUsageError) -> Int {
-      guard let text = options[name] else { return usual }
+    func parseIntegerOption(_ name: String, defaultValue: Int, range: ClosedRange<Int>) throws(ToolUsageError) -> Int {
+      guard let text = options[name] else { return defaultValue }
       guard let number = Int(text), range.contains(number) else {
         throw ToolUsageError(
           flavor == .busybox
@@ -56,9 +56,9 @@ struct Traceroute: NetProgram {
     self.flavor = flavor
     self.host = host
     isNumeric = options.has("n")
-    hops = try parseIntegerOption("m", 30, 1...255)
-    probesPerHop = try parseIntegerOption("q", 3, 1...10)
-    timeout = .seconds(Int64(try parseIntegerOption("w", flavor == .busybox ? 3 : 5, 1...86_400)))
+    hops = try parseIntegerOption("m", defaultValue: 30, range: 1...255)
+    probesPerHop = try parseIntegerOption("q", defaultValue: 3, range: 1...10)
+    timeout = .seconds(Int64(try parseIntegerOption("w", defaultValue: flavor == .busybox ? 3 : 5, range: 1...86_400)))
     window = flavor == .busybox ? 1 : 16
   }
 
@@ -70,7 +70,7 @@ struct Traceroute: NetProgram {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
-        startTrace(address, &out)
+        startTrace(to: address, into: &out)
       } else {
         out.post(.resolve(DNSLookup(host)))
       }
@@ -79,12 +79,12 @@ struct Traceroute: NetProgram {
         isAsking = false
         if let address = IPv4Address(question.name) { names[address] = answer.values.first ?? question.name }
       } else if case .addresses(let all) = answer, let first = all.first {
-        startTrace(first, &out)
+        startTrace(to: first, into: &out)
       } else {
         let hint = "\nCannot handle \"host\" cmdline arg `\(host)' on position 1 (argc 1)"
         out.writeError(
           flavor == .busybox
-            ? "traceroute: bad address '\(host)'" : ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) + hint
+            ? "traceroute: bad address '\(host)'" : ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) + hint
         )
         return out.post(.exit(flavor == .busybox ? 1 : 2))
       }
@@ -94,22 +94,22 @@ struct Traceroute: NetProgram {
       }
     case .echoed(let number, let from, let after, let isExpired):
       if probes.indices.contains(number), !probes[number].isOver { probes[number].answer = (from, after, isExpired) }
-    case .signal(let signal): return out.exitFromSignal(of: signal)
+    case .signal(let signal): return out.exitFromSignal(signal)
     case .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .answered: return
     }
-    printHopsAndSendProbes(now, &out)
+    printHopsAndSendProbes(at: now, into: &out)
   }
 
-  private mutating func startTrace(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
+  private mutating func startTrace(to address: IPv4Address, into out: inout Outbox<NetAction>) {
     self.address = address
     out.print("traceroute to \(host) (\(address)), \(hops) hops max, \(flavor == .busybox ? 46 : 60) byte packets")
   }
 
   /// Prints the completed hops and sends as many probes as the window allows.
-  private mutating func printHopsAndSendProbes(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func printHopsAndSendProbes(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let address else { return }
-    while probes.count >= (written + 1) * probesPerHop {
-      let hop = probes[(written * probesPerHop)..<((written + 1) * probesPerHop)]
+    while probes.count >= (printedHopCount + 1) * probesPerHop {
+      let hop = probes[(printedHopCount * probesPerHop)..<((printedHopCount + 1) * probesPerHop)]
       guard hop.allSatisfy(\.isOver) else { break }
       let unnamed = hop.compactMap(\.answer?.from).first { names[$0] == nil }
       if let unnamed, !isNumeric {
@@ -117,9 +117,9 @@ struct Traceroute: NetProgram {
         isAsking = true
         break
       }
-      written += 1
+      printedHopCount += 1
       out.print(formatHopLine(Array(hop)))
-      if written == hops || hop.contains(where: { $0.answer?.isExpired == false }) { return out.post(.exit(0)) }
+      if printedHopCount == hops || hop.contains(where: { $0.answer?.isExpired == false }) { return out.post(.exit(0)) }
     }
     while probes.count < hops * probesPerHop, probes.count(where: { !$0.isOver }) < window {
       out.post(.echo(probes.count, to: address, hops: probes.count / probesPerHop + 1))
@@ -131,7 +131,7 @@ struct Traceroute: NetProgram {
   private func formatHopLine(_ hop: [Probe]) -> String {
     // busybox separates all fields with two spaces; Debian's does so only for the times.
     let gap = flavor == .busybox ? "  " : " "
-    var text = String(written).leftPadded(to: 2) + (flavor == .busybox ? "" : " ")
+    var text = String(printedHopCount).leftPadded(to: 2) + (flavor == .busybox ? "" : " ")
     var last: IPv4Address?
     for probe in hop {
       guard let answer = probe.answer else {

@@ -9,7 +9,7 @@ struct WgetOptions {
   /// The network timeout (`-T`).
   let timeout: Duration
   /// Whether a timeout was given, in which case GNU `wget` also applies it to connecting.
-  let isTimed: Bool
+  let hasExplicitTimeout: Bool
   /// The maximum number of attempts by GNU `wget`; zero means unlimited.
   let tries: Int
   let isQuiet: Bool
@@ -24,18 +24,18 @@ struct WgetOptions {
 
   init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     self.flavor = flavor
-    let options = try WgetOptions.parseArguments(words, flavor)
+    let options = try WgetOptions.parseArguments(words, flavor: flavor)
     urls = options.operands
     output = options["O"]
     folder = options["P"]
-    isTimed = options.has("T")
+    hasExplicitTimeout = options.has("T")
     isQuiet = options.has("q")
     // `-nv` and similar options are parsed as `-n` with a value.
-    isBrief = !isQuiet && (options.has("no-verbose") || options.allValues("n").contains { $0.hasPrefix("v") })
+    isBrief = !isQuiet && (options.has("no-verbose") || options.allValues(of: "n").contains { $0.hasPrefix("v") })
     isSpider = options.has("spider")
     showsAnswer = options.has("S")
     agent = options["U"] ?? (flavor == .busybox ? "Wget" : "Wget/1.21.3")
-    headers = options.allValues("header")
+    headers = options.allValues(of: "header")
     post = options["post-data"]
     let time = options["T"] ?? "900"
     let count = options["t"] ?? "20"
@@ -54,7 +54,7 @@ struct WgetOptions {
 
   // MARK: Parsing
 
-  private static func parseArguments(_ words: ArraySlice<String>, _ flavor: NetTool.Flavor) throws(ToolUsageError)
+  private static func parseArguments(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError)
     -> ToolOptions
   {
     let usage = "\nUsage: wget [OPTION]... [URL]...\n\nTry `wget --help' for more options."
@@ -62,14 +62,14 @@ struct WgetOptions {
     do throws(ToolOptions.ParseError) {
       options =
         flavor == .busybox
-        ? try ToolOptions(words, short: "cqSO:o:P:Y:U:T:t:n:", long: busyboxNames)
-        : try ToolOptions(words, short: "46cqvSO:o:P:U:T:t:n:e:a:i:w:Nbdkrpxl:HLmKEA:R:D:I:X:B:Q:", long: gnuNames)
+        ? try ToolOptions(arguments, short: "cqSO:o:P:Y:U:T:t:n:", long: busyboxNames)
+        : try ToolOptions(arguments, short: "46cqvSO:o:P:U:T:t:n:e:a:i:w:Nbdkrpxl:HLmKEA:R:D:I:X:B:Q:", long: gnuNames)
     } catch {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError("wget", error) : ToolUsageError("wget: \(error.text)\(usage)", code: 2)
+        ? BusyboxUsage.usageError(for: "wget", optionError: error) : ToolUsageError("wget: \(error.text)\(usage)", code: 2)
     }
     if options.operands.isEmpty {
-      throw flavor == .busybox ? BusyboxUsage.usageError("wget") : ToolUsageError("wget: missing URL\(usage)")
+      throw flavor == .busybox ? BusyboxUsage.usageError(for: "wget") : ToolUsageError("wget: missing URL\(usage)")
     }
     for text in options.operands where flavor == .debian {
       let url = WebURL(text)
@@ -97,7 +97,7 @@ struct WgetOptions {
   // MARK: The request
 
   /// Builds the HTTP request for a URL. A `--header` replaces the default header of the same name.
-  func requestBytes(_ url: WebURL) -> [UInt8] {
+  func requestBytes(for url: WebURL) -> [UInt8] {
     var lines = ["Host: \(url.authority)", "User-Agent: \(agent)"]
     lines +=
       flavor == .busybox

@@ -11,7 +11,7 @@ public struct PersonaCatalog: Sendable, Equatable {
   /// Whether pulling an image that no persona describes fails, as it would on Docker Hub.
   public let isStrict: Bool
   /// The personas parsed from `files`.
-  public let entries: [PersonaFile.Entry]
+  public let entries: [PersonaFile.ImageDefinition]
 
   /// Overrides for the time that a server takes to start listening, by persona name.
   public var startups: SortedMap<String, Duration> = [:]
@@ -38,10 +38,10 @@ public struct PersonaCatalog: Sendable, Equatable {
   /// The default engine configuration, with this catalog's images and outside servers.
   public var engine: EngineConfig {
     var engine = EngineConfig()
-    var library = PersonaLibrary(own: entries.map(\.persona), isStrict: isStrict)
+    var library = PersonaLibrary(userPersonas: entries.map(\.persona), isStrict: isStrict)
     library.startups = startups
     engine.library = Shared(library)
-    engine.preinstalledImages = entries.flatMap(\.atHand) + preloaded.compactMap { try? ImageReference($0) }
+    engine.preinstalledImages = entries.flatMap(\.preloadedReferences) + preloaded.compactMap { try? ImageReference($0) }
     engine.outsideServers = outsideServers
     return engine
   }

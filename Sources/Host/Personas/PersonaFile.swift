@@ -18,25 +18,25 @@ public struct PersonaFile: Sendable, Equatable {
   }
 
   /// One image that a persona file defines.
-  public struct Entry: Sendable, Equatable {
+  public struct ImageDefinition: Sendable, Equatable {
     /// The image's configuration and simulated behaviour.
     public var persona: Persona
     /// The references under which the image is preloaded on every node; empty if it is pulled on demand.
-    public var atHand: [ImageReference]
+    public var preloadedReferences: [ImageReference]
   }
 
   /// Parses the images, in file order. Throws at the first error.
-  public func parseEntries() throws(YAMLFileError) -> [Entry] {
+  public func parseEntries() throws(YAMLFileError) -> [ImageDefinition] {
     let documents = try YAMLField.parseDocuments(of: text, file: name)
     if documents.isEmpty { throw YAMLFileError(name, line: 1, "there is no image in it; begin with `image: NAME`.") }
-    var entries: [Entry] = []
+    var entries: [ImageDefinition] = []
     for document in documents { entries.append(try PersonaParser(document).parseEntry()) }
     return entries
   }
 
   /// Parses the images of several files, in order. Throws if two entries describe the same image and tag.
-  public static func parseEntries(of files: [PersonaFile]) throws(YAMLFileError) -> [Entry] {
-    var all: [Entry] = []
+  public static func parseEntries(of files: [PersonaFile]) throws(YAMLFileError) -> [ImageDefinition] {
+    var all: [ImageDefinition] = []
     var seen = SortedMap<String, String>()
     for file in files {
       for entry in try file.parseEntries() {

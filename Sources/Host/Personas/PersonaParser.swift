@@ -19,24 +19,24 @@ struct PersonaParser {
     "programs", "serves", "works",
   ]
 
-  consuming func parseEntry() throws(YAMLFileError) -> PersonaFile.Entry {
+  consuming func parseEntry() throws(YAMLFileError) -> PersonaFile.ImageDefinition {
     let pairs = try document.pairs()
     for (key, value) in pairs where !PersonaParser.keys.contains(key) {
-      throw value.unknownKeyError(PersonaParser.keys)
+      throw value.unknownKeyError(validKeys: PersonaParser.keys)
     }
     // The fields are read in a fixed order, whatever their order in the file.
     let fields = YAMLMappingFields(pairs: pairs)
-    try readIdentity(fields)
-    try readConfig(fields)
-    try readToolsAndFiles(fields)
-    try readPrograms(fields)
-    try readServices(fields)
-    return PersonaFile.Entry(persona: persona, atHand: try preloadedReferences(fields))
+    try readImageIdentity(from: fields)
+    try readImageConfig(from: fields)
+    try readToolsAndFiles(from: fields)
+    try readPrograms(from: fields)
+    try readServices(from: fields)
+    return PersonaFile.ImageDefinition(persona: persona, preloadedReferences: try preloadedReferences(fields))
   }
 
   // MARK: Name, base image and layers
 
-  private mutating func readIdentity(_ fields: YAMLMappingFields) throws(YAMLFileError) {
+  private mutating func readImageIdentity(from fields: YAMLMappingFields) throws(YAMLFileError) {
     guard let image = fields["image"] else {
       throw document.validationError("`image` is missing: the name of the image that this describes.")
     }
@@ -79,7 +79,7 @@ struct PersonaParser {
 
   // MARK: Image configuration
 
-  private mutating func readConfig(_ fields: YAMLMappingFields) throws(YAMLFileError) {
+  private mutating func readImageConfig(from fields: YAMLMappingFields) throws(YAMLFileError) {
     // A server needs a running process, so an image that serves but has no command gets a default one.
     let hasCommand = fields["command"] != nil || fields["entrypoint"] != nil
     if !hasCommand, persona.services.isEmpty, fields["serves"] != nil || fields["works"] != nil {
@@ -136,7 +136,7 @@ struct PersonaParser {
       case "start-interval": check.startInterval = try value.durationValue()
       case "retries": check.retries = try value.intValue(in: 1...1_000)
       default:
-        throw value.unknownKeyError(["test", "interval", "timeout", "start-period", "start-interval", "retries"])
+        throw value.unknownKeyError(validKeys: ["test", "interval", "timeout", "start-period", "start-interval", "retries"])
       }
     }
     if check.test.isEmpty {
@@ -152,7 +152,7 @@ struct PersonaParser {
 
   // MARK: Tools and files
 
-  private mutating func readToolsAndFiles(_ fields: YAMLMappingFields) throws(YAMLFileError) {
+  private mutating func readToolsAndFiles(from fields: YAMLMappingFields) throws(YAMLFileError) {
     if let tools = fields["tools"] {
       persona.toolbox = try tools.parseChoice([("none", .none), ("busybox", .busybox), ("debian", .debian)])
     }
@@ -167,7 +167,7 @@ struct PersonaParser {
 
   // MARK: Servers and programs
 
-  private mutating func readServices(_ fields: YAMLMappingFields) throws(YAMLFileError) {
+  private mutating func readServices(from fields: YAMLMappingFields) throws(YAMLFileError) {
     for (port, value) in try fields["serves"]?.pairs() ?? [] {
       let service = PersonaService(
         try self.parsePort(port, at: value).number, try PersonaServerParser(value).parseServer())
@@ -183,7 +183,7 @@ struct PersonaParser {
     }
   }
 
-  private mutating func readPrograms(_ fields: YAMLMappingFields) throws(YAMLFileError) {
+  private mutating func readPrograms(from fields: YAMLMappingFields) throws(YAMLFileError) {
     for (name, value) in try fields["programs"]?.pairs() ?? [] {
       persona.binaries.insert(Persona.Binary(name, program: try PersonaProgramParser(value).parseProgram()), at: 0)
     }

@@ -16,7 +16,7 @@ struct PersonaProgramParser {
       case "loop": program.rounds = try parseSteps(value)
       case "exit": program.ending = .exit(Int32(try value.intValue(in: 0...255)))
       case "on-stop": program.onStop = try parseStopReaction(value)
-      default: throw value.unknownKeyError(["start", "loop", "exit", "on-stop"])
+      default: throw value.unknownKeyError(validKeys: ["start", "loop", "exit", "on-stop"])
       }
     }
     if case .exit = program.ending, !program.rounds.isEmpty {
@@ -49,7 +49,7 @@ struct PersonaProgramParser {
       switch key {
       case "exit": code = Int32(try value.intValue(in: 0...255))
       case "after": duration = try value.durationValue()
-      default: throw value.unknownKeyError(["exit", "after"])
+      default: throw value.unknownKeyError(validKeys: ["exit", "after"])
       }
     }
     return .exits(code, after: duration)

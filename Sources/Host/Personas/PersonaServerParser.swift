@@ -23,7 +23,7 @@ struct PersonaServerParser {
     }
     var values: [String: YAMLField] = [:]
     for (key, value) in try field.pairs() {
-      if !PersonaServerParser.keys.contains(key) { throw value.unknownKeyError(PersonaServerParser.keys) }
+      if !PersonaServerParser.keys.contains(key) { throw value.unknownKeyError(validKeys: PersonaServerParser.keys) }
       values[key] = value
     }
     guard case .site(var site) = try parseShorthandServer(values) else { return .opaque }
@@ -82,7 +82,7 @@ struct PersonaServerParser {
       switch key {
       case "after": crash.requests = try value.intValue(in: 1...1_000_000_000)
       case "exit": crash.code = Int32(try value.intValue(in: 0...255))
-      default: throw value.unknownKeyError(["after", "exit"])
+      default: throw value.unknownKeyError(validKeys: ["after", "exit"])
       }
     }
     if crash.requests == 0 { throw field.validationError("`after` is missing: the number of the last answer.") }

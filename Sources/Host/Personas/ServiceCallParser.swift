@@ -9,17 +9,17 @@ struct ServiceCallParser {
   init(_ field: YAMLField) { self.field = field }
 
   /// Parses a mapping of named calls. The calls run in order, and each call's templates can use earlier calls' results.
-  func parseCalls(_ scope: Template.Scope, at host: YAMLField? = nil) throws(YAMLFileError) -> [ServiceCall] {
+  func parseCalls(in scope: Template.Scope, host: YAMLField? = nil) throws(YAMLFileError) -> [ServiceCall] {
     var scope = scope
     var calls: [ServiceCall] = []
     for (name, value) in try field.pairs() {
-      calls.append(try parseCall(name, value, scope, at: host))
+      calls.append(try parseCall(named: name, from: value, scope: scope, host: host))
       scope.names.append(name)
     }
     return calls
   }
 
-  private func parseCall(_ name: String, _ field: YAMLField, _ scope: Template.Scope, at host: YAMLField?)
+  private func parseCall(named name: String, from field: YAMLField, scope: Template.Scope, host: YAMLField?)
     throws(YAMLFileError)
     -> ServiceCall
   {
@@ -42,7 +42,7 @@ struct ServiceCallParser {
         case "at": place = value
         case "else": otherwise = try value.parseTemplate(scope)
         case "within": timeout = try value.durationValue()
-        default: throw value.unknownKeyError(["do", "at", "else", "within"])
+        default: throw value.unknownKeyError(validKeys: ["do", "at", "else", "within"])
         }
       }
     }
@@ -66,19 +66,19 @@ struct ServiceCallParser {
     let pairs = try field.pairs()
     func fieldForKey(_ key: String) -> YAMLField? { pairs.first { $0.key == key }?.value }
     for (key, value) in pairs where !["takes", "calls", "at", "says"].contains(key) {
-      throw value.unknownKeyError(["takes", "calls", "at", "says"])
+      throw value.unknownKeyError(validKeys: ["takes", "calls", "at", "says"])
     }
     guard let takes = fieldForKey("takes") else {
       throw field.validationError("`takes` is missing: how it gets a job, as `{job: BLPOP votes 30}`.")
     }
-    let jobs = try ServiceCallParser(takes).parseCalls(scope)
+    let jobs = try ServiceCallParser(takes).parseCalls(in: scope)
     guard let job = jobs.first, jobs.count == 1 else {
       throw takes.validationError("it takes its jobs by one call, as `{job: BLPOP votes 30}`.")
     }
     scope.names.append(job.name)
     var worker = QueueWorker(job: job, work: [])
     if let calls = fieldForKey("calls") {
-      worker.work = try ServiceCallParser(calls).parseCalls(scope, at: fieldForKey("at"))
+      worker.jobCalls = try ServiceCallParser(calls).parseCalls(in: scope, host: fieldForKey("at"))
     }
     worker.line = try fieldForKey("says")?.parseTemplate(scope)
     return worker

@@ -20,14 +20,14 @@ struct WebRouteParser {
       let parts = path.split(separator: "/")
       var names: [String] = []
       for part in parts {
-        if let name = try parseParameterName(of: part, isLast: part == parts.last, value) { names.append(name) }
+        if let name = try parseParameterName(of: part, isLast: part == parts.last, field: value) { names.append(name) }
       }
       let shape =
         parts.map { $0.hasPrefix("{") ? "{}" : String($0) }.joined(separator: "/") + (path.hasSuffix("/") ? "/" : "")
       for method in methods.isEmpty ? ["*"] : methods where !seen.insert("\(method) /\(shape)").inserted {
         throw value.validationError("another path fits the same requests already.")
       }
-      var route = try self.parseRoute(value, URLPathPattern(path), names: names)
+      var route = try self.parseRoute(value, path: URLPathPattern(path), parameterNames: names)
       route.methods = methods
       let segmentRanks = parts.map { part -> Int in
         if part == "*" { return 2 }
@@ -63,7 +63,7 @@ struct WebRouteParser {
   private static let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
 
   /// Returns the parameter name in a path segment such as `{id}`, or nil for a literal segment or a final `*`.
-  private func parseParameterName(of part: Substring, isLast: Bool, _ value: YAMLField) throws(YAMLFileError) -> String?
+  private func parseParameterName(of part: Substring, isLast: Bool, field value: YAMLField) throws(YAMLFileError) -> String?
   {
     if part == "*", isLast { return nil }
     if part.contains("*") { throw value.validationError("'*' stands for all that follows: alone, after the last '/'.") }
@@ -79,7 +79,7 @@ struct WebRouteParser {
 
   // MARK: Responses
 
-  private func parseRoute(_ field: YAMLField, _ path: URLPathPattern, names: [String]) throws(YAMLFileError) -> WebRoute
+  private func parseRoute(_ field: YAMLField, path: URLPathPattern, parameterNames: [String]) throws(YAMLFileError) -> WebRoute
   {
     if field.isText {
       if try field.stringValue() == "echo-socket" {
@@ -87,20 +87,20 @@ struct WebRouteParser {
         route.echoesSocket = true
         return route
       }
-      return WebRoute(nil, path, try parseReply(field, status: 200, Template.Scope(names: names)))
+      return WebRoute(nil, path, try parseReply(field, status: 200, scope: Template.Scope(names: parameterNames)))
     }
     let own = ["calls", "at", "failure", "delay"]
     var route = WebRoute(nil, path, "")
     let pairs = try field.pairs()
     if let calls = pairs.first(where: { $0.key == "calls" }) {
       route.calls = try ServiceCallParser(calls.value).parseCalls(
-        Template.Scope(names: names), at: pairs.first { $0.key == "at" }?.value)
+        in: Template.Scope(names: parameterNames), host: pairs.first { $0.key == "at" }?.value)
     }
-    let scope = Template.Scope(names: names + route.calls.map(\.name))
+    let scope = Template.Scope(names: parameterNames + route.calls.map(\.name))
     for (key, value) in pairs {
       switch key {
       case "delay": route.delay = try value.durationValue()
-      case "failure": route.failure = try parseReply(value, status: 502, scope)
+      case "failure": route.failure = try parseReply(value, status: 502, scope: scope)
       case "calls": break
       case "at": if route.calls.isEmpty { throw value.validationError("it says where `calls` go, and there are none.") }
       default: break
@@ -109,12 +109,12 @@ struct WebRouteParser {
     if let failure = pairs.first(where: { $0.key == "failure" }), route.calls.isEmpty {
       throw failure.value.validationError("it answers where one of `calls` fails, and there are none.")
     }
-    route.reply = try parseReply(field, status: 200, scope, besides: own)
+    route.reply = try parseReply(field, status: 200, scope: scope, otherAllowedKeys: own)
     return route
   }
 
   /// Parses an HTTP response. A plain string is the response's body.
-  private func parseReply(_ field: YAMLField, status: Int, _ scope: Template.Scope, besides others: [String] = [])
+  private func parseReply(_ field: YAMLField, status: Int, scope: Template.Scope, otherAllowedKeys others: [String] = [])
     throws(YAMLFileError)
     -> WebReply
   {
@@ -144,7 +144,7 @@ struct WebRouteParser {
               reply.headers.append(.init(name, try value.parseTemplate(scope)))
             }
           }
-        default: throw value.unknownKeyError(["status", "type", "headers", "body", "says"] + others)
+        default: throw value.unknownKeyError(validKeys: ["status", "type", "headers", "body", "says"] + others)
         }
       }
     }

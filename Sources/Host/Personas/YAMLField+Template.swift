@@ -13,9 +13,9 @@ extension YAMLField {
   /// Throws if the template has a placeholder that is unknown in the scope, which usually is a typo.
   func checkPlaceholders(_ template: Template, in scope: Template.Scope) throws(YAMLFileError) {
     guard let slip = template.firstUnknownPlaceholder(in: scope) else { return }
-    if let meant = slip.suggestion { throw validationError("there is no {\(slip.word)}; write {\(meant)}.") }
+    if let meant = slip.suggestion { throw validationError("there is no {\(slip.name)}; write {\(meant)}.") }
     let names = scope.names.isEmpty ? "" : "known here are {\(scope.names.joined(separator: "}, {"))}; "
     throw validationError(
-      "there is no {\(slip.word)} here; \(names)literal braces need a space: { \(slip.word) }.")
+      "there is no {\(slip.name)} here; \(names)literal braces need a space: { \(slip.name) }.")
   }
 }

@@ -36,7 +36,7 @@ public struct ShellProcess: Sendable {
     /// Whether the standard descriptors are connected to a terminal, for `test -t` and `tty`.
     public var hasTerminal: Bool
     /// The Unix time in seconds at which the simulation started, for `date`.
-    public var zeroSeconds: Int64
+    public var startUnixSeconds: Int64
     /// The user that the shell runs as.
     public var user: UserIdentity
     /// The names of the external programs of the container or node. They override applets, and `which` finds them.
@@ -46,7 +46,7 @@ public struct ShellProcess: Sendable {
     /// Whether the shell runs on a machine instead of in a container, and so has `sudo`.
     public var isMachine: Bool = false
     /// Returns a hint to print after `NAME: not found`.
-    public var advice: (@Sendable (String) -> String)?
+    public var missingCommandHint: (@Sendable (String) -> String)?
     /// The memory limit for all of the shell's processes, in bytes.
     public var memory = ShellProcess.maxMemory
     /// The maximum number of concurrent processes.
@@ -56,7 +56,7 @@ public struct ShellProcess: Sendable {
     /// The maximum estimated CPU time that the shell uses at one simulated instant, in nanoseconds (see `WorkBudget`).
     var work = WorkBudget.work
     /// The external programs that handle signals, and so exit on a fatal signal even as PID 1 of a container.
-    public var mortalPrograms: [String]
+    public var signalHandlingPrograms: [String]
 
     public init(
       environment: SortedMap<String, String> = [:], directory: String = "/", processID: Int = 1,
@@ -72,10 +72,10 @@ public struct ShellProcess: Sendable {
       self.isBash = isBash
       self.isTerminal = isTerminal
       self.hasTerminal = hasTerminal
-      self.zeroSeconds = zeroSeconds
+      self.startUnixSeconds = zeroSeconds
       self.user = user
       self.programs = programs
-      self.mortalPrograms = mortalPrograms
+      self.signalHandlingPrograms = mortalPrograms
     }
   }
 
@@ -100,7 +100,7 @@ public struct ShellProcess: Sendable {
   /// The number of consecutive preemptions for exhausting the work budget.
   var consecutivePreemptions = 0
   /// The time of the last step, and how much of the work budget was used at that simulated instant.
-  var budgetUsage = BudgetUsage(at: .zero)
+  var budgetUsage = WorkBudgetUsage(at: .zero)
   /// The process ID at which scheduling resumes after a preemption.
   var nextToRun: Int?
   /// The memory accounting for the shell's processes.
@@ -129,15 +129,15 @@ public struct ShellProcess: Sendable {
     self.configuration = configuration
     lastProcessID = configuration.processID
     var variables = ShellVariables(exported: configuration.environment)
-    variables.set("PWD", configuration.directory)
+    variables.set("PWD", to: configuration.directory)
     var main = ShellTask(
       processID: configuration.processID, parent: nil, name: name, title: title, variables: variables,
       directory: configuration.directory)
     main.options.expandsBraces = configuration.isBash
     main.limits = configuration.limits
-    main.descriptors[0] = openFiles.add(.input)
-    main.descriptors[1] = openFiles.add(.output(.output))
-    main.descriptors[2] = openFiles.add(.output(.error))
+    main.descriptors[0] = openFiles.addOpenFile(.input)
+    main.descriptors[1] = openFiles.addOpenFile(.output(.output))
+    main.descriptors[2] = openFiles.addOpenFile(.output(.error))
     tasks[configuration.processID] = main
   }
 
@@ -187,11 +187,11 @@ public struct ShellProcess: Sendable {
     into out: inout Outbox<ShellAction>
   ) {
     // Move the files, the RNG and the outbox into one context value, to pass one parameter instead of four.
-    var context = ShellContext(now: now, files: FileTree.none, rng: rng, out: Outbox())
+    var context = ShellStepContext(now: now, files: FileTree.none, rng: rng, out: Outbox())
     swap(&context.files, &files)
     swap(&context.out, &out)
     context.files.user = configuration.user
-    handleInput(input, &context)
+    handleInput(input, context: &context)
     runReadyTasks(&context)
     context.files.user = nil
     swap(&context.files, &files)
@@ -201,7 +201,7 @@ public struct ShellProcess: Sendable {
 }
 
 /// The time, files, random number generator and outbox that a shell uses during one step.
-struct ShellContext {
+struct ShellStepContext {
   let now: Instant
   /// The estimated CPU time in nanoseconds, excluding frame execution, that is not yet charged to the work budget.
   var work = 0

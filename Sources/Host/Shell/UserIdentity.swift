@@ -22,9 +22,9 @@ public struct UserIdentity: Sendable, Equatable {
     let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     let name = parts.first ?? ""
     home = "/"
-    if let entry = AccountFile.readPasswdFile(files).findEntry(name) {
-      userID = entry.integerField(2)
-      groupID = entry.integerField(3)
+    if let entry = AccountFile.readPasswdFile(in: files).findEntry(nameOrID: name) {
+      userID = entry.integerField(at: 2)
+      groupID = entry.integerField(at: 3)
       home = entry.field(5).isEmpty ? "/" : entry.field(5)
     } else if let number = Int(name) {
       userID = number
@@ -33,19 +33,19 @@ public struct UserIdentity: Sendable, Equatable {
     }
     if parts.count > 1, !parts[1].isEmpty {
       groupID = try UserIdentity.resolveGroupID(parts[1], in: files)
-    } else if let known = AccountFile.readPasswdFile(files).findEntry(name)?.name {
-      groups = AccountFile.readGroupFile(files).entries.filter { $0.members.contains(known) }.map { $0.integerField(2) }
+    } else if let known = AccountFile.readPasswdFile(in: files).findEntry(nameOrID: name)?.name {
+      groups = AccountFile.readGroupFile(in: files).entries.filter { $0.members.contains(known) }.map { $0.integerField(at: 2) }
     }
   }
 
   /// Returns the name for a user ID from `/etc/passwd`, or the ID as text if it is not listed.
   public static func userName(of user: Int, in files: FileTree) -> String {
-    AccountFile.readPasswdFile(files).displayName(user)
+    AccountFile.readPasswdFile(in: files).displayName(forID: user)
   }
 
   /// Resolves a group name or number to a group ID.
   public static func resolveGroupID(_ text: String, in files: FileTree) throws(UnknownAccountError) -> Int {
-    if let entry = AccountFile.readGroupFile(files).findEntry(text) { return entry.integerField(2) }
+    if let entry = AccountFile.readGroupFile(in: files).findEntry(nameOrID: text) { return entry.integerField(at: 2) }
     guard let number = Int(text) else { throw .group(text) }
     return number
   }
@@ -61,43 +61,43 @@ public struct UserIdentity: Sendable, Equatable {
 
 /// A parsed `/etc/passwd` or `/etc/group` file.
 struct AccountFile {
-  struct Entry {
+  struct AccountRecord {
     let fields: [String]
 
     var name: String { field(0) }
     /// For a group, the users who have it as a supplementary group.
     var members: [String] { field(3).split(separator: ",").map(String.init) }
     func field(_ place: Int) -> String { place < fields.count ? fields[place] : "" }
-    func integerField(_ place: Int) -> Int { Int(field(place)) ?? 0 }
+    func integerField(at index: Int) -> Int { Int(field(index)) ?? 0 }
   }
 
-  let entries: [Entry]
+  let entries: [AccountRecord]
 
-  static func readPasswdFile(_ files: FileTree) -> AccountFile { AccountFile(files.readText("/etc/passwd") ?? "") }
-  static func readGroupFile(_ files: FileTree) -> AccountFile { AccountFile(files.readText("/etc/group") ?? "") }
+  static func readPasswdFile(in files: FileTree) -> AccountFile { AccountFile(files.readText("/etc/passwd") ?? "") }
+  static func readGroupFile(in files: FileTree) -> AccountFile { AccountFile(files.readText("/etc/group") ?? "") }
 
   private init(_ text: String) {
     entries = text.split(separator: "\n").map { line in
-      Entry(fields: line.split(separator: ":", omittingEmptySubsequences: false).map(String.init))
+      AccountRecord(fields: line.split(separator: ":", omittingEmptySubsequences: false).map(String.init))
     }
   }
 
   /// Returns the entry with this name or, failing that, with this numeric ID.
-  func findEntry(_ text: String) -> Entry? {
-    entries.first { $0.name == text } ?? Int(text).flatMap { number in entryForID(of: number) }
+  func findEntry(nameOrID text: String) -> AccountRecord? {
+    entries.first { $0.name == text } ?? Int(text).flatMap { number in entryForID(number) }
   }
 
   /// Returns the name for an ID, or the ID as text if it has no name.
-  func displayName(_ number: some BinaryInteger) -> String { entryForID(of: Int(number))?.name ?? String(number) }
+  func displayName(forID id: some BinaryInteger) -> String { entryForID(Int(id))?.name ?? String(id) }
 
   /// Resolves a name or numeric string to an ID. Returns nil for an unknown name.
   func numericID(of text: String) -> UInt32? {
-    UInt32(text) ?? findEntry(text).map { UInt32(clamping: $0.integerField(2)) } ?? (text == "root" ? 0 : nil)
+    UInt32(text) ?? findEntry(nameOrID: text).map { UInt32(clamping: $0.integerField(at: 2)) } ?? (text == "root" ? 0 : nil)
   }
 
   /// Returns the entry for an ID. Root exists even without account files.
-  func entryForID(of number: Int) -> Entry? {
-    entries.first { $0.field(2) == String(number) }
-      ?? (number == 0 ? Entry(fields: ["root", "x", "0", "0", "root", "/root"]) : nil)
+  func entryForID(_ id: Int) -> AccountRecord? {
+    entries.first { $0.field(2) == String(id) }
+      ?? (id == 0 ? AccountRecord(fields: ["root", "x", "0", "0", "root", "/root"]) : nil)
   }
 }

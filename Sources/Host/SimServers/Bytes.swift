@@ -13,7 +13,7 @@ extension [UInt8] {
   }
 
   /// Appends an HTTP header line.
-  mutating func append(header name: StaticString, _ value: some Sequence<UInt8>) {
+  mutating func append(header name: StaticString, value: some Sequence<UInt8>) {
     append(static: name)
     append(UInt8(ascii: ":"))
     append(32)

@@ -13,7 +13,7 @@ extension KnownServers {
     (["eureka_server"], [ImageServer(8_761, .site(eureka))]),
     (["api-gateway"], [ImageServer(4_000, .site(makeSpringBootSite()))]),
     (["alarm-service"], [ImageServer(8_763, .site(makeSpringBootSite()))]),
-    (["board-service"], [ImageServer(3_000, .site(titleOnlySite("Boards", .express)))]),
+    (["board-service"], [ImageServer(3_000, .site(titleOnlySite(title: "Boards", flavor: .express)))]),
     (
       ["board-service-sidecar"],
       [ImageServer(5_678, .site(makeSpringBootSite())), ImageServer(8_766, .site(makeSpringBootSite()))]
@@ -23,7 +23,7 @@ extension KnownServers {
   /// The `friendlyhello` app of Docker's first tutorial. Without Redis, the page says that the counter is disabled.
   static let friendlyHello: WebSite = {
     let count = ServiceCall.redisCall(
-      "visits", "INCR counter", otherwise: "<i>cannot connect to Redis, counter disabled</i>")
+      named: "visits", command: "INCR counter", fallback: "<i>cannot connect to Redis, counter disabled</i>")
     let page: Template = "<h3>Hello {env:NAME|World}!</h3><b>Hostname:</b> {hostname}<br/><b>Visits:</b> {visits}"
     return WebSite(.flask, routes: [WebRoute("GET", "/", .html(page), calls: [count])], log: .python)
   }()
@@ -35,13 +35,13 @@ extension KnownServers {
   ///
   /// Source: callistaenterprise/goblog.
   static let accounts: WebSite = {
-    var quote = ServiceCall.httpCall("quote", "GET", "http://quotes-service:8080/api/quote?strength=4", otherwise: "")
+    var quote = ServiceCall.httpCall(named: "quote", method: "GET", url: "http://quotes-service:8080/api/quote?strength=4", fallback: "")
     quote.resultTemplate = ",\"servedBy\":\"{address}\",\"quote\":{quote}"
     let health = WebRoute("GET", "/health", WebReply(type: "application/json", "{\"result\":\"OK\"}"))
     let routes = (0..<100).map { number in
       let account = "\"id\":\"\(10_000 + number)\",\"name\":\"Person_\(number)\""
       let notifyVIP = ServiceCall.httpCall(
-        "vip", "POST", "http://vipservice:6868/messages", body: Template("{\(account)}"), otherwise: "")
+        named: "vip", method: "POST", url: "http://vipservice:6868/messages", body: Template("{\(account)}"), fallback: "")
       return WebRoute(
         "GET", URLPathPattern("/accounts/\(10_000 + number)"), .json(Template("{\(account){quote}}")),
         calls: number == 0 ? [quote, notifyVIP] : [quote])
@@ -77,7 +77,7 @@ extension KnownServers {
     var site = makeSpringBootSite()
     let apps: Template =
       "<applications>\n  <versions__delta>1</versions__delta>\n  <apps__hashcode></apps__hashcode>\n</applications>"
-    site.routes += titleOnlySite("Eureka", .spring).routes
+    site.routes += titleOnlySite(title: "Eureka", flavor: .spring).routes
     site.routes += ["/eureka/apps", "/eureka/apps/"].map {
       WebRoute("GET", URLPathPattern($0), WebReply(type: "application/xml", apps))
     }

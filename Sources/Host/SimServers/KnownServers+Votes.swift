@@ -31,7 +31,7 @@ extension KnownServers {
     let cookie = WebReply.Header("Set-Cookie", "voter_id={cookie:voter_id?id}; Path=/")
     let reply = WebReply(type: "text/html; charset=utf-8", headers: [cookie], page)
     var push = ServiceCall.redisCall(
-      "vote", "RPUSH votes '{\"voter_id\": {json:cookie:voter_id?id}, \"vote\": {json:form:vote}}'")
+      named: "vote", command: "RPUSH votes '{\"voter_id\": {json:cookie:voter_id?id}, \"vote\": {json:form:vote}}'")
     push.resultTemplate = "You have voted for {html:form:vote}. "
     var line = reply
     line.line = "Received vote for {form:vote}"
@@ -42,16 +42,16 @@ extension KnownServers {
 
   static let voteWorker = QueueWorker(
     checks: [
-      .init(.databaseCall("db", "COUNT votes"), success: "Connected to db", failure: "Waiting for db"),
-      .init(.redisCall("redis", "PING"), success: "Connecting to redis", failure: "Waiting for redis"),
+      .init(.databaseCall(named: "db", line: "COUNT votes"), success: "Connected to db", failure: "Waiting for db"),
+      .init(.redisCall(named: "redis", command: "PING"), success: "Connecting to redis", failure: "Waiting for redis"),
     ],
     job: {
       // BLPOP has a timeout, so that the worker notices a Redis that disappeared without closing the connection.
-      var pop = ServiceCall.redisCall("job", "BLPOP votes 30")
+      var pop = ServiceCall.redisCall(named: "job", command: "BLPOP votes 30")
       pop.timeout = .seconds(35)
       return pop
     }(),
-    work: [.databaseCall("saved", "PUT votes {job.voter_id} {job.vote}")],
+    work: [.databaseCall(named: "saved", line: "PUT votes {job.voter_id} {job.vote}")],
     line: "Processing vote for '{job.vote}' by '{job.voter_id}'")
 
   static let result: WebSite = {
@@ -68,8 +68,8 @@ extension KnownServers {
 
       """
     let calls = [
-      ServiceCall.databaseCall("a", "COUNT votes a"), .databaseCall("b", "COUNT votes b"),
-      .databaseCall("all", "COUNT votes"),
+      ServiceCall.databaseCall(named: "a", line: "COUNT votes a"), .databaseCall(named: "b", line: "COUNT votes b"),
+      .databaseCall(named: "all", line: "COUNT votes"),
     ]
     return WebSite(.express, routes: [WebRoute("GET", "/", .html(page), calls: calls)])
   }()

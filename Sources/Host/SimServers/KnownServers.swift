@@ -38,7 +38,7 @@ public enum KnownServers {
       "http-echo": [ImageServer(5678, .httpEcho)], "redis": [ImageServer(6379, .redis)],
       "registry": [ImageServer(5000, .registry)],
       "postgres": [ImageServer(5432, .rows())],
-      "visualizer": [ImageServer(8080, .site(titleOnlySite("Visualizer", .express)))],
+      "visualizer": [ImageServer(8080, .site(titleOnlySite(title: "Visualizer", flavor: .express)))],
       "portainer-ce": [ImageServer(8000, .opaque), ImageServer(9000, .site(portainer)), ImageServer(9443, .opaque)],
     ]
     for (port, names) in opaque { for name in names { all[name] = [ImageServer(port, .opaque)] } }
@@ -87,15 +87,15 @@ public enum KnownServers {
     routes: [WebRoute(nil, "/cgi-bin/who", WebReply(type: "text/plain", "{hostname} sees [::ffff:{remote-ip}]\n"))])
 
   private static let portainer: WebSite = {
-    var site = titleOnlySite("Portainer", .go)
+    var site = titleOnlySite(title: "Portainer", flavor: .go)
     let status = WebReply.json("{\"Version\":\"2.33.3\",\"InstanceID\":\"299ab403-70a8-4c05-92f7-bf7a994d50df\"}\n")
     site.routes += ["/api/status", "/api/system/status"].map { WebRoute("GET", URLPathPattern($0), status) }
     return site
   }()
 
-  static func titleOnlySite(_ title: String, _ style: WebServerFlavor) -> WebSite {
+  static func titleOnlySite(title: String, flavor: WebServerFlavor) -> WebSite {
     let page = "<!DOCTYPE html>\n<html><head><title>\(title)</title></head><body><h1>\(title)</h1></body></html>\n"
-    return WebSite(style, routes: [WebRoute("GET", "/", .html(Template(page)))])
+    return WebSite(flavor, routes: [WebRoute("GET", "/", .html(Template(page)))])
   }
 
   /// The default page of the nginx image, at `/usr/share/nginx/html/index.html`.

@@ -29,7 +29,7 @@ public struct QueueWorker: Hashable, Sendable {
   /// The call that fetches a job, such as `BLPOP votes 30`. Templates refer to the job by this call's name.
   public var job: ServiceCall
   /// The calls that process each job.
-  public var work: [ServiceCall]
+  public var jobCalls: [ServiceCall]
   /// The line written to standard output for each job.
   public var line: Template?
   /// The delay after a failed call, or when there is no job.
@@ -38,21 +38,21 @@ public struct QueueWorker: Hashable, Sendable {
   public init(checks: [StartupCheck] = [], job: ServiceCall, work: [ServiceCall], line: Template? = nil) {
     self.checks = checks
     self.job = job
-    self.work = work
+    self.jobCalls = work
     self.line = line
   }
 }
 
 /// Runs a `QueueWorker`: it makes one call at a time, or pauses before the next.
 struct QueueWorkerProgram: Sendable {
-  private enum Stage: Sendable {
+  private enum WorkerPhase: Sendable {
     case check(Int)
     case job
     case work(Int)
   }
 
   let worker: QueueWorker
-  private var stage = Stage.check(0)
+  private var stage = WorkerPhase.check(0)
   private var caller = ServiceCaller()
   private var call: Int?
   private var pausesUntil: Instant?
@@ -78,7 +78,7 @@ struct QueueWorkerProgram: Sendable {
     }
   }
 
-  private func templateContext(_ context: ProgramEnvironment, _ now: Instant) -> TemplateContext {
+  private func makeTemplateContext(in context: ProgramEnvironment, at now: Instant) -> TemplateContext {
     TemplateContext(place: context, now: now, number: number, results: results)
   }
 
@@ -92,9 +92,9 @@ struct QueueWorkerProgram: Sendable {
     switch stage {
     case .check(let index): next = worker.checks[index].call
     case .job: next = worker.job
-    case .work(let index): next = worker.work[index]
+    case .work(let index): next = worker.jobCalls[index]
     }
-    call = caller.startCall(next, templateContext(context, now), into: &out)
+    call = caller.startCall(next, templateContext: makeTemplateContext(in: context, at: now), into: &out)
     // An invalid call may become valid later, when a name or a variable has a value.
     if call == nil { pausesUntil = now + worker.pause }
   }
@@ -106,7 +106,7 @@ struct QueueWorkerProgram: Sendable {
     switch stage {
     case .check(let index):
       let check = worker.checks[index]
-      let line = templateContext(context, now).render(result == nil ? check.failure : check.success)
+      let line = makeTemplateContext(in: context, at: now).render(result == nil ? check.failure : check.success)
       out.post(.write(result == nil ? .error : .output, line + [10]))
       if result != nil { stage = .check(index + 1) }
     case .job:
@@ -116,12 +116,12 @@ struct QueueWorkerProgram: Sendable {
       }
       number += 1
       results = [NamedBytes(name: worker.job.name, bytes: result)]
-      if let line = worker.line { out.post(.write(.output, templateContext(context, now).render(line) + [10])) }
-      if !worker.work.isEmpty { stage = .work(0) }
+      if let line = worker.line { out.post(.write(.output, makeTemplateContext(in: context, at: now).render(line) + [10])) }
+      if !worker.jobCalls.isEmpty { stage = .work(0) }
     case .work(let index):
       guard let result else { return }
-      results.append(NamedBytes(name: worker.work[index].name, bytes: result))
-      stage = index + 1 < worker.work.count ? .work(index + 1) : .job
+      results.append(NamedBytes(name: worker.jobCalls[index].name, bytes: result))
+      stage = index + 1 < worker.jobCalls.count ? .work(index + 1) : .job
     }
   }
 }

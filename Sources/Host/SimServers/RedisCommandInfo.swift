@@ -8,9 +8,9 @@ struct RedisCommandInfo: Sendable {
   /// The number of arguments, including the command name; a negative value is a minimum.
   var arity: Int
   /// Whether the command can add data, and so is rejected when memory is full (Redis's `denyoom` flag).
-  var brings = false
+  var canAddData = false
 
-  func acceptsArgumentCount(_ words: Int) -> Bool { arity >= 0 ? words == arity : words >= -arity }
+  func acceptsArgumentCount(_ count: Int) -> Bool { arity >= 0 ? count == arity : count >= -arity }
 
   static let all: [String: RedisCommandInfo] = {
     var all: [String: RedisCommandInfo] = [:]
@@ -18,7 +18,7 @@ struct RedisCommandInfo: Sendable {
       for name in names.split(separator: " ") { all[String(name)] = RedisCommandInfo(arity: arity) }
     }
     for (arity, names) in denyOOMCommands {
-      for name in names.split(separator: " ") { all[String(name)] = RedisCommandInfo(arity: arity, brings: true) }
+      for name in names.split(separator: " ") { all[String(name)] = RedisCommandInfo(arity: arity, canAddData: true) }
     }
     return all
   }()
@@ -56,23 +56,23 @@ struct RedisRequest {
   var now: Instant
 
   /// Returns the argument at this index as a key.
-  func keyArgument(_ place: Int = 1) -> RedisKey { RedisKey(words[place], in: database) }
+  func keyArgument(at index: Int = 1) -> RedisKey { RedisKey(words[index], in: database) }
 
   /// Returns the argument at this index in upper case, for comparing with option names.
-  func uppercasedArgument(_ place: Int) -> String { String(decoding: words[place], as: UTF8.self).uppercased() }
+  func uppercasedArgument(at index: Int) -> String { String(decoding: words[index], as: UTF8.self).uppercased() }
 
-  func parseIntegerArgument(_ place: Int) throws(RedisError) -> Int {
-    guard place < words.count else { throw .syntax }
-    guard let number = RedisProtocolParser.parseInteger(words[place]) else { throw .notInteger }
+  func parseIntegerArgument(at index: Int) throws(RedisError) -> Int {
+    guard index < words.count else { throw .syntax }
+    guard let number = RedisProtocolParser.parseInteger(words[index]) else { throw .notInteger }
     return number
   }
 
   /// Parses an argument as an expiry time: a duration in `unit`, or a Unix time in `unit` if `isAbsolute` is true.
-  func parseExpiry(_ place: Int, unit: Duration, isDate: Bool = false) throws(RedisError) -> Instant {
-    let number = try parseIntegerArgument(place)
+  func parseExpiry(at index: Int, unit: Duration, isAbsolute: Bool = false) throws(RedisError) -> Instant {
+    let number = try parseIntegerArgument(at: index)
     let (duration, overflow) = Int64(number).multipliedReportingOverflow(by: unit.nanoseconds)
     if overflow { throw RedisError("ERR invalid expire time in '\(name)' command") }
-    return isDate ? Epoch.fixed.instant(Timestamp(unixNanoseconds: duration)) : now + .nanoseconds(duration)
+    return isAbsolute ? Epoch.fixed.instant(Timestamp(unixNanoseconds: duration)) : now + .nanoseconds(duration)
   }
 
   static func parseFloat(_ bytes: [UInt8]) throws(RedisError) -> Double {
@@ -90,7 +90,7 @@ struct RedisRequest {
   }
 
   /// Converts Redis's inclusive start and stop indexes to a range. Negative indexes count from the end.
-  static func resolveIndexRange(_ first: Int, _ last: Int, of count: Int) -> Range<Int> {
+  static func resolveIndexRange(start first: Int, stop last: Int, elementCount count: Int) -> Range<Int> {
     let start = max(0, first < 0 ? max(first, -count) + count : first)
     let end = min(count, (last < 0 ? max(last, -count - 1) + count : min(last, count)) + 1)
     return start < end ? start..<end : 0..<0
@@ -99,7 +99,7 @@ struct RedisRequest {
   /// Returns whether text matches a Redis glob pattern with `*`, `?`, `[a-c]`, `[^a]` and `\`.
   ///
   /// It backtracks only to the last `*`, so the time is bounded by the product of the two lengths.
-  static func matchesGlob(_ text: [UInt8], _ pattern: [UInt8]) -> Bool {
+  static func matchesGlob(_ text: [UInt8], pattern: [UInt8]) -> Bool {
     var at = 0
     var place = 0
     var star: (pattern: Int, text: Int)?
@@ -107,7 +107,7 @@ struct RedisRequest {
       if place < pattern.count, pattern[place] == UInt8(ascii: "*") {
         star = (place + 1, at)
         place += 1
-      } else if let next = matchElement(text[at], pattern, place) {
+      } else if let next = matchElement(text[at], pattern: pattern, at: place) {
         at += 1
         place = next
       } else if let back = star {
@@ -122,13 +122,13 @@ struct RedisRequest {
   }
 
   /// Matches one byte against the pattern element at this index. Returns the index of the next element, or nil.
-  private static func matchElement(_ byte: UInt8, _ pattern: [UInt8], _ place: Int) -> Int? {
-    guard place < pattern.count else { return nil }
-    switch pattern[place] {
-    case UInt8(ascii: "?"): return place + 1
-    case UInt8(ascii: "\\") where place + 1 < pattern.count: return pattern[place + 1] == byte ? place + 2 : nil
+  private static func matchElement(_ byte: UInt8, pattern: [UInt8], at position: Int) -> Int? {
+    guard position < pattern.count else { return nil }
+    switch pattern[position] {
+    case UInt8(ascii: "?"): return position + 1
+    case UInt8(ascii: "\\") where position + 1 < pattern.count: return pattern[position + 1] == byte ? position + 2 : nil
     case UInt8(ascii: "["):
-      var index = place + 1
+      var index = position + 1
       let isNegated = index < pattern.count && pattern[index] == UInt8(ascii: "^")
       if isNegated { index += 1 }
       var isIn = false
@@ -143,7 +143,7 @@ struct RedisRequest {
         }
       }
       return isIn != isNegated ? min(index + 1, pattern.count) : nil
-    default: return pattern[place] == byte ? place + 1 : nil
+    default: return pattern[position] == byte ? position + 1 : nil
     }
   }
 }

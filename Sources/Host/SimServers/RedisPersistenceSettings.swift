@@ -10,8 +10,8 @@ struct RedisPersistenceSettings: Sendable {
   let dumpName: String
 
   init(in context: ProgramEnvironment) {
-    appendsOnly = context.redisValues("appendonly").last?.first?.lowercased() == "yes"
-    let lines = context.redisValues("save")
+    appendsOnly = context.redisSettingValues("appendonly").last?.first?.lowercased() == "yes"
+    let lines = context.redisSettingValues("save")
     // An empty value drops the rules before it.
     let kept = lines.reversed().prefix { $0.first?.isEmpty == false }.reversed()
     saveRules = lines.isEmpty ? [3_600, 1, 300, 100, 60, 10_000] : Self.parseSaveRules(kept.flatMap { $0 }) ?? []
@@ -23,13 +23,13 @@ struct RedisPersistenceSettings: Sendable {
   var logPath: String { folder + "/appendonly.aof" }
 
   /// Parses `save` rules. Returns nil unless the arguments are pairs of numbers.
-  static func parseSaveRules(_ words: [String]) -> [Int64]? {
-    let numbers = words.compactMap { UInt32($0) }.map(Int64.init)
-    return numbers.count == words.count && numbers.count % 2 == 0 ? numbers : nil
+  static func parseSaveRules(_ arguments: [String]) -> [Int64]? {
+    let numbers = arguments.compactMap { UInt32($0) }.map(Int64.init)
+    return numbers.count == arguments.count && numbers.count % 2 == 0 ? numbers : nil
   }
 
   /// Returns the delay between the last snapshot and the next, given the number of changes; nil if no rule applies.
-  func dumpDelay(after changes: Int) -> Duration? {
+  func dumpDelay(afterChanges changes: Int) -> Duration? {
     if changes == 0 { return nil }
     return stride(from: 0, to: saveRules.count, by: 2).filter { saveRules[$0 + 1] <= changes }
       .map { Duration.seconds(saveRules[$0]) }.min()
@@ -38,7 +38,7 @@ struct RedisPersistenceSettings: Sendable {
 
 extension RedisServer {
   /// Applies one setting of `CONFIG SET`.
-  mutating func applyConfigSetting(_ name: String, as value: String) throws(RedisError) {
+  mutating func applyConfigSetting(_ name: String, value: String) throws(RedisError) {
     let refusal = RedisError("ERR CONFIG SET failed (possibly related to argument '\(name)') - Invalid value")
     switch name {
     case "appendonly":

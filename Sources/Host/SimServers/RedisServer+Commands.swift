@@ -3,8 +3,8 @@ import SimSockets
 
 extension RedisServer {
   /// Parses bytes from a client and runs the commands that are now complete.
-  mutating func handleReceived(
-    _ bytes: [UInt8], _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+  mutating func handleReceivedBytes(
+    _ bytes: [UInt8], from socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
     guard clients.contains(socket) else { return }
@@ -21,13 +21,13 @@ extension RedisServer {
         return
       }
       piece = []
-      runQueuedCommands(socket, in: context, at: now, into: &out)
+      runQueuedCommands(for: socket, in: context, at: now, into: &out)
     }
   }
 
   /// Runs a client's queued commands until one blocks, and sends all their replies in one write.
   mutating func runQueuedCommands(
-    _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    for socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard clients.contains(socket), !clients[existing: socket].queuedCommands.isEmpty else { return }
     let line = clients[existing: socket].queuedCommands
@@ -48,30 +48,30 @@ extension RedisServer {
         clients[socket] = nil
         return
       }
-      for reply in executeCommand(name, words, socket, in: context, at: now, into: &out) { reply.write(to: &answers) }
+      for reply in executeCommand(name, arguments: words, from: socket, in: context, at: now, into: &out) { reply.write(to: &answers) }
     }
     if !answers.isEmpty { out.post(.send(socket, answers)) }
     serveBlockedClients(in: context, at: now, into: &out)
   }
 
   private mutating func executeCommand(
-    _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    _ name: String, arguments commandArguments: [[UInt8]], from socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) -> [RedisReply] {
     do throws(RedisError) {
       if context.redisSetting("requirepass") != nil, !clients[existing: socket].isAuthenticated, name != "auth" {
         throw RedisError("NOAUTH Authentication required.")
       }
-      guard let command = RedisCommandInfo.all[name] else { throw RedisServer.unknownCommandError(words) }
-      if !command.acceptsArgumentCount(words.count) {
+      guard let command = RedisCommandInfo.all[name] else { throw RedisServer.unknownCommandError(commandArguments) }
+      if !command.acceptsArgumentCount(commandArguments.count) {
         throw RedisError("ERR wrong number of arguments for '\(name)' command")
       }
       if clients[existing: socket].transaction != nil, !["multi", "exec", "discard", "watch"].contains(name) {
-        clients[existing: socket].transaction?.append(words)
+        clients[existing: socket].transaction?.append(commandArguments)
         return [.status("QUEUED")]
       }
-      if let replies = try runServerCommand(name, words, socket, in: context, at: now, into: &out) { return replies }
-      return [try runDataCommand(name, words, socket, at: now)]
+      if let replies = try runServerCommand(name, arguments: commandArguments, on: socket, in: context, at: now, into: &out) { return replies }
+      return [try runDataCommand(name, arguments: commandArguments, from: socket, at: now)]
     } catch {
       if clients[existing: socket].transaction != nil { clients[existing: socket].isTransactionAborted = true }
       return [.error(error.message)]
@@ -79,26 +79,26 @@ extension RedisServer {
   }
 
   /// Returns the error for an unknown subcommand of a command such as `CONFIG`.
-  func unknownSubcommandError(_ name: String, _ words: [[UInt8]]) -> RedisError {
-    let word = words.count > 1 ? String(decoding: words[1], as: UTF8.self) : ""
+  func unknownSubcommandError(_ name: String, arguments: [[UInt8]]) -> RedisError {
+    let word = arguments.count > 1 ? String(decoding: arguments[1], as: UTF8.self) : ""
     return RedisError("ERR unknown subcommand '\(word)'. Try \(name.uppercased()) HELP.")
   }
 
-  mutating func runDataCommand(_ name: String, _ words: [[UInt8]], _ socket: SocketNumber, at now: Instant)
+  mutating func runDataCommand(_ name: String, arguments: [[UInt8]], from socket: SocketNumber, at now: Instant)
     throws(RedisError)
     -> RedisReply
   {
-    if RedisCommandInfo.all[name]?.brings == true {
-      try store.reserveMemory(for: words.reduce(0) { $0 + $1.count }, at: now)
+    if RedisCommandInfo.all[name]?.canAddData == true {
+      try store.reserveMemory(for: arguments.reduce(0) { $0 + $1.count }, at: now)
     }
-    let request = RedisRequest(name: name, words: words, database: clients[existing: socket].database, now: now)
-    guard let reply = try store.runCommand(request) else { throw RedisServer.unknownCommandError(words) }
+    let request = RedisRequest(name: name, words: arguments, database: clients[existing: socket].database, now: now)
+    guard let reply = try store.runCommand(request) else { throw RedisServer.unknownCommandError(arguments) }
     return reply
   }
 
   /// Returns Redis's error for an unknown command. Source: redis `src/server.c` (`processCommand`).
-  private static func unknownCommandError(_ words: [[UInt8]]) -> RedisError {
-    let texts = words.map { String(decoding: $0.prefix(128), as: UTF8.self) }
+  private static func unknownCommandError(_ arguments: [[UInt8]]) -> RedisError {
+    let texts = arguments.map { String(decoding: $0.prefix(128), as: UTF8.self) }
     let rest = texts.dropFirst().map { "'\($0)' " }.joined()
     return RedisError("ERR unknown command '\(texts[0])', with args beginning with: \(rest)")
   }
@@ -106,8 +106,8 @@ extension RedisServer {
   // MARK: Blocking pops
 
   /// Runs `BLPOP` or `BRPOP`. Returns the reply, or nil if the client now blocks.
-  mutating func popOrWait(
-    _ request: RedisRequest, _ socket: SocketNumber, mayWait: Bool
+  mutating func popOrBlockClient(
+    _ request: RedisRequest, on socket: SocketNumber, mayWait: Bool
   ) throws(RedisError) -> RedisReply? {
     guard let last = request.words.last, let seconds = try? RedisRequest.parseFloat(last), seconds.isFinite,
       seconds < 1e9
@@ -115,10 +115,10 @@ extension RedisServer {
       throw RedisError("ERR timeout is not a float or out of range")
     }
     if seconds < 0 { throw RedisError("ERR timeout is negative") }
-    let keys = request.words.indices.dropFirst().dropLast().map { request.keyArgument($0) }
+    let keys = request.words.indices.dropFirst().dropLast().map { request.keyArgument(at: $0) }
     let isLeft = request.name == "blpop"
     for key in keys {
-      if let value = try store.popListEntry(key, left: isLeft, at: request.now) {
+      if let value = try store.popListEntry(at: key, fromLeft: isLeft, at: request.now) {
         return .bulkArray([key.bytes, value])
       }
     }
@@ -136,14 +136,14 @@ extension RedisServer {
     while index < waiters.count {
       let waiter = waiters[index]
       let full = waiter.keys.first { key in store.entries[key].map { $0.value.kind == "list" } ?? false }
-      guard let key = full, let value = (try? store.popListEntry(key, left: waiter.isLeft, at: now)) ?? nil else {
+      guard let key = full, let value = (try? store.popListEntry(at: key, fromLeft: waiter.isLeft, at: now)) ?? nil else {
         index += 1
         continue
       }
       waiters.remove(at: index)
       out.post(.send(waiter.socket, RedisReply.bulkArray([key.bytes, value]).bytes))
       // The client's queued commands may push entries for others; `runQueuedCommands` then searches again.
-      runQueuedCommands(waiter.socket, in: context, at: now, into: &out)
+      runQueuedCommands(for: waiter.socket, in: context, at: now, into: &out)
     }
   }
 }

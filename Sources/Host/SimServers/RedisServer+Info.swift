@@ -3,7 +3,7 @@ import SimSockets
 
 extension RedisServer {
   /// Returns the text of `INFO`, with only the commonly used sections.
-  func formatInfoOutput(_ section: String, at now: Instant) -> String {
+  func formatInfoOutput(section: String, at now: Instant) -> String {
     let seconds = now.nanoseconds / 1_000_000_000
     var sections = [
       (
@@ -39,11 +39,11 @@ extension RedisServer {
   }
 
   /// Runs the administrative commands `CONFIG`, `COMMAND`, `CLIENT`, `OBJECT` and `MEMORY`.
-  mutating func runAdminCommand(_ request: RedisRequest, _ socket: SocketNumber, in context: ProgramEnvironment)
+  mutating func runAdminCommand(_ request: RedisRequest, on socket: SocketNumber, in context: ProgramEnvironment)
     throws(RedisError)
     -> RedisReply
   {
-    let word = request.words.count > 1 ? request.uppercasedArgument(1) : ""
+    let word = request.words.count > 1 ? request.uppercasedArgument(at: 1) : ""
     switch (request.name, word) {
     case ("config", "GET"):
       let files = persistence ?? RedisPersistenceSettings(in: context)
@@ -55,7 +55,7 @@ extension RedisServer {
         ("save", files.saveRules.map(String.init).joined(separator: " ")), ("timeout", "0"),
       ]
       let found = settings.filter { setting in
-        request.words.dropFirst(2).contains { RedisRequest.matchesGlob(Array(setting.0.utf8), $0) }
+        request.words.dropFirst(2).contains { RedisRequest.matchesGlob(Array(setting.0.utf8), pattern: $0) }
       }
       return .bulkArray(found.flatMap { [Array($0.0.utf8), Array($0.1.utf8)] })
     case ("config", "SET"):
@@ -64,7 +64,7 @@ extension RedisServer {
         throw RedisError("ERR wrong number of arguments for 'config|set' command")
       }
       for index in stride(from: 0, to: texts.count, by: 2) {
-        try applyConfigSetting(texts[index], as: texts[index + 1])
+        try applyConfigSetting(texts[index], value: texts[index + 1])
       }
       return .ok
     case ("config", "RESETSTAT"): return .ok
@@ -78,26 +78,26 @@ extension RedisServer {
       let name = clients[existing: socket].name
       return name.isEmpty ? .null : .bulk(name)
     case ("client", "SETINFO"), ("client", "NO-EVICT"), ("client", "NO-TOUCH"), ("client", "REPLY"): return .ok
-    case ("client", "ID"): return .integer(RedisServer.clientID(socket))
+    case ("client", "ID"): return .integer(RedisServer.clientID(of: socket))
     case ("client", "LIST"), ("client", "INFO"):
       let shown = clients.filter { word == "LIST" || $0.key == socket }
       let lines = shown.map { socket, client in
-        "id=\(RedisServer.clientID(socket)) addr=\(client.remote) name=\(String(decoding: client.name, as: UTF8.self)) db=\(client.database)\n"
+        "id=\(RedisServer.clientID(of: socket)) addr=\(client.remote) name=\(String(decoding: client.name, as: UTF8.self)) db=\(client.database)\n"
       }
       return .bulk(Array(lines.joined().utf8))
     case ("object", "ENCODING"):
-      if request.words.count < 3 || store.entries[request.keyArgument(2)] == nil { return .null }
-      return .bulk(Array((store.entries[request.keyArgument(2)]?.value.kind == "string" ? "embstr" : "listpack").utf8))
+      if request.words.count < 3 || store.entries[request.keyArgument(at: 2)] == nil { return .null }
+      return .bulk(Array((store.entries[request.keyArgument(at: 2)]?.value.kind == "string" ? "embstr" : "listpack").utf8))
     case ("memory", "USAGE"):
-      guard request.words.count > 2, let entry = store.entries[request.keyArgument(2)] else { return .null }
+      guard request.words.count > 2, let entry = store.entries[request.keyArgument(at: 2)] else { return .null }
       return .integer(entry.value.size + 64)
-    default: throw unknownSubcommandError(request.name, request.words)
+    default: throw unknownSubcommandError(request.name, arguments: request.words)
     }
   }
 
-  private static func clientID(_ socket: SocketNumber) -> Int {
+  private static func clientID(of socket: SocketNumber) -> Int {
     switch socket {
-    case .own(let number), .accepted(let number): number
+    case .outgoing(let number), .accepted(let number): number
     }
   }
 }

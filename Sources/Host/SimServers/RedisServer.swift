@@ -34,7 +34,7 @@ struct RedisServer: Sendable {
   }
 
   /// The size up to which the append-only file is written after every change.
-  private static let smallLog: Int = 64 << 10
+  private static let smallAppendOnlyFileSize: Int = 64 << 10
 
   var store = RedisStore()
   var clients: SortedMap<SocketNumber, Client> = [:]
@@ -54,7 +54,7 @@ struct RedisServer: Sendable {
     waiters.reduce(earliest(nextSave, isLogBehind ? nextLog : nil)) { earliest($0, $1.deadline) }
   }
 
-  private var nextSave: Instant? { persistence?.dumpDelay(after: store.changes).map { lastSave + $0 } }
+  private var nextSave: Instant? { persistence?.dumpDelay(afterChanges: store.changes).map { lastSave + $0 } }
   private var isLogBehind: Bool { loggedChanges != store.changes && persistence?.appendsOnly == true }
 
   mutating func step(
@@ -63,7 +63,7 @@ struct RedisServer: Sendable {
     loadSavedData(from: context, at: now)
     switch event {
     case .accepted(let socket, _, let remote): clients[socket] = Client(remote: remote)
-    case .received(let socket, let bytes): handleReceived(bytes, socket, in: context, at: now, into: &out)
+    case .received(let socket, let bytes): handleReceivedBytes(bytes, from: socket, in: context, at: now, into: &out)
     case .finished(let socket):
       if removeClient(socket) { out.post(.close(socket)) }
     case .reset(let socket): _ = removeClient(socket)
@@ -71,9 +71,9 @@ struct RedisServer: Sendable {
       for waiter in waiters where waiter.deadline.map({ $0 <= now }) ?? false {
         waiters.removeAll { $0.socket == waiter.socket }
         out.post(.send(waiter.socket, RedisReply.nullArray.bytes))
-        runQueuedCommands(waiter.socket, in: context, at: now, into: &out)
+        runQueuedCommands(for: waiter.socket, in: context, at: now, into: &out)
       }
-    case .signal(15), .signal(2): shutDown(saying: true, at: now, into: &out)
+    case .signal(15), .signal(2): shutDown(isFromSignal: true, at: now, into: &out)
     case .started, .input, .inputEnded, .signal, .resolved, .connected, .failed, .echoed, .answered: break
     }
     if let nextSave, nextSave <= now { saveSnapshot(at: now, into: &out) }
@@ -87,12 +87,12 @@ struct RedisServer: Sendable {
 
   // MARK: Persistence
 
-  private mutating func loadSavedData(from place: ProgramEnvironment, at now: Instant) {
+  private mutating func loadSavedData(from context: ProgramEnvironment, at now: Instant) {
     if persistence != nil { return }
-    let settings = RedisPersistenceSettings(in: place)
+    let settings = RedisPersistenceSettings(in: context)
     persistence = settings
     lastSave = now
-    guard let bytes = (settings.appendsOnly ? place.read(settings.logPath) : nil) ?? place.read(settings.dumpPath)
+    guard let bytes = (settings.appendsOnly ? context.read(settings.logPath) : nil) ?? context.read(settings.dumpPath)
     else { return }
     var reader = RedisProtocolParser()
     var database: UInt8 = 0
@@ -121,25 +121,25 @@ struct RedisServer: Sendable {
     let bytes = store.encodeSnapshot(at: now)
     out.post(.save(path: persistence.logPath, bytes))
     loggedChanges = store.changes
-    nextLog = bytes.count > Self.smallLog ? now + .seconds(1) : now
+    nextLog = bytes.count > Self.smallAppendOnlyFileSize ? now + .seconds(1) : now
   }
 
   /// Saves the data if required, logs Redis's shutdown messages and exits.
-  mutating func shutDown(saying isSignal: Bool, saves: Bool? = nil, at now: Instant, into out: inout Outbox<NetAction>)
+  mutating func shutDown(isFromSignal isSignal: Bool, savesData: Bool? = nil, at now: Instant, into out: inout Outbox<NetAction>)
   {
     let date = Epoch.fixed.date(now)
     let c = date.calendar
     let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
     let milliseconds = String(1_000 + c.nanosecond / 1_000_000).dropFirst()
     let day = c.day < 10 ? "0\(c.day)" : "\(c.day)"
-    let stamp = "1:M \(day) \(months[c.month - 1]) \(c.year) \(date.dateAndTime(" ").suffix(8)).\(milliseconds)"
+    let stamp = "1:M \(day) \(months[c.month - 1]) \(c.year) \(date.dateAndTime(separator: " ").suffix(8)).\(milliseconds)"
     var lines = "\(stamp) * User requested shutdown...\n"
     if isSignal {
       let seconds = date.unixNanoseconds / 1_000_000_000
       lines = "1:signal-handler (\(seconds)) Received SIGTERM scheduling shutdown...\n" + lines
     }
     writeAppendOnlyFile(at: now, into: &out)
-    if saves ?? (persistence?.saveRules.isEmpty == false) {
+    if savesData ?? (persistence?.saveRules.isEmpty == false) {
       saveSnapshot(at: now, into: &out)
       lines += "\(stamp) * Saving the final RDB snapshot before exiting.\n\(stamp) * DB saved on disk\n"
     }
@@ -163,28 +163,28 @@ extension RedisStore {
   func encodeSnapshot(at now: Instant) -> [UInt8] {
     var bytes: [UInt8] = []
     var database: UInt8 = 0
-    func appendCommand(_ name: String, _ words: [[UInt8]]) {
-      RedisReply.bulkArray([Array(name.utf8)] + words).write(to: &bytes)
+    func appendCommand(_ name: String, arguments: [[UInt8]]) {
+      RedisReply.bulkArray([Array(name.utf8)] + arguments).write(to: &bytes)
     }
     for (key, entry) in entries where entry.expiry.map({ $0 > now }) ?? true {
       if key.database != database {
         database = key.database
-        appendCommand("select", [Array(String(database).utf8)])
+        appendCommand("select", arguments: [Array(String(database).utf8)])
       }
-      let (name, words) = RedisStore.restoreCommand(entry.value)
+      let (name, words) = RedisStore.restoreCommand(for: entry.value)
       // The number of arguments is limited, so a large collection is split over several commands.
       for start in stride(from: 0, to: words.count, by: 1_000) {
-        appendCommand(name, [key.bytes] + words[start..<min(start + 1_000, words.count)])
+        appendCommand(name, arguments: [key.bytes] + words[start..<min(start + 1_000, words.count)])
       }
       if let expiry = entry.expiry {
         appendCommand(
-          "pexpireat", [key.bytes, Array(String(Epoch.fixed.date(expiry).unixNanoseconds / 1_000_000).utf8)])
+          "pexpireat", arguments: [key.bytes, Array(String(Epoch.fixed.date(expiry).unixNanoseconds / 1_000_000).utf8)])
       }
     }
     return bytes
   }
 
-  private static func restoreCommand(_ value: RedisValue) -> (String, [[UInt8]]) {
+  private static func restoreCommand(for value: RedisValue) -> (String, [[UInt8]]) {
     switch value {
     case .text(let text): ("set", [text])
     case .list(let list): ("rpush", list.slice(0..<list.count))

@@ -8,62 +8,62 @@ extension RedisStore {
     let now = request.now
     switch request.name {
     case "lpush", "rpush", "lpushx", "rpushx":
-      if request.name.hasSuffix("x"), unexpiredEntry(request.keyArgument(), at: now) == nil { return .integer(0) }
+      if request.name.hasSuffix("x"), unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .integer(0) }
       return .integer(
-        try updateCollection(.list, request.keyArgument(), at: now) { list throws(RedisError) in
-          for word in words.dropFirst(2) { list.push(word, left: request.name.hasPrefix("l")) }
+        try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
+          for word in words.dropFirst(2) { list.push(word, atLeft: request.name.hasPrefix("l")) }
           return list.count
         })
     case "lpop", "rpop":
       let isLeft = request.name == "lpop"
-      if words.count == 2 { return .bulkOrNull(try popListEntry(request.keyArgument(), left: isLeft, at: now)) }
-      let wanted = try request.parseIntegerArgument(2)
+      if words.count == 2 { return .bulkOrNull(try popListEntry(at: request.keyArgument(), fromLeft: isLeft, at: now)) }
+      let wanted = try request.parseIntegerArgument(at: 2)
       if wanted < 0 { throw RedisError("ERR value is out of range, must be positive") }
-      if unexpiredEntry(request.keyArgument(), at: now) == nil { return .nullArray }
+      if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .nullArray }
       return .bulkArray(
-        try updateCollection(.list, request.keyArgument(), at: now) { list throws(RedisError) in
-          (0..<min(wanted, list.count)).compactMap { _ in list.pop(left: isLeft) }
+        try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
+          (0..<min(wanted, list.count)).compactMap { _ in list.pop(fromLeft: isLeft) }
         })
     case "rpoplpush":
-      guard let moved = try popListEntry(request.keyArgument(), left: false, at: now) else { return .null }
-      try updateCollection(.list, request.keyArgument(2), at: now) { list throws(RedisError) in
-        list.push(moved, left: true)
+      guard let moved = try popListEntry(at: request.keyArgument(), fromLeft: false, at: now) else { return .null }
+      try updateCollection(ofType: .list, forKey: request.keyArgument(at: 2), at: now) { list throws(RedisError) in
+        list.push(moved, atLeft: true)
       }
       return .bulk(moved)
-    case "llen": return .integer(try readCollection(.list, request.keyArgument(), at: now).count)
+    case "llen": return .integer(try readCollection(ofType: .list, forKey: request.keyArgument(), at: now).count)
     case "lindex":
-      let list = try readCollection(.list, request.keyArgument(), at: now)
-      let index = try request.parseIntegerArgument(2)
+      let list = try readCollection(ofType: .list, forKey: request.keyArgument(), at: now)
+      let index = try request.parseIntegerArgument(at: 2)
       let place = index < 0 ? index + list.count : index
       return .bulkOrNull((0..<list.count).contains(place) ? list[place] : nil)
     case "lset":
-      let index = try request.parseIntegerArgument(2)
-      if unexpiredEntry(request.keyArgument(), at: now) == nil { throw RedisError("ERR no such key") }
-      try updateCollection(.list, request.keyArgument(), at: now) { list throws(RedisError) in
+      let index = try request.parseIntegerArgument(at: 2)
+      if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { throw RedisError("ERR no such key") }
+      try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
         let place = index < 0 ? index + list.count : index
         guard (0..<list.count).contains(place) else { throw RedisError("ERR index out of range") }
         list[place] = words[3]
       }
       return .ok
     case "lrange":
-      let list = try readCollection(.list, request.keyArgument(), at: now)
+      let list = try readCollection(ofType: .list, forKey: request.keyArgument(), at: now)
       return .bulkArray(
         list.slice(
           RedisRequest.resolveIndexRange(
-            try request.parseIntegerArgument(2), try request.parseIntegerArgument(3), of: list.count)))
+            start: try request.parseIntegerArgument(at: 2), stop: try request.parseIntegerArgument(at: 3), elementCount: list.count)))
     case "ltrim":
-      let first = try request.parseIntegerArgument(2)
-      let last = try request.parseIntegerArgument(3)
-      try updateCollection(.list, request.keyArgument(), at: now) { list throws(RedisError) in
-        let kept = list.slice(RedisRequest.resolveIndexRange(first, last, of: list.count))
+      let first = try request.parseIntegerArgument(at: 2)
+      let last = try request.parseIntegerArgument(at: 3)
+      try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
+        let kept = list.slice(RedisRequest.resolveIndexRange(start: first, stop: last, elementCount: list.count))
         list = RedisList()
-        for value in kept { list.push(value, left: false) }
+        for value in kept { list.push(value, atLeft: false) }
       }
       return .ok
     case "lrem":
-      let count = try request.parseIntegerArgument(2)
+      let count = try request.parseIntegerArgument(at: 2)
       return .integer(
-        try updateCollection(.list, request.keyArgument(), at: now) { list throws(RedisError) in
+        try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
           var hits = (0..<list.count).filter { list[$0] == words[3] }
           if count != 0 { hits = Array(count > 0 ? hits.prefix(count) : hits.suffix(-max(count, -hits.count))) }
           var next = hits[...]
@@ -81,9 +81,9 @@ extension RedisStore {
   }
 
   /// Removes and returns an entry from one end of a list, or returns nil if the list does not exist.
-  mutating func popListEntry(_ key: RedisKey, left: Bool, at now: Instant) throws(RedisError) -> [UInt8]? {
-    if unexpiredEntry(key, at: now) == nil { return nil }
-    return try updateCollection(.list, key, at: now) { list throws(RedisError) in list.pop(left: left) }
+  mutating func popListEntry(at key: RedisKey, fromLeft: Bool, at now: Instant) throws(RedisError) -> [UInt8]? {
+    if unexpiredEntry(forKey: key, at: now) == nil { return nil }
+    return try updateCollection(ofType: .list, forKey: key, at: now) { list throws(RedisError) in list.pop(fromLeft: fromLeft) }
   }
 
   /// Runs a hash command, or returns nil for any other command.
@@ -93,7 +93,7 @@ extension RedisStore {
     switch request.name {
     case "hset", "hmset":
       if words.count % 2 == 1 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
-      let added = try updateCollection(.hash, request.keyArgument(), at: now) { fields throws(RedisError) in
+      let added = try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) { fields throws(RedisError) in
         let old = fields.count
         for place in stride(from: 2, to: words.count, by: 2) { fields[RedisKey(words[place])] = words[place + 1] }
         return fields.count - old
@@ -101,15 +101,15 @@ extension RedisStore {
       return request.name == "hset" ? .integer(added) : .ok
     case "hsetnx":
       return .integer(
-        try updateCollection(.hash, request.keyArgument(), at: now) { fields throws(RedisError) in
+        try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) { fields throws(RedisError) in
           if fields.contains(RedisKey(words[2])) { return 0 }
           fields[RedisKey(words[2])] = words[3]
           return 1
         })
     case "hincrby":
-      let number = try request.parseIntegerArgument(3)
+      let number = try request.parseIntegerArgument(at: 3)
       return .integer(
-        try updateCollection(.hash, request.keyArgument(), at: now) { fields throws(RedisError) in
+        try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) { fields throws(RedisError) in
           let old = fields[RedisKey(words[2])].map { RedisProtocolParser.parseInteger($0) } ?? 0
           guard let old else { throw RedisError("ERR hash value is not an integer") }
           let (sum, overflow) = old.addingReportingOverflow(number)
@@ -118,26 +118,26 @@ extension RedisStore {
           return sum
         })
     case "hdel":
-      if unexpiredEntry(request.keyArgument(), at: now) == nil { return .integer(0) }
+      if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .integer(0) }
       return .integer(
-        try updateCollection(.hash, request.keyArgument(), at: now) { fields throws(RedisError) in
+        try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) { fields throws(RedisError) in
           words.dropFirst(2).count { fields.removeValue(RedisKey($0)) != nil }
         })
-    case "hget": return .bulkOrNull(try readCollection(.hash, request.keyArgument(), at: now)[RedisKey(words[2])])
+    case "hget": return .bulkOrNull(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now)[RedisKey(words[2])])
     case "hmget":
-      let fields = try readCollection(.hash, request.keyArgument(), at: now)
+      let fields = try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now)
       return .array(words.dropFirst(2).map { .bulkOrNull(fields[RedisKey($0)]) })
     case "hexists":
-      return .integer(try readCollection(.hash, request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
-    case "hlen": return .integer(try readCollection(.hash, request.keyArgument(), at: now).count)
-    case "hkeys": return .bulkArray(try readCollection(.hash, request.keyArgument(), at: now).keys.map(\.bytes))
-    case "hvals": return .bulkArray(try readCollection(.hash, request.keyArgument(), at: now).values)
+      return .integer(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
+    case "hlen": return .integer(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).count)
+    case "hkeys": return .bulkArray(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).keys.map(\.bytes))
+    case "hvals": return .bulkArray(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).values)
     case "hgetall":
-      return .bulkArray(try readCollection(.hash, request.keyArgument(), at: now).flatMap { [$0.key.bytes, $0.value] })
+      return .bulkArray(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).flatMap { [$0.key.bytes, $0.value] })
     case "hscan":
       return .array([
         .bulk([48]),
-        .bulkArray(try readCollection(.hash, request.keyArgument(), at: now).flatMap { [$0.key.bytes, $0.value] }),
+        .bulkArray(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).flatMap { [$0.key.bytes, $0.value] }),
       ])
     default: return nil
     }
@@ -150,40 +150,40 @@ extension RedisStore {
     switch request.name {
     case "sadd":
       return .integer(
-        try updateCollection(.set, request.keyArgument(), at: now) { members throws(RedisError) in
+        try updateCollection(ofType: .set, forKey: request.keyArgument(), at: now) { members throws(RedisError) in
           let old = members.count
           for word in words.dropFirst(2) { members[RedisKey(word)] = true }
           return members.count - old
         })
     case "srem":
-      if unexpiredEntry(request.keyArgument(), at: now) == nil { return .integer(0) }
+      if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .integer(0) }
       return .integer(
-        try updateCollection(.set, request.keyArgument(), at: now) { members throws(RedisError) in
+        try updateCollection(ofType: .set, forKey: request.keyArgument(), at: now) { members throws(RedisError) in
           words.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
         })
     case "spop":
-      if unexpiredEntry(request.keyArgument(), at: now) == nil { return .null }
+      if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .null }
       return .bulkOrNull(
-        try updateCollection(.set, request.keyArgument(), at: now) { members throws(RedisError) in
+        try updateCollection(ofType: .set, forKey: request.keyArgument(), at: now) { members throws(RedisError) in
           let first = members.first?.key
           if let first { members[first] = nil }
           return first?.bytes
         })
-    case "smembers": return .bulkArray(try readCollection(.set, request.keyArgument(), at: now).keys.map(\.bytes))
+    case "smembers": return .bulkArray(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).keys.map(\.bytes))
     case "sscan":
       return .array([
-        .bulk([48]), .bulkArray(try readCollection(.set, request.keyArgument(), at: now).keys.map(\.bytes)),
+        .bulk([48]), .bulkArray(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).keys.map(\.bytes)),
       ])
-    case "scard": return .integer(try readCollection(.set, request.keyArgument(), at: now).count)
+    case "scard": return .integer(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).count)
     case "sismember":
-      return .integer(try readCollection(.set, request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
+      return .integer(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
     case "smismember":
-      let members = try readCollection(.set, request.keyArgument(), at: now)
+      let members = try readCollection(ofType: .set, forKey: request.keyArgument(), at: now)
       return .array(words.dropFirst(2).map { .integer(members.contains(RedisKey($0)) ? 1 : 0) })
     case "sinter", "sunion", "sdiff":
-      var result = try readCollection(.set, request.keyArgument(), at: now)
+      var result = try readCollection(ofType: .set, forKey: request.keyArgument(), at: now)
       for place in words.indices.dropFirst(2) {
-        let other = try readCollection(.set, request.keyArgument(place), at: now)
+        let other = try readCollection(ofType: .set, forKey: request.keyArgument(at: place), at: now)
         switch request.name {
         case "sunion": for (member, _) in other { result[member] = true }
         case "sinter": result = SortedMap(result.filter { other.contains($0.key) }.map { ($0.key, true) })

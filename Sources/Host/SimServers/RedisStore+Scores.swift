@@ -12,75 +12,75 @@ extension RedisStore {
       let number = try RedisRequest.parseFloat(words[2])
       return .bulk(
         RedisRequest.formatNumber(
-          try updateCollection(.scores, request.keyArgument(), at: now) { members throws(RedisError) in
+          try updateCollection(ofType: .scores, forKey: request.keyArgument(), at: now) { members throws(RedisError) in
             let sum = (members[RedisKey(words[3])] ?? 0) + number
             members[RedisKey(words[3])] = sum
             return sum
           }))
     case "zrem":
-      if unexpiredEntry(request.keyArgument(), at: now) == nil { return .integer(0) }
+      if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .integer(0) }
       return .integer(
-        try updateCollection(.scores, request.keyArgument(), at: now) { members throws(RedisError) in
+        try updateCollection(ofType: .scores, forKey: request.keyArgument(), at: now) { members throws(RedisError) in
           words.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
         })
-    case "zcard": return .integer(try readCollection(.scores, request.keyArgument(), at: now).count)
+    case "zcard": return .integer(try readCollection(ofType: .scores, forKey: request.keyArgument(), at: now).count)
     case "zscore":
       return .bulkOrNull(
-        try readCollection(.scores, request.keyArgument(), at: now)[RedisKey(words[2])].map(RedisRequest.formatNumber))
+        try readCollection(ofType: .scores, forKey: request.keyArgument(), at: now)[RedisKey(words[2])].map(RedisRequest.formatNumber))
     case "zrank", "zrevrank":
-      let order = try membersByScore(request.keyArgument(), at: now, backwards: request.name == "zrevrank")
+      let order = try membersByScore(of: request.keyArgument(), at: now, descending: request.name == "zrevrank")
       return order.firstIndex { $0.member == words[2] }.map { .integer($0) } ?? .null
     case "zrange", "zrevrange": return try runZRange(request)
     case "zrangebyscore", "zcount":
       let low = try RedisStore.parseScoreBound(words[2])
       let high = try RedisStore.parseScoreBound(words[3])
-      let found = try membersByScore(request.keyArgument(), at: now, backwards: false).filter {
+      let found = try membersByScore(of: request.keyArgument(), at: now, descending: false).filter {
         (low.isOpen ? $0.score > low.score : $0.score >= low.score)
           && (high.isOpen ? $0.score < high.score : $0.score <= high.score)
       }
       if request.name == "zcount" { return .integer(found.count) }
-      let withScores = words.count > 4 && request.uppercasedArgument(4) == "WITHSCORES"
+      let withScores = words.count > 4 && request.uppercasedArgument(at: 4) == "WITHSCORES"
       return RedisStore.makeRangeReply(found[...], withScores: withScores)
     default: return nil
     }
   }
 
-  private typealias Ranked = (member: [UInt8], score: Double)
+  private typealias ScoredMember = (member: [UInt8], score: Double)
 
   /// Returns the members sorted by score and then by name. Sorting on demand is enough, because simulated sets are
   /// small.
-  private mutating func membersByScore(_ key: RedisKey, at now: Instant, backwards: Bool) throws(RedisError) -> [Ranked]
+  private mutating func membersByScore(of key: RedisKey, at now: Instant, descending: Bool) throws(RedisError) -> [ScoredMember]
   {
-    let members = try readCollection(.scores, key, at: now).map { (key: $0.key, score: $0.value) }
+    let members = try readCollection(ofType: .scores, forKey: key, at: now).map { (key: $0.key, score: $0.value) }
     let sorted = members.sorted { $0.score == $1.score ? $0.key < $1.key : $0.score < $1.score }
     let ranked = sorted.map { (member: $0.key.bytes, score: $0.score) }
-    return backwards ? ranked.reversed() : ranked
+    return descending ? ranked.reversed() : ranked
   }
 
   private mutating func runZRange(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var withScores = false
     var backwards = request.name == "zrevrange"
     for place in request.words.indices.dropFirst(4) {
-      switch request.uppercasedArgument(place) {
+      switch request.uppercasedArgument(at: place) {
       case "WITHSCORES": withScores = true
       case "REV": backwards = true
       default: throw .syntax
       }
     }
-    let order = try membersByScore(request.keyArgument(), at: request.now, backwards: backwards)
+    let order = try membersByScore(of: request.keyArgument(), at: request.now, descending: backwards)
     let range = RedisRequest.resolveIndexRange(
-      try request.parseIntegerArgument(2), try request.parseIntegerArgument(3), of: order.count)
+      start: try request.parseIntegerArgument(at: 2), stop: try request.parseIntegerArgument(at: 3), elementCount: order.count)
     return RedisStore.makeRangeReply(order[range], withScores: withScores)
   }
 
-  private static func makeRangeReply(_ ranked: ArraySlice<Ranked>, withScores: Bool) -> RedisReply {
-    .bulkArray(ranked.flatMap { withScores ? [$0.member, RedisRequest.formatNumber($0.score)] : [$0.member] })
+  private static func makeRangeReply(_ members: ArraySlice<ScoredMember>, withScores: Bool) -> RedisReply {
+    .bulkArray(members.flatMap { withScores ? [$0.member, RedisRequest.formatNumber($0.score)] : [$0.member] })
   }
 
   /// Parses a score bound such as `5`, `(5` or `-inf`.
-  private static func parseScoreBound(_ word: [UInt8]) throws(RedisError) -> (score: Double, isOpen: Bool) {
-    let isOpen = word.first == UInt8(ascii: "(")
-    guard let score = try? RedisRequest.parseFloat(isOpen ? Array(word.dropFirst()) : word) else {
+  private static func parseScoreBound(_ argument: [UInt8]) throws(RedisError) -> (score: Double, isOpen: Bool) {
+    let isOpen = argument.first == UInt8(ascii: "(")
+    guard let score = try? RedisRequest.parseFloat(isOpen ? Array(argument.dropFirst()) : argument) else {
       throw RedisError("ERR min or max is not a float")
     }
     return (score, isOpen)
@@ -90,9 +90,9 @@ extension RedisStore {
     var place = 2
     var options: [String] = []
     while place < request.words.count,
-      ["NX", "XX", "GT", "LT", "CH", "INCR"].contains(request.uppercasedArgument(place))
+      ["NX", "XX", "GT", "LT", "CH", "INCR"].contains(request.uppercasedArgument(at: place))
     {
-      options.append(request.uppercasedArgument(place))
+      options.append(request.uppercasedArgument(at: place))
       place += 1
     }
     let pairs = request.words[place...]
@@ -102,7 +102,7 @@ extension RedisStore {
       scores.append((RedisKey(request.words[index + 1]), try RedisRequest.parseFloat(request.words[index])))
     }
     return .integer(
-      try updateCollection(.scores, request.keyArgument(), at: request.now) { members throws(RedisError) in
+      try updateCollection(ofType: .scores, forKey: request.keyArgument(), at: request.now) { members throws(RedisError) in
         var added = 0
         var changed = 0
         for (member, score) in scores {

@@ -7,65 +7,65 @@ extension RedisStore {
     let words = request.words
     let now = request.now
     switch request.name {
-    case "get": return .bulkOrNull(try stringValue(request.keyArgument(), at: now))
+    case "get": return .bulkOrNull(try stringValue(forKey: request.keyArgument(), at: now))
     case "set": return try setString(request)
     case "setnx":
-      if unexpiredEntry(request.keyArgument(), at: now) != nil { return .integer(0) }
-      set(request.keyArgument(), .text(words[2]))
+      if unexpiredEntry(forKey: request.keyArgument(), at: now) != nil { return .integer(0) }
+      set(request.keyArgument(), to: .text(words[2]))
       return .integer(1)
     case "setex", "psetex":
       let unit = request.name == "setex" ? Duration.seconds(1) : .milliseconds(1)
-      if try request.parseIntegerArgument(2) <= 0 {
+      if try request.parseIntegerArgument(at: 2) <= 0 {
         throw RedisError("ERR invalid expire time in '\(request.name)' command")
       }
-      set(request.keyArgument(), .text(words[3]), expiry: try request.parseExpiry(2, unit: unit))
+      set(request.keyArgument(), to: .text(words[3]), expiry: try request.parseExpiry(at: 2, unit: unit))
       return .ok
     case "getset", "getdel":
-      let old = try stringValue(request.keyArgument(), at: now)
+      let old = try stringValue(forKey: request.keyArgument(), at: now)
       if request.name == "getset" {
-        set(request.keyArgument(), .text(words[2]))
+        set(request.keyArgument(), to: .text(words[2]))
       } else {
         _ = remove(request.keyArgument(), at: now)
       }
       return .bulkOrNull(old)
-    case "incr": return try incrementInteger(1, request)
-    case "decr": return try incrementInteger(-1, request)
-    case "incrby": return try incrementInteger(try request.parseIntegerArgument(2), request)
-    case "decrby": return try incrementInteger(-(try request.parseIntegerArgument(2)), request)
+    case "incr": return try incrementInteger(by: 1, request: request)
+    case "decr": return try incrementInteger(by: -1, request: request)
+    case "incrby": return try incrementInteger(by: try request.parseIntegerArgument(at: 2), request: request)
+    case "decrby": return try incrementInteger(by: -(try request.parseIntegerArgument(at: 2)), request: request)
     case "incrbyfloat":
-      let old = try stringValue(request.keyArgument(), at: now)
+      let old = try stringValue(forKey: request.keyArgument(), at: now)
       let sum = RedisRequest.formatNumber(
         (try old.map(RedisRequest.parseFloat) ?? 0) + (try RedisRequest.parseFloat(words[2])))
-      set(request.keyArgument(), .text(sum), expiry: entries[request.keyArgument()]?.expiry)
+      set(request.keyArgument(), to: .text(sum), expiry: entries[request.keyArgument()]?.expiry)
       return .bulk(sum)
     case "append":
-      let longer = (try stringValue(request.keyArgument(), at: now) ?? []) + words[2]
-      set(request.keyArgument(), .text(longer), expiry: entries[request.keyArgument()]?.expiry)
+      let longer = (try stringValue(forKey: request.keyArgument(), at: now) ?? []) + words[2]
+      set(request.keyArgument(), to: .text(longer), expiry: entries[request.keyArgument()]?.expiry)
       return .integer(longer.count)
-    case "strlen": return .integer(try stringValue(request.keyArgument(), at: now)?.count ?? 0)
+    case "strlen": return .integer(try stringValue(forKey: request.keyArgument(), at: now)?.count ?? 0)
     case "mget":
       return .array(
         words.indices.dropFirst().map { place in
-          .bulkOrNull((try? stringValue(request.keyArgument(place), at: now)) ?? nil)
+          .bulkOrNull((try? stringValue(forKey: request.keyArgument(at: place), at: now)) ?? nil)
         })
     case "mset", "msetnx":
       if words.count % 2 == 0 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
       let places = Array(stride(from: 1, to: words.count, by: 2))
-      if request.name == "msetnx", places.contains(where: { unexpiredEntry(request.keyArgument($0), at: now) != nil }) {
+      if request.name == "msetnx", places.contains(where: { unexpiredEntry(forKey: request.keyArgument(at: $0), at: now) != nil }) {
         return .integer(0)
       }
-      for place in places { set(request.keyArgument(place), .text(words[place + 1])) }
+      for place in places { set(request.keyArgument(at: place), to: .text(words[place + 1])) }
       return request.name == "mset" ? .ok : .integer(1)
     default: return nil
     }
   }
 
-  private mutating func incrementInteger(_ number: Int, _ request: RedisRequest) throws(RedisError) -> RedisReply {
-    let old = try stringValue(request.keyArgument(), at: request.now)
+  private mutating func incrementInteger(by amount: Int, request: RedisRequest) throws(RedisError) -> RedisReply {
+    let old = try stringValue(forKey: request.keyArgument(), at: request.now)
     guard let value = old.map({ RedisProtocolParser.parseInteger($0) }) ?? 0 else { throw .notInteger }
-    let (sum, overflow) = value.addingReportingOverflow(number)
+    let (sum, overflow) = value.addingReportingOverflow(amount)
     if overflow { throw RedisError("ERR increment or decrement would overflow") }
-    set(request.keyArgument(), .text(Array(String(sum).utf8)), expiry: entries[request.keyArgument()]?.expiry)
+    set(request.keyArgument(), to: .text(Array(String(sum).utf8)), expiry: entries[request.keyArgument()]?.expiry)
     return .integer(sum)
   }
 
@@ -77,7 +77,7 @@ extension RedisStore {
     var givesOld = false
     var keepsTime = false
     while place < request.words.count {
-      let option = request.uppercasedArgument(place)
+      let option = request.uppercasedArgument(at: place)
       switch option {
       case "NX": mustNotBe = true
       case "XX": mustBe = true
@@ -85,21 +85,21 @@ extension RedisStore {
       case "KEEPTTL": keepsTime = true
       case "EX", "PX", "EXAT", "PXAT":
         if expiry != nil { throw .syntax }
-        if try request.parseIntegerArgument(place + 1) <= 0 {
+        if try request.parseIntegerArgument(at: place + 1) <= 0 {
           throw RedisError("ERR invalid expire time in 'set' command")
         }
         let unit = option.hasPrefix("EX") ? Duration.seconds(1) : .milliseconds(1)
-        expiry = try request.parseExpiry(place + 1, unit: unit, isDate: option.hasSuffix("AT"))
+        expiry = try request.parseExpiry(at: place + 1, unit: unit, isAbsolute: option.hasSuffix("AT"))
         place += 1
       default: throw .syntax
       }
       place += 1
     }
     if mustBe && mustNotBe || keepsTime && expiry != nil { throw .syntax }
-    let old = unexpiredEntry(request.keyArgument(), at: request.now)
-    let answer: RedisReply = givesOld ? .bulkOrNull(try stringValue(request.keyArgument(), at: request.now)) : .ok
+    let old = unexpiredEntry(forKey: request.keyArgument(), at: request.now)
+    let answer: RedisReply = givesOld ? .bulkOrNull(try stringValue(forKey: request.keyArgument(), at: request.now)) : .ok
     if old == nil ? mustBe : mustNotBe { return givesOld ? answer : .null }
-    set(request.keyArgument(), .text(request.words[2]), expiry: keepsTime ? old?.expiry : expiry)
+    set(request.keyArgument(), to: .text(request.words[2]), expiry: keepsTime ? old?.expiry : expiry)
     return answer
   }
 
@@ -109,38 +109,38 @@ extension RedisStore {
     let now = request.now
     switch request.name {
     case "del", "unlink":
-      return .integer(words.indices.dropFirst().count { remove(request.keyArgument($0), at: now) })
+      return .integer(words.indices.dropFirst().count { remove(request.keyArgument(at: $0), at: now) })
     case "exists", "touch":
-      return .integer(words.indices.dropFirst().count { unexpiredEntry(request.keyArgument($0), at: now) != nil })
-    case "type": return .status(unexpiredEntry(request.keyArgument(), at: now)?.value.kind ?? "none")
+      return .integer(words.indices.dropFirst().count { unexpiredEntry(forKey: request.keyArgument(at: $0), at: now) != nil })
+    case "type": return .status(unexpiredEntry(forKey: request.keyArgument(), at: now)?.value.kind ?? "none")
     case "expire", "pexpire", "expireat", "pexpireat":
       let unit = request.name.hasPrefix("p") ? Duration.milliseconds(1) : .seconds(1)
-      let instant = try request.parseExpiry(2, unit: unit, isDate: request.name.hasSuffix("at"))
-      if unexpiredEntry(request.keyArgument(), at: now) == nil { return .integer(0) }
+      let instant = try request.parseExpiry(at: 2, unit: unit, isAbsolute: request.name.hasSuffix("at"))
+      if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .integer(0) }
       if instant <= now {
         _ = remove(request.keyArgument(), at: now)
       } else {
-        setExpiry(request.keyArgument(), at: instant)
+        setExpiry(of: request.keyArgument(), to: instant)
       }
       return .integer(1)
     case "ttl", "pttl":
-      guard let entry = unexpiredEntry(request.keyArgument(), at: now) else { return .integer(-2) }
+      guard let entry = unexpiredEntry(forKey: request.keyArgument(), at: now) else { return .integer(-2) }
       guard let expiry = entry.expiry else { return .integer(-1) }
       let left = (expiry - now).nanoseconds
       return .integer(Int(request.name == "ttl" ? (left + 500_000_000) / 1_000_000_000 : left / 1_000_000))
     case "persist":
-      if unexpiredEntry(request.keyArgument(), at: now)?.expiry == nil { return .integer(0) }
-      setExpiry(request.keyArgument(), at: nil)
+      if unexpiredEntry(forKey: request.keyArgument(), at: now)?.expiry == nil { return .integer(0) }
+      setExpiry(of: request.keyArgument(), to: nil)
       return .integer(1)
     case "rename", "renamenx":
-      guard let old = unexpiredEntry(request.keyArgument(), at: now) else { throw RedisError("ERR no such key") }
-      if request.name == "renamenx", unexpiredEntry(request.keyArgument(2), at: now) != nil { return .integer(0) }
+      guard let old = unexpiredEntry(forKey: request.keyArgument(), at: now) else { throw RedisError("ERR no such key") }
+      if request.name == "renamenx", unexpiredEntry(forKey: request.keyArgument(at: 2), at: now) != nil { return .integer(0) }
       _ = remove(request.keyArgument(), at: now)
-      set(request.keyArgument(2), old.value, expiry: old.expiry)
+      set(request.keyArgument(at: 2), to: old.value, expiry: old.expiry)
       return request.name == "rename" ? .ok : .integer(1)
     case "keys":
       return .bulkArray(
-        keys(in: request.database, at: now).map(\.bytes).filter { RedisRequest.matchesGlob($0, words[1]) })
+        keys(in: request.database, at: now).map(\.bytes).filter { RedisRequest.matchesGlob($0, pattern: words[1]) })
     case "scan": return try runScan(request)
     case "randomkey": return .bulkOrNull(keys(in: request.database, at: now).first?.bytes)
     case "dbsize": return .integer(keys(in: request.database, at: now).count)
@@ -161,9 +161,9 @@ extension RedisStore {
     var count = 10
     for place in stride(from: 2, to: request.words.count, by: 2) {
       if place + 1 >= request.words.count { throw .syntax }
-      switch request.uppercasedArgument(place) {
+      switch request.uppercasedArgument(at: place) {
       case "MATCH": pattern = request.words[place + 1]
-      case "COUNT": count = max(1, try request.parseIntegerArgument(place + 1))
+      case "COUNT": count = max(1, try request.parseIntegerArgument(at: place + 1))
       case "TYPE": kind = String(decoding: request.words[place + 1], as: UTF8.self).lowercased()
       default: throw .syntax
       }
@@ -172,7 +172,7 @@ extension RedisStore {
     let some = all.dropFirst(cursor).prefix(count)
     let next = some.endIndex < all.endIndex && !some.isEmpty ? some.endIndex : 0
     let found = some.filter {
-      RedisRequest.matchesGlob($0.bytes, pattern) && (kind == nil || kind == entries[$0]?.value.kind)
+      RedisRequest.matchesGlob($0.bytes, pattern: pattern) && (kind == nil || kind == entries[$0]?.value.kind)
     }
     return .array([.bulk(Array(String(next).utf8)), .bulkArray(found.map(\.bytes))])
   }

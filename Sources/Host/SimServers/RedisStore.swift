@@ -17,12 +17,12 @@ struct RedisError: Error, Hashable {
 ///
 /// Expiry is lazy: an expired key is invisible, and is freed when it is accessed or when memory runs short.
 struct RedisStore: Sendable {
-  struct Entry: Sendable {
+  struct StoredValue: Sendable {
     var value: RedisValue
     var expiry: Instant?
   }
 
-  private(set) var entries: SortedMap<RedisKey, Entry> = [:]
+  private(set) var entries: SortedMap<RedisKey, StoredValue> = [:]
   /// The number of writes since the last save.
   var changes = 0
   /// The memory limit in bytes.
@@ -35,7 +35,7 @@ struct RedisStore: Sendable {
   var count: Int { entries.count }
 
   /// Returns the entry for a key, removing it instead if it has expired.
-  mutating func unexpiredEntry(_ key: RedisKey, at now: Instant) -> Entry? {
+  mutating func unexpiredEntry(forKey key: RedisKey, at now: Instant) -> StoredValue? {
     guard let entry = entries[key] else { return nil }
     guard let expiry = entry.expiry, expiry <= now else { return entry }
     entries[key] = nil
@@ -43,20 +43,20 @@ struct RedisStore: Sendable {
   }
 
   /// Sets a key, replacing any existing value and expiry.
-  mutating func set(_ key: RedisKey, _ value: RedisValue, expiry: Instant? = nil) {
-    entries[key] = Entry(value: value, expiry: expiry)
+  mutating func set(_ key: RedisKey, to value: RedisValue, expiry: Instant? = nil) {
+    entries[key] = StoredValue(value: value, expiry: expiry)
     changes += 1
   }
 
   /// Sets a key's expiry time; nil removes the expiry.
-  mutating func setExpiry(_ key: RedisKey, at instant: Instant?) {
+  mutating func setExpiry(of key: RedisKey, to instant: Instant?) {
     entries[existing: key].expiry = instant
     changes += 1
   }
 
   /// Removes a key. Returns false if it did not exist.
   mutating func remove(_ key: RedisKey, at now: Instant) -> Bool {
-    guard unexpiredEntry(key, at: now) != nil else { return false }
+    guard unexpiredEntry(forKey: key, at: now) != nil else { return false }
     entries[key] = nil
     isFullSince = nil
     changes += 1
@@ -78,7 +78,7 @@ struct RedisStore: Sendable {
   /// Returns the unexpired keys of a database, sorted.
   func keys(in database: UInt8, at now: Instant) -> [RedisKey] {
     var keys: [RedisKey] = []
-    for (key, entry) in entries.from(RedisKey([], in: database)) {
+    for (key, entry) in entries.entries(from: RedisKey([], in: database)) {
       if key.database != database { break }
       if entry.expiry.map({ $0 > now }) ?? true { keys.append(key) }
     }
@@ -86,26 +86,26 @@ struct RedisStore: Sendable {
   }
 
   /// Returns the string value of a key, or nil if the key does not exist.
-  mutating func stringValue(_ key: RedisKey, at now: Instant) throws(RedisError) -> [UInt8]? {
-    guard let entry = unexpiredEntry(key, at: now) else { return nil }
+  mutating func stringValue(forKey key: RedisKey, at now: Instant) throws(RedisError) -> [UInt8]? {
+    guard let entry = unexpiredEntry(forKey: key, at: now) else { return nil }
     guard case .text(let bytes) = entry.value else { throw .wrongType }
     return bytes
   }
 
   /// Returns the collection at a key, or an empty one if the key does not exist.
-  mutating func readCollection<C>(_ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant) throws(RedisError)
+  mutating func readCollection<C>(ofType kind: RedisCollectionType<C>, forKey key: RedisKey, at now: Instant) throws(RedisError)
     -> C
   {
-    guard var value = unexpiredEntry(key, at: now)?.value else { return kind.empty }
+    guard var value = unexpiredEntry(forKey: key, at: now)?.value else { return kind.empty }
     guard let collection = kind.take(&value) else { throw .wrongType }
     return collection
   }
 
   /// Mutates the collection at a key in place, creating it if needed and removing it if it ends up empty.
   mutating func updateCollection<C, Result>(
-    _ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant, _ body: (inout C) throws(RedisError) -> Result
+    ofType kind: RedisCollectionType<C>, forKey key: RedisKey, at now: Instant, _ body: (inout C) throws(RedisError) -> Result
   ) throws(RedisError) -> Result {
-    if unexpiredEntry(key, at: now) == nil { entries[key] = Entry(value: kind.value(kind.empty)) }
+    if unexpiredEntry(forKey: key, at: now) == nil { entries[key] = StoredValue(value: kind.value(kind.empty)) }
     guard var collection = kind.take(&entries[existing: key].value) else { throw .wrongType }
     defer {
       let value = kind.value(collection)

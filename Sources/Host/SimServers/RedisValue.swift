@@ -33,10 +33,10 @@ struct RedisList: Sendable {
     }
   }
 
-  mutating func push(_ value: [UInt8], left: Bool) { if left { front.append(value) } else { back.append(value) } }
+  mutating func push(_ value: [UInt8], atLeft: Bool) { if atLeft { front.append(value) } else { back.append(value) } }
 
-  mutating func pop(left: Bool) -> [UInt8]? {
-    if left {
+  mutating func pop(fromLeft: Bool) -> [UInt8]? {
+    if fromLeft {
       if front.isEmpty {
         let half = (back.count + 1) / 2
         front = back[..<half].reversed()
@@ -53,8 +53,8 @@ struct RedisList: Sendable {
   }
 
   /// Keeps only the entries that satisfy the predicate, visiting them from the left.
-  mutating func filter(_ isKept: ([UInt8]) -> Bool) {
-    back = (0..<count).map { self[$0] }.filter(isKept)
+  mutating func filter(_ isIncluded: ([UInt8]) -> Bool) {
+    back = (0..<count).map { self[$0] }.filter(isIncluded)
     front = []
   }
 

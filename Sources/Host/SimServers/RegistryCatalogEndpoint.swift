@@ -8,13 +8,13 @@ import SimSockets
 ///
 /// Source: https://distribution.github.io/distribution/spec/api/
 enum RegistryCatalogEndpoint {
-  static func response(method: some StringProtocol, _ path: [UInt8], in context: ProgramEnvironment) -> WebReply {
+  static func response(method: some StringProtocol, path: [UInt8], in context: ProgramEnvironment) -> WebReply {
     let text = String(decoding: path, as: UTF8.self)
     guard text == "/v2" || text.hasPrefix("/v2/") else { return WebReply(404, "404 page not found\n") }
     guard method == "GET" || method == "HEAD" else {
-      return makeErrorReply(405, "UNSUPPORTED", "The operation is unsupported.", detail: nil)
+      return makeErrorReply(status: 405, code: "UNSUPPORTED", message: "The operation is unsupported.", detail: nil)
     }
-    if text.utf8.count <= 4 { return makeJSONReply(200, "{}") }
+    if text.utf8.count <= 4 { return makeJSONReply(status: 200, body: "{}") }
     var images: SortedMap<String, SortedMap<String, Bool>> = [:]
     for line in String(decoding: context.read("/var/lib/registry/catalog") ?? [], as: UTF8.self).split(separator: "\n")
     {
@@ -22,16 +22,16 @@ enum RegistryCatalogEndpoint {
       if words.count == 2 { images[String(words[0]), default: [:]][String(words[1])] = true }
     }
     if text == "/v2/_catalog" {
-      return makeJSONReply(200, "{\"repositories\":[\(formatQuotedList(images.keys))]}\n")
+      return makeJSONReply(status: 200, body: "{\"repositories\":[\(formatQuotedList(images.keys))]}\n")
     }
     let name = text.dropFirst(4)
     guard name.hasSuffix("/tags/list") else { return WebReply(404, "404 page not found\n") }
     let repository = String(name.dropLast(10))
     guard let tags = images[repository] else {
       return makeErrorReply(
-        404, "NAME_UNKNOWN", "repository name not known to registry", detail: "{\"name\":\(jsonQuoted(repository))}")
+        status: 404, code: "NAME_UNKNOWN", message: "repository name not known to registry", detail: "{\"name\":\(jsonQuoted(repository))}")
     }
-    return makeJSONReply(200, "{\"name\":\(jsonQuoted(repository)),\"tags\":[\(formatQuotedList(tags.keys))]}\n")
+    return makeJSONReply(status: 200, body: "{\"name\":\(jsonQuoted(repository)),\"tags\":[\(formatQuotedList(tags.keys))]}\n")
   }
 
   private static func jsonQuoted(_ text: String) -> String {
@@ -40,12 +40,12 @@ enum RegistryCatalogEndpoint {
 
   private static func formatQuotedList(_ names: [String]) -> String { names.map(jsonQuoted).joined(separator: ",") }
 
-  private static func makeErrorReply(_ status: Int, _ code: String, _ message: String, detail: String?) -> WebReply {
+  private static func makeErrorReply(status: Int, code: String, message: String, detail: String?) -> WebReply {
     let more = detail.map { ",\"detail\":\($0)" } ?? ""
-    return makeJSONReply(status, "{\"errors\":[{\"code\":\"\(code)\",\"message\":\"\(message)\"\(more)}]}\n")
+    return makeJSONReply(status: status, body: "{\"errors\":[{\"code\":\"\(code)\",\"message\":\"\(message)\"\(more)}]}\n")
   }
 
-  private static func makeJSONReply(_ status: Int, _ body: String) -> WebReply {
+  private static func makeJSONReply(status: Int, body: String) -> WebReply {
     WebReply(
       status, type: "application/json; charset=utf-8",
       headers: [.init("Docker-Distribution-Api-Version", "registry/2.0"), .init("X-Content-Type-Options", "nosniff")],

@@ -3,9 +3,9 @@ import SimSockets
 
 extension ServerDescription {
   /// Returns the listening port: the default, unless the command line, configuration or environment overrides it.
-  public func listeningPort(_ usual: UInt16, in context: ProgramEnvironment) -> UInt16 {
+  public func listeningPort(default defaultPort: UInt16, in context: ProgramEnvironment) -> UInt16 {
     let configured: String?
-    switch (self, usual) {
+    switch (self, defaultPort) {
     case (.site(let site), _):
       let variable = site.portOption == "port" ? context.environmentVariable("WHOAMI_PORT_NUMBER") : nil
       configured =
@@ -16,14 +16,14 @@ extension ServerDescription {
       // PostgreSQL accepts both `-c port=5433` and `-p 5433`.
       let setting = context.commandWords.first { $0.hasPrefix("port=") }?.dropFirst(5)
       configured =
-        setting.map(String.init) ?? context.optionValue(["p", "port"]) ?? context.environmentVariable("PGPORT")
-    case (.opaque, 3_306): configured = context.optionValue(["port", "P"])
-    case (.opaque, 27_017): configured = context.optionValue(["port"])
-    case (.opaque, 11_211): configured = context.optionValue(["p", "port"])
+        setting.map(String.init) ?? context.optionValue(forAnyOf: ["p", "port"]) ?? context.environmentVariable("PGPORT")
+    case (.opaque, 3_306): configured = context.optionValue(forAnyOf: ["port", "P"])
+    case (.opaque, 27_017): configured = context.optionValue(forAnyOf: ["port"])
+    case (.opaque, 11_211): configured = context.optionValue(forAnyOf: ["p", "port"])
     case (.opaque, 5_672): configured = context.environmentVariable("RABBITMQ_NODE_PORT")
     case (.worker, _), (.opaque, _): configured = nil
     }
-    return configured.flatMap { UInt16($0.split(separator: ":").last ?? "") } ?? usual
+    return configured.flatMap { UInt16($0.split(separator: ":").last ?? "") } ?? defaultPort
   }
 }
 
@@ -34,7 +34,7 @@ extension ProgramEnvironment {
   }
 
   /// Returns the value of the first of these options that is present. A short option may be joined to it: `-p7000`.
-  fileprivate func optionValue(_ names: [String]) -> String? {
+  fileprivate func optionValue(forAnyOf names: [String]) -> String? {
     let words = commandWords
     for name in names {
       if let value = ProgramEnvironment.commandLineOption(name, in: words) { return value }
@@ -48,13 +48,13 @@ extension ProgramEnvironment {
 
   /// Returns a Redis setting from the command line, or else from the configuration file that the command line names.
   func redisSetting(_ name: String) -> String? {
-    if let value = optionValue([name]) { return value }
-    return redisValues(name).last?.first
+    if let value = optionValue(forAnyOf: [name]) { return value }
+    return redisSettingValues(name).last?.first
   }
 
   /// Returns the values of each occurrence of a Redis setting: first in the configuration file, then on the command
   /// line.
-  func redisValues(_ name: String) -> [[String]] {
+  func redisSettingValues(_ name: String) -> [[String]] {
     let file = commandWords.first { $0.hasSuffix(".conf") }.flatMap(read).map { DecodedTextFile($0).text } ?? ""
     var lines = file.split(whereSeparator: \.isNewline).map {
       $0.split(whereSeparator: \.isWhitespace).map(String.init)

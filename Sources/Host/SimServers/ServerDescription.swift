@@ -27,7 +27,7 @@ public enum ServerDescription: Hashable, Sendable {
     otherwise excuse: String? = nil
   ) -> ServerDescription {
     let call = ServiceCall.redisCall(
-      "visits", "INCR \(key)", at: Template(host), otherwise: excuse.map { Template($0) })
+      named: "visits", command: "INCR \(key)", at: Template(host), fallback: excuse.map { Template($0) })
     let route = WebRoute("GET", "/", .html(Template(page)), calls: [call])
     return .site(WebSite(.flask, routes: [route], log: .python))
   }

@@ -38,13 +38,13 @@ extension ServiceCall {
     let parts = text.split(separator: " ", maxSplits: 2).map(String.init)
     guard let first = parts.first else { throw .empty }
     if parts.count == 1, first.hasPrefix("http://") {
-      self = .httpCall(name, "GET", Template(first), otherwise: otherwise)
+      self = .httpCall(named: name, method: "GET", url: Template(first), fallback: otherwise)
       return
     }
     if parts.count > 1, parts[1].hasPrefix("http://") || (host == nil && parts[1].hasPrefix("{env:")) {
       guard ServiceCall.methods.contains(first) else { throw .unknownCommand(first) }
       let body = parts.count > 2 ? Template(parts[2]) : nil
-      self = .httpCall(name, first, Template(parts[1]), body: body, otherwise: otherwise)
+      self = .httpCall(named: name, method: first, url: Template(parts[1]), body: body, fallback: otherwise)
       return
     }
     if let address = parts.first(where: { $0.hasPrefix("https://") }) { throw .address(address) }
@@ -54,12 +54,12 @@ extension ServiceCall {
     guard let words = RedisArgumentSplitter.split(Array(text.utf8)[...]) else { throw .openQuote }
     if let counts = ServiceCall.rowCommands[first], first != "GET" || words.count > 2 {
       if !counts.contains(words.count) { throw .wrongCount(first) }
-      self = .databaseCall(name, Template(text), at: host ?? "db:5432", otherwise: otherwise)
+      self = .databaseCall(named: name, line: Template(text), at: host ?? "db:5432", fallback: otherwise)
       return
     }
     guard let command = RedisCommandInfo.all[first.lowercased()] else { throw .unknownCommand(first) }
     if !command.acceptsArgumentCount(words.count) { throw .wrongCount(first) }
-    self = .redisCall(name, text, at: host ?? "redis:6379", otherwise: otherwise)
+    self = .redisCall(named: name, command: text, at: host ?? "redis:6379", fallback: otherwise)
     if ["blpop", "brpop"].contains(first.lowercased()), let last = words.last {
       // Redis enforces the blocking timeout itself; the call's own timeout only detects a server that has stopped
       // responding.

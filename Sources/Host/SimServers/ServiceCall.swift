@@ -14,7 +14,7 @@ public struct ServiceCall: Hashable, Sendable {
   /// The placeholder name for the result in templates, such as `{visits}`.
   public var name: String
   /// The fallback result if the call fails; nil if the whole request should fail instead.
-  public var otherwise: Template?
+  public var fallbackResult: Template?
   /// A template that wraps a non-empty result, and refers to the raw result by the call's name: `, "quote": {quote}`.
   public var resultTemplate: Template?
   /// The time after which the call fails.
@@ -24,32 +24,32 @@ public struct ServiceCall: Hashable, Sendable {
   private init(_ name: String, _ question: Request, otherwise: Template?) {
     self.name = name
     self.question = question
-    self.otherwise = otherwise
+    self.fallbackResult = otherwise
   }
 
   /// Creates an HTTP call whose result is the response body. A status of 400 or higher is a failure.
   public static func httpCall(
-    _ name: String, _ method: String = "GET", _ url: Template, body: Template? = nil, otherwise: Template? = nil
+    named name: String, method: String = "GET", url: Template, body: Template? = nil, fallback: Template? = nil
   ) -> ServiceCall {
-    ServiceCall(name, .web(method: method, url: url, body: body), otherwise: otherwise)
+    ServiceCall(name, .web(method: method, url: url, body: body), otherwise: fallback)
   }
 
   /// Creates a Redis call such as `INCR hits`. The command is split, with redis-cli's quoting, before placeholders are
   /// expanded, so values may contain any bytes.
   public static func redisCall(
-    _ name: String, _ command: String, at host: Template = "redis:6379", otherwise: Template? = nil
+    named name: String, command: String, at host: Template = "redis:6379", fallback: Template? = nil
   ) -> ServiceCall {
     let words = RedisArgumentSplitter.split(Array(command.utf8)[...]) ?? [Array(command.utf8)]
     let templates = words.map { Template(String(decoding: $0, as: UTF8.self)) }
-    return ServiceCall(name, .redis(host: host, words: templates), otherwise: otherwise)
+    return ServiceCall(name, .redis(host: host, words: templates), otherwise: fallback)
   }
 
   /// Creates a call to a `DatabaseServer`, such as `COUNT votes a`.
   public static func databaseCall(
-    _ name: String, _ line: Template, at host: Template = "db:5432", otherwise: Template? = nil
+    named name: String, line: Template, at host: Template = "db:5432", fallback: Template? = nil
   )
     -> ServiceCall
   {
-    ServiceCall(name, .rows(host: host, line: line), otherwise: otherwise)
+    ServiceCall(name, .rows(host: host, line: line), otherwise: fallback)
   }
 }

@@ -25,7 +25,7 @@ struct ServiceCaller: Sendable {
   }
 
   /// A finished call; `result` is nil if it failed.
-  struct Outcome {
+  struct CallResult {
     var call: Int
     var result: [UInt8]?
   }
@@ -37,7 +37,7 @@ struct ServiceCaller: Sendable {
   var nextDeadline: Instant? { calls.isEmpty ? nil : calls.reduce(.distantFuture) { min($0, $1.value.deadline) } }
 
   /// Starts a call and returns its ID, or nil if its URL or address is invalid.
-  mutating func startCall(_ call: ServiceCall, _ context: TemplateContext, into out: inout Outbox<NetAction>) -> Int? {
+  mutating func startCall(_ call: ServiceCall, templateContext context: TemplateContext, into out: inout Outbox<NetAction>) -> Int? {
     let host: String
     let question: [UInt8]
     let reader: ResponseParser
@@ -49,7 +49,7 @@ struct ServiceCaller: Sendable {
       let rest = text.dropFirst(7)
       host = String(rest.prefix { $0 != "/" && $0 != "?" })
       let path = String(rest.dropFirst(host.count))
-      question = ServiceCaller.encodeHTTPRequest(method, path, host, body.map { context.render($0) })
+      question = ServiceCaller.encodeHTTPRequest(method: method, path: path, host: host, body: body.map { context.render($0) })
       reader = .web(WebMessageReader(isAnswer: true, answersHead: method == "HEAD"))
     case .redis(let address, let words):
       host = context.renderString(address)
@@ -70,7 +70,7 @@ struct ServiceCaller: Sendable {
     var began = InFlightServiceCall(
       host: nil, port: port, addresses: [], question: question, reader: reader, deadline: context.now + call.timeout)
     if let address = IPv4Address(String(name)) {
-      out.post(.dial(.own(last), to: SocketAddress(address, port)))
+      out.post(.dial(.outgoing(last), to: SocketAddress(address, port)))
     } else {
       let question = DNSLookup(String(name))
       // One DNS query serves all calls that are waiting for the same name.
@@ -82,88 +82,88 @@ struct ServiceCaller: Sendable {
   }
 
   /// Cancels a call and closes its connection.
-  mutating func cancel(_ call: Int, into out: inout Outbox<NetAction>) {
-    if let left = calls.removeValue(call), left.host == nil { out.post(.close(.own(call))) }
+  mutating func cancelCall(_ callID: Int, into out: inout Outbox<NetAction>) {
+    if let left = calls.removeValue(callID), left.host == nil { out.post(.close(.outgoing(callID))) }
   }
 
   /// Advances the calls in flight with a network or timer event, and returns those that finished, in order.
-  mutating func step(_ event: NetEvent, at now: Instant, into out: inout Outbox<NetAction>) -> [Outcome] {
+  mutating func step(_ event: NetEvent, at now: Instant, into out: inout Outbox<NetAction>) -> [CallResult] {
     switch event {
     case .resolved(let question, let answer):
-      var failed: [Outcome] = []
+      var failed: [CallResult] = []
       for (number, call) in calls where call.host == question {
         if case .addresses(let addresses) = answer { calls[existing: number].addresses = addresses[...] }
         calls[existing: number].host = nil
-        if !connectToNextAddress(number, into: &out) { failed.append(finishCall(number, nil)) }
+        if !connectToNextAddress(callID: number, into: &out) { failed.append(finishCall(callID: number, result: nil)) }
       }
       return failed
-    case .connected(.own(let number)):
-      if let call = calls[number] { out.post(.send(.own(number), call.question)) }
-    case .failed(.own(let number), _):
-      if calls.contains(number), !connectToNextAddress(number, into: &out) { return [finishCall(number, nil)] }
-    case .received(.own(let number), let bytes):
+    case .connected(.outgoing(let number)):
+      if let call = calls[number] { out.post(.send(.outgoing(number), call.question)) }
+    case .failed(.outgoing(let number), _):
+      if calls.contains(number), !connectToNextAddress(callID: number, into: &out) { return [finishCall(callID: number, result: nil)] }
+    case .received(.outgoing(let number), let bytes):
       guard calls.contains(number) else { break }
       if let answer = ServiceCaller.parseResponse(bytes, with: &calls[existing: number].reader) {
-        out.post(.close(.own(number)))
-        return [finishCall(number, answer.result)]
+        out.post(.close(.outgoing(number)))
+        return [finishCall(callID: number, result: answer.result)]
       }
-    case .finished(.own(let number)):
+    case .finished(.outgoing(let number)):
       guard let call = calls[number] else { break }
-      out.post(.close(.own(number)))
+      out.post(.close(.outgoing(number)))
       if case .web(var reader) = call.reader, let answer = reader.finishAtEndOfStream() {
-        return [finishCall(number, ServiceCaller.resultBody(answer))]
+        return [finishCall(callID: number, result: ServiceCaller.resultBody(of: answer))]
       }
-      return [finishCall(number, nil)]
-    case .reset(.own(let number)):
-      if calls.contains(number) { return [finishCall(number, nil)] }
+      return [finishCall(callID: number, result: nil)]
+    case .reset(.outgoing(let number)):
+      if calls.contains(number) { return [finishCall(callID: number, result: nil)] }
     case .due:
       let late = calls.filter { $0.value.deadline <= now }.map(\.key)
-      for number in late { cancel(number, into: &out) }
-      return late.map { Outcome(call: $0, result: nil) }
+      for number in late { cancelCall(number, into: &out) }
+      return late.map { CallResult(call: $0, result: nil) }
     default: break
     }
     return []
   }
 
-  private mutating func finishCall(_ number: Int, _ result: [UInt8]?) -> Outcome {
-    calls[number] = nil
-    return Outcome(call: number, result: result)
+  private mutating func finishCall(callID: Int, result: [UInt8]?) -> CallResult {
+    calls[callID] = nil
+    return CallResult(call: callID, result: result)
   }
 
   /// Connects to the call's next address. Returns false if none is left.
-  private mutating func connectToNextAddress(_ number: Int, into out: inout Outbox<NetAction>) -> Bool {
-    guard let address = calls[existing: number].addresses.popFirst() else { return false }
-    out.post(.dial(.own(number), to: SocketAddress(address, calls[existing: number].port)))
+  private mutating func connectToNextAddress(callID: Int, into out: inout Outbox<NetAction>) -> Bool {
+    guard let address = calls[existing: callID].addresses.popFirst() else { return false }
+    out.post(.dial(.outgoing(callID), to: SocketAddress(address, calls[existing: callID].port)))
     return true
   }
 
   /// Parses more response bytes. Returns nil while the response is incomplete.
-  private static func parseResponse(_ bytes: [UInt8], with reader: inout ResponseParser) -> (result: [UInt8]?, Void)? {
-    switch reader {
+  private static func parseResponse(_ bytes: [UInt8], with parser: inout ResponseParser) -> (result: [UInt8]?, Void)? {
+    switch parser {
     case .web(var web):
       guard let answers = try? web.parse(bytes) else { return (nil, ()) }
-      reader = .web(web)
-      return answers.first { ($0.status ?? 0) >= 200 }.map { (resultBody($0), ()) }
+      parser = .web(web)
+      return answers.first { ($0.status ?? 0) >= 200 }.map { (resultBody(of: $0), ()) }
     case .redis(var redis, let takesLast):
       guard let replies = try? redis.parse(bytes) else { return (nil, ()) }
-      reader = .redis(redis, takesLast: takesLast)
+      parser = .redis(redis, takesLast: takesLast)
       if takesLast, case .array(let parts)? = replies.first { return (parts.last?.text, ()) }
       return replies.first.map { ($0.text, ()) }
     case .line(var line):
       line += bytes
-      reader = .line(line)
+      parser = .line(line)
       guard let end = line.firstIndex(of: 10) else { return nil }
       return (line.starts(with: "ERROR".utf8) ? nil : Array(line[..<end]), ())
     }
   }
 
-  private static func resultBody(_ answer: WebMessage) -> [UInt8]? {
-    if (answer.status ?? 500) >= 400 { return nil }
+  private static func resultBody(of response: WebMessage) -> [UInt8]? {
+    if (response.status ?? 500) >= 400 { return nil }
     // Drop the trailing newline, because the result is embedded in another page.
-    return answer.body.last == 10 ? answer.body.dropLast() : answer.body
+    return response.body.last == 10 ? response.body.dropLast() : response.body
   }
 
-  private static func encodeHTTPRequest(_ method: String, _ path: String, _ host: String, _ body: [UInt8]?) -> [UInt8] {
+  private static func encodeHTTPRequest(method: String, path: String, host: String, body: [UInt8]?) -> [UInt8] {
     let target = path.hasPrefix("/") ? path : "/" + path
     var request = WebMessage(
       start: "\(method) \(target) HTTP/1.1",

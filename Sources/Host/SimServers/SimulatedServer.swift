@@ -39,7 +39,7 @@ public struct SimulatedServer: NetProgram {
     case .site: return (web?.proxy?.config.unmodelledFeatures ?? []).map { "the proxy answers 501 for \($0)" }
     case .redis:
       let given = ["cluster-enabled", "maxmemory", "replicaof", "sentinel", "slaveof", "tls-port"]
-        .filter { !context.redisValues($0).isEmpty }
+        .filter { !context.redisSettingValues($0).isEmpty }
       return (given + (redis?.ignoredSettings ?? [])).map { "redis's `\($0)` has no effect" }
     case .opaque: return ["the server accepts connections, and does not speak its protocol"]
     case .rows: return ["the database speaks only to the voting app"]

@@ -17,7 +17,7 @@ extension Template {
   /// A placeholder that will never get a value, usually a typo such as `{hostnam}`.
   public struct UnknownPlaceholder: Hashable, Sendable {
     /// The placeholder's name as it was written.
-    public var word: String
+    public var name: String
     /// A similar known name, if there is one.
     public var suggestion: String?
   }
@@ -34,20 +34,20 @@ extension Template {
     return nil
   }
 
-  private static func unknownPlaceholder(_ value: Value, in scope: Scope) -> UnknownPlaceholder? {
+  private static func unknownPlaceholder(_ value: PlaceholderValue, in scope: Scope) -> UnknownPlaceholder? {
     switch value {
     case .named(let name), .field(of: let name, _):
       if scope.names.contains(name) { return nil }
       // Make no suggestion for a short name, because it is similar to too many others.
       return UnknownPlaceholder(
-        word: name, suggestion: name.utf8.count > 3 ? closestMatch(to: name, among: scope.names + builtInNames) : nil)
-    case .header(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "header:\(name)")
-    case .query(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "query:\(name)")
-    case .form(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "form:\(name)")
-    case .cookie(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "cookie:\(name)")
+        name: name, suggestion: name.utf8.count > 3 ? closestMatch(to: name, among: scope.names + builtInNames) : nil)
+    case .header(let name): return scope.hasRequest ? nil : UnknownPlaceholder(name: "header:\(name)")
+    case .query(let name): return scope.hasRequest ? nil : UnknownPlaceholder(name: "query:\(name)")
+    case .form(let name): return scope.hasRequest ? nil : UnknownPlaceholder(name: "form:\(name)")
+    case .cookie(let name): return scope.hasRequest ? nil : UnknownPlaceholder(name: "cookie:\(name)")
     default:
-      guard !scope.hasRequest, let word = value.word, requestWords.contains(word) else { return nil }
-      return scope.names.contains(word) ? nil : UnknownPlaceholder(word: word)
+      guard !scope.hasRequest, let word = value.placeholderName, requestWords.contains(word) else { return nil }
+      return scope.names.contains(word) ? nil : UnknownPlaceholder(name: word)
     }
   }
 
@@ -62,7 +62,7 @@ extension Template {
         near != word
       else { continue }
       let name = String(decoding: part[colon..<end], as: UTF8.self)
-      return UnknownPlaceholder(word: word + name, suggestion: near + name)
+      return UnknownPlaceholder(name: word + name, suggestion: near + name)
     }
     return nil
   }

@@ -8,7 +8,7 @@ import SimSockets
 /// escapes the value for HTML. Any other braces are literal, so JSON and CSS need no escaping.
 public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
   /// A value that a placeholder can name.
-  enum Value: Hashable, Sendable {
+  enum PlaceholderValue: Hashable, Sendable {
     case hostname, address, method, path, target, remote, remoteIP, number, identity, body
     case requestLine, status, size, time, plainTime, isoTime, goTime
     case requestBack, requestBackJSON, filler
@@ -24,7 +24,7 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
     case field(of: String, String)
 
     /// The placeholder name of a built-in value; nil for values that take a parameter.
-    var word: String? { Template.plainWords[self] }
+    var placeholderName: String? { Template.plainWords[self] }
   }
 
   /// The escaping that is applied to a placeholder's value.
@@ -32,16 +32,16 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
     case plain, json, html
   }
 
-  enum Piece: Hashable, Sendable {
+  enum TemplateSegment: Hashable, Sendable {
     case text([UInt8])
-    case value([Value], otherwise: [UInt8], Escaping)
+    case value([PlaceholderValue], otherwise: [UInt8], Escaping)
   }
 
-  let pieces: [Piece]
+  let pieces: [TemplateSegment]
 
   /// Parses a template.
   public init(_ text: String) {
-    var pieces: [Piece] = []
+    var pieces: [TemplateSegment] = []
     var plain: [UInt8] = []
     var rest = Array(text.utf8)[...]
     while let open = rest.firstIndex(of: UInt8(ascii: "{")) {
@@ -70,7 +70,7 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
   public init(stringLiteral text: String) { self.init(text) }
 
   /// Parses the text between two braces. Returns nil if it is not a placeholder.
-  private static func parsePlaceholder(_ bytes: ArraySlice<UInt8>) -> Piece? {
+  private static func parsePlaceholder(_ bytes: ArraySlice<UInt8>) -> TemplateSegment? {
     var rest = bytes
     var escaping = Escaping.plain
     for (prefix, other) in [("json:", Escaping.json), ("html:", .html)] where bytes.starts(with: prefix.utf8) {
@@ -78,7 +78,7 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
       escaping = other
     }
     let halves = rest.split(separator: UInt8(ascii: "|"), maxSplits: 1, omittingEmptySubsequences: false)
-    var values: [Value] = []
+    var values: [PlaceholderValue] = []
     for word in halves[0].split(separator: UInt8(ascii: "?"), omittingEmptySubsequences: false) {
       guard let value = parseValue(String(decoding: word, as: UTF8.self)) else { return nil }
       values.append(value)
@@ -91,7 +91,7 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
     return .value(values, otherwise: [], escaping)
   }
 
-  private static func parseValue(_ word: String) -> Value? {
+  private static func parseValue(_ word: String) -> PlaceholderValue? {
     if let plain = plainValues[word] { return plain }
     if let colon = word.firstIndex(of: ":") {
       let name = String(word[word.index(after: colon)...])
@@ -118,7 +118,7 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
   static var builtInNames: [String] { plain.map(\.word) }
   private static let plainValues = Dictionary(uniqueKeysWithValues: plain.map { ($0.word, $0.value) })
   private static let plainWords = Dictionary(uniqueKeysWithValues: plain.map { ($0.value, $0.word) })
-  private static let plain: [(word: String, value: Value)] = [
+  private static let plain: [(word: String, value: PlaceholderValue)] = [
     ("hostname", .hostname), ("address", .address), ("method", .method), ("path", .path), ("target", .target),
     ("remote", .remote), ("remote-ip", .remoteIP), ("n", .number), ("id", .identity), ("body", .body),
     ("request-line", .requestLine), ("status", .status), ("size", .size), ("time", .time), ("plain-time", .plainTime),

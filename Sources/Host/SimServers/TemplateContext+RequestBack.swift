@@ -14,9 +14,9 @@ extension TemplateContext {
     guard let request else { return }
     bytes.append(contentsOf: "RemoteAddr: \(remote?.description ?? "")\n".utf8)
     bytes.append(contentsOf: "\(request.method) \(request.target) HTTP/1.1\r\n".utf8)
-    bytes.append(header: "Host", (request.header("Host") ?? "").utf8)
-    bytes.append(header: "User-Agent", (request.header("User-Agent") ?? "Go-http-client/1.1").utf8)
-    if !request.body.isEmpty { bytes.append(header: "Content-Length", String(request.body.count).utf8) }
+    bytes.append(header: "Host", value: (request.header("Host") ?? "").utf8)
+    bytes.append(header: "User-Agent", value: (request.header("User-Agent") ?? "Go-http-client/1.1").utf8)
+    if !request.body.isEmpty { bytes.append(header: "Content-Length", value: String(request.body.count).utf8) }
     for header in goHeaders where !["Host", "User-Agent", "Content-Length", "Transfer-Encoding"].contains(header.name) {
       bytes.append(contentsOf: "\(header.name): \(header.value)\r\n".utf8)
     }

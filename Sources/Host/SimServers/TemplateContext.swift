@@ -43,9 +43,9 @@ struct TemplateContext {
   }
 
   /// Appends the value of a placeholder. Returns false if it has no value.
-  private func appendPlaceholderValue(_ value: Template.Value, to bytes: inout [UInt8]) -> Bool {
+  private func appendPlaceholderValue(_ value: Template.PlaceholderValue, to bytes: inout [UInt8]) -> Bool {
     // Path parameters and call results override built-in names such as `{id}` and `{body}`.
-    if !results.isEmpty, let own = value.word.flatMap(namedValue) {
+    if !results.isEmpty, let own = value.placeholderName.flatMap(namedValue) {
       bytes.append(contentsOf: own)
       return true
     }
@@ -66,7 +66,7 @@ struct TemplateContext {
     case .time: bytes.append(logTime: Epoch.fixed.date(now), separator: UInt8(ascii: ":"), zone: " +0000")
     case .plainTime: bytes.append(logTime: Epoch.fixed.date(now), separator: UInt8(ascii: " "), zone: "")
     case .isoTime: bytes.append(contentsOf: Epoch.fixed.date(now).rfc3339.utf8)
-    case .goTime: bytes.append(contentsOf: Epoch.fixed.date(now).dateAndTime(" ").replacing("-", with: "/").utf8)
+    case .goTime: bytes.append(contentsOf: Epoch.fixed.date(now).dateAndTime(separator: " ").replacing("-", with: "/").utf8)
     case .requestBack: writeWhoami(to: &bytes)
     case .requestBackJSON: writeWhoamiJSON(to: &bytes)
     case .filler: writeFiller(to: &bytes)
@@ -109,11 +109,11 @@ extension ProgramEnvironment {
   /// Returns the value of `-name=value` or `-name value` in the container's command line, with one or two dashes.
   func commandLineOption(_ name: String) -> String? { ProgramEnvironment.commandLineOption(name, in: arguments) }
 
-  static func commandLineOption(_ name: String, in words: [String]) -> String? {
-    for (index, word) in words.enumerated() where word.utf8.first == UInt8(ascii: "-") {
+  static func commandLineOption(_ name: String, in arguments: [String]) -> String? {
+    for (index, word) in arguments.enumerated() where word.utf8.first == UInt8(ascii: "-") {
       let bare = word.drop { $0 == "-" }
       if bare.hasPrefix(name + "=") { return String(bare.dropFirst(name.count + 1)) }
-      if bare == name, index + 1 < words.count { return words[index + 1] }
+      if bare == name, index + 1 < arguments.count { return arguments[index + 1] }
     }
     return nil
   }

@@ -2,14 +2,14 @@
 ///
 /// `{name}` matches one segment, which templates can use by that name. A final `*` matches any remainder, even none.
 public struct URLPathPattern: Hashable, Sendable, ExpressibleByStringLiteral {
-  private enum Part: Hashable, Sendable {
+  private enum PathSegment: Hashable, Sendable {
     case exactly([UInt8])
     case any(String)
   }
 
   /// The whole path if it has no wildcards; otherwise nil. Most patterns have no wildcards and are compared directly.
   private let plain: [UInt8]?
-  private let parts: [Part]
+  private let parts: [PathSegment]
   private let isOpen: Bool
 
   /// Parses a path pattern.

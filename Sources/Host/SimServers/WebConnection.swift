@@ -56,7 +56,7 @@ extension WebServer {
     }
 
     /// Returns whether the pipelined requests exceed 1,000 in number or `limit` bytes of bodies.
-    func exceedsBacklog(_ limit: Int) -> Bool {
+    func exceedsBacklog(bodyByteLimit limit: Int) -> Bool {
       !waiting.isEmpty && (waiting.count > 1_000 || waiting.reduce(0) { $0 + $1.body.count } > limit)
     }
   }

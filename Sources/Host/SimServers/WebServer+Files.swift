@@ -14,58 +14,58 @@ struct CachedStaticFile: Sendable {
 extension WebServer {
   /// Responds with the current contents of a file in the document root.
   mutating func serveFile(
-    _ path: [UInt8], _ folder: StaticFileDirectory, _ context: TemplateContext, _ socket: SocketNumber,
+    _ path: [UInt8], from folder: StaticFileDirectory, templateContext context: TemplateContext, on socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
     let method = context.request?.method ?? ""
     guard method == "GET" || method == "HEAD" else {
-      sendErrorPage(site.style == .python ? 501 : 405, context, socket, into: &out)
+      sendErrorPage(status: site.style == .python ? 501 : 405, templateContext: context, on: socket, into: &out)
       return
     }
     // Comparing an unchanged body is cheap, because both usually share the same storage.
     if let file = lastFile, file.path == path, let body = context.place.read(file.name), body == file.body {
-      sendFile(file, context, socket, into: &out)
+      sendFile(file, templateContext: context, on: socket, into: &out)
       return
     }
     guard let name = WebServer.normalizedPath(path) else {
-      sendErrorPage(400, context, socket, into: &out)
+      sendErrorPage(status: 400, templateContext: context, on: socket, into: &out)
       return
     }
     let isFolder = name.hasSuffix("/")
     let place = folder.path + name + (isFolder ? folder.index : "")
     if let body = context.place.read(place) {
       let date = folder.date + .seconds(Int64(WebServer.contentHash(of: body) % 1_000_000))
-      var head = WebResponseHead(status: 200, type: WebServer.contentType(of: place, style: site.style))
-      head.modified = Array(date.rfc1123("GMT").utf8)
-      head.tag = WebServer.entityTag(size: body.count, date: date, style: site.style)
+      var head = WebResponseHead(status: 200, type: WebServer.contentType(of: place, flavor: site.style))
+      head.modified = Array(date.rfc1123Text(zone: "GMT").utf8)
+      head.tag = WebServer.entityTag(size: body.count, date: date, flavor: site.style)
       let file = CachedStaticFile(path: path, name: place, body: body, head: head)
       lastFile = file
-      sendFile(file, context, socket, into: &out)
+      sendFile(file, templateContext: context, on: socket, into: &out)
     } else if !isFolder, context.place.read(folder.path + name + "/" + folder.index) != nil {
       // Redirect a directory to its path with a trailing slash, so that relative links work.
-      var page = site.style.errorPage(301, server: site.server ?? site.style.server)
+      var page = site.style.errorPage(forStatus: 301, server: site.server ?? site.style.server)
       page.headers.append(.init("Location", Template("http://{header:Host|localhost}\(name)/")))
-      sendReply(page, context, socket, into: &out)
+      sendReply(page, templateContext: context, on: socket, into: &out)
     } else {
-      sendErrorPage(name == "/" && site.style == .nginx ? 403 : 404, context, socket, into: &out)
+      sendErrorPage(status: name == "/" && site.style == .nginx ? 403 : 404, templateContext: context, on: socket, into: &out)
     }
   }
 
   /// Sends a file, a byte range of it, or `304 Not Modified`.
   private mutating func sendFile(
-    _ file: CachedStaticFile, _ context: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>
+    _ file: CachedStaticFile, templateContext context: TemplateContext, on socket: SocketNumber, into out: inout Outbox<NetAction>
   ) {
     var head = file.head
     if let known = context.request?.header("If-None-Match"), known == "*" || known.utf8.elementsEqual(head.tag ?? []) {
       head.status = 304
-      sendResponse(head, [], context, socket, into: &out)
-    } else if let range = WebServer.parseRange(context.request?.header("Range"), of: file.body.count) {
+      sendResponse(head, body: [], templateContext: context, on: socket, into: &out)
+    } else if let range = WebServer.parseRange(context.request?.header("Range"), fileSize: file.body.count) {
       head.status = 206
       let duration = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(file.body.count)"
-      head.own.append(("Content-Range", Array(duration.utf8)))
-      sendResponse(head, Array(file.body[range]), context, socket, into: &out)
+      head.routeHeaders.append(("Content-Range", Array(duration.utf8)))
+      sendResponse(head, body: Array(file.body[range]), templateContext: context, on: socket, into: &out)
     } else {
-      sendResponse(head, file.body, context, socket, into: &out)
+      sendResponse(head, body: file.body, templateContext: context, on: socket, into: &out)
     }
   }
 
@@ -105,16 +105,16 @@ extension WebServer {
   }
 
   /// Returns an `ETag`: nginx builds it from the date in seconds and the size, httpd from the size and microseconds.
-  private static func entityTag(size: Int, date: Timestamp, style: WebServerFlavor) -> [UInt8] {
+  private static func entityTag(size: Int, date: Timestamp, flavor: WebServerFlavor) -> [UInt8] {
     let text =
-      style == .apache
+      flavor == .apache
       ? "\"\(String(size, radix: 16))-\(String(date.unixNanoseconds / 1_000, radix: 16))\""
       : "\"\(String(date.unixNanoseconds / 1_000_000_000, radix: 16))-\(String(size, radix: 16))\""
     return Array(text.utf8)
   }
 
   /// Parses one range such as `bytes=0-99`, `bytes=100-` or `bytes=-10`. Returns nil if the whole file should be sent.
-  private static func parseRange(_ header: String?, of size: Int) -> Range<Int>? {
+  private static func parseRange(_ header: String?, fileSize size: Int) -> Range<Int>? {
     guard let header, header.hasPrefix("bytes="), size > 0 else { return nil }
     let ends = header.dropFirst(6).split(separator: "-", omittingEmptySubsequences: false)
     guard ends.count == 2 else { return nil }
@@ -124,10 +124,10 @@ extension WebServer {
     return Int(ends[1]).flatMap { $0 >= first ? first..<min($0, size - 1) + 1 : nil }
   }
 
-  private static func contentType(of file: String, style: WebServerFlavor) -> String {
+  private static func contentType(of file: String, flavor: WebServerFlavor) -> String {
     let ending = file.utf8.reversed().prefix { $0 != UInt8(ascii: ".") && $0 != UInt8(ascii: "/") }
     let name = String(decoding: ending.reversed(), as: UTF8.self).lowercased()
-    return types[name] ?? (style == .apache ? "" : "application/octet-stream")
+    return types[name] ?? (flavor == .apache ? "" : "application/octet-stream")
   }
 
   private static let types: [String: String] = [

@@ -7,11 +7,11 @@ struct DateHeaderCache: Sendable {
   private var text: [UInt8] = []
 
   /// Returns the `Date` header value, such as `Thu, 01 Jan 2026 00:00:10 GMT`.
-  mutating func headerValue(_ now: Instant) -> [UInt8] {
+  mutating func headerValue(at now: Instant) -> [UInt8] {
     let current = now.nanoseconds / 1_000_000_000
     if current != second {
       second = current
-      text = Array(Epoch.fixed.date(now).rfc1123("GMT").utf8)
+      text = Array(Epoch.fixed.date(now).rfc1123Text(zone: "GMT").utf8)
     }
     return text
   }
@@ -22,7 +22,7 @@ struct WebResponseHead: Sendable {
   var status: Int
   var type: String
   /// Additional headers that the route sets.
-  var own: [(name: String, value: [UInt8])] = []
+  var routeHeaders: [(name: String, value: [UInt8])] = []
   var modified: [UInt8]?
   var tag: [UInt8]?
 }
@@ -30,56 +30,56 @@ struct WebResponseHead: Sendable {
 extension WebServer {
   /// Renders a reply's templates and sends the response.
   mutating func sendReply(
-    _ reply: WebReply, _ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>
+    _ reply: WebReply, templateContext: TemplateContext, on socket: SocketNumber, into out: inout Outbox<NetAction>
   ) {
     var head = WebResponseHead(status: reply.status, type: reply.type)
-    for header in reply.headers { head.own.append((header.name, filling.render(header.value))) }
-    if let line = reply.line { out.post(.write(.output, filling.render(line) + [10])) }
-    sendResponse(head, filling.render(reply.body), filling, socket, into: &out)
+    for header in reply.headers { head.routeHeaders.append((header.name, templateContext.render(header.value))) }
+    if let line = reply.line { out.post(.write(.output, templateContext.render(line) + [10])) }
+    sendResponse(head, body: templateContext.render(reply.body), templateContext: templateContext, on: socket, into: &out)
   }
 
   /// Sends the server's default error page for a status.
   mutating func sendErrorPage(
-    _ status: Int, allowing methods: [String] = [], _ filling: TemplateContext, _ socket: SocketNumber,
+    status: Int, allowing methods: [String] = [], templateContext: TemplateContext, on socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
-    var page = site.style.errorPage(status, server: site.server ?? site.style.server)
+    var page = site.style.errorPage(forStatus: status, server: site.server ?? site.style.server)
     if !methods.isEmpty { page.headers.append(.init("Allow", Template(methods.joined(separator: ", ")))) }
-    sendReply(page, filling, socket, into: &out)
+    sendReply(page, templateContext: templateContext, on: socket, into: &out)
   }
 
   /// Responds to a malformed request with an error and closes the connection, since later bytes cannot be parsed.
   mutating func rejectMalformedRequest(
-    _ failure: WebMessageError, _ socket: SocketNumber, in place: ProgramEnvironment, at now: Instant,
+    _ failure: WebMessageError, on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
     let broken = WebMessage(start: "", headers: [.init("Connection", "close")])
     let filling = TemplateContext(
-      place: place, now: now, request: broken, remote: connections[existing: socket].remote, number: served)
-    sendErrorPage(failure.status, filling, socket, into: &out)
+      place: context, now: now, request: broken, remote: connections[existing: socket].remote, number: requestCount)
+    sendErrorPage(status: failure.status, templateContext: filling, on: socket, into: &out)
   }
 
   /// Sends a response and writes the access log line. Then closes the connection unless it is kept alive, and simulates
   /// a crash if the site's configured request count has been reached.
   mutating func sendResponse(
-    _ head: WebResponseHead, _ body: [UInt8], _ filling: TemplateContext, _ socket: SocketNumber,
+    _ head: WebResponseHead, body: [UInt8], templateContext: TemplateContext, on socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
-    guard let request = filling.request else { return }
+    guard let request = templateContext.request else { return }
     let isHead = request.start.utf8.starts(with: "HEAD ".utf8)
-    let isCrash = site.crash.map { served >= $0.requests } ?? false
+    let isCrash = site.crash.map { requestCount >= $0.requests } ?? false
     let keepsAlive = site.style.keepsAlive && request.keepsAlive && !isCrash
     var bytes: [UInt8] = []
     // A large body is sent separately, to avoid copying it after the headers.
     let isLarge = body.count > 16 << 10
     bytes.reserveCapacity(384 + (isLarge ? 0 : body.count))
-    writeResponseHead(head, length: body.count, request, keepsAlive: keepsAlive, now: filling.now, to: &bytes)
+    writeResponseHead(head, contentLength: body.count, request: request, keepsAlive: keepsAlive, now: templateContext.now, to: &bytes)
     let hasBody = !isHead && !body.isEmpty && head.status != 204 && head.status != 304
     if hasBody, !isLarge { bytes.append(contentsOf: body) }
     out.post(.send(socket, bytes))
     if hasBody, isLarge { out.post(.send(socket, body)) }
     if let log = site.log {
-      var line = filling
+      var line = templateContext
       line.status = head.status
       line.size = hasBody ? body.count : 0
       out.post(.write(log.output, line.render(log.line) + [10]))
@@ -89,7 +89,7 @@ extension WebServer {
   }
 
   private mutating func writeResponseHead(
-    _ head: WebResponseHead, length: Int, _ request: WebMessage, keepsAlive: Bool, now: Instant, to bytes: inout [UInt8]
+    _ head: WebResponseHead, contentLength: Int, request: WebMessage, keepsAlive: Bool, now: Instant, to bytes: inout [UInt8]
   ) {
     let style = site.style
     bytes.append(static: style.version)
@@ -98,7 +98,7 @@ extension WebServer {
     if head.status == 200, style != .spring {
       bytes.append(static: "OK")
     } else {
-      bytes.append(contentsOf: style.reasonPhrase(head.status).utf8)
+      bytes.append(contentsOf: style.reasonPhrase(forStatus: head.status).utf8)
     }
     bytes.append(static: "\r\n")
     // A CGI response has only the headers that the script wrote.
@@ -108,26 +108,26 @@ extension WebServer {
     let isSet = style == .go && (head.status != 200 || !head.type.hasPrefix("text/"))
     for field in style.fields {
       switch field {
-      case .server: if let server = site.server ?? style.server { bytes.append(header: "Server", server.utf8) }
-      case .date: if !isScript { bytes.append(header: "Date", clock.headerValue(now)) }
+      case .server: if let server = site.server ?? style.server { bytes.append(header: "Server", value: server.utf8) }
+      case .date: if !isScript { bytes.append(header: "Date", value: clock.headerValue(at: now)) }
       case .type:
         if !head.type.isEmpty, !isBare, !isSet {
-          bytes.append(header: style == .python || style == .busybox ? "Content-type" : "Content-Type", head.type.utf8)
+          bytes.append(header: style == .python || style == .busybox ? "Content-type" : "Content-Type", value: head.type.utf8)
         }
       case .length:
         if !isBare {
           bytes.append(static: "Content-Length: ")
-          bytes.append(decimal: length)
+          bytes.append(decimal: contentLength)
           bytes.append(static: "\r\n")
         }
-      case .modified: if let modified = head.modified { bytes.append(header: "Last-Modified", modified) }
-      case .tag: if let tag = head.tag { bytes.append(header: "ETag", tag) }
+      case .modified: if let modified = head.modified { bytes.append(header: "Last-Modified", value: modified) }
+      case .tag: if let tag = head.tag { bytes.append(header: "ETag", value: tag) }
       case .ranges: if head.tag != nil, !isBare { bytes.append(static: "Accept-Ranges: bytes\r\n") }
       case .connection:
         if !isScript { writeConnectionHeader(request, keepsAlive: keepsAlive, status: head.status, to: &bytes) }
-      case .own:
-        if isSet, !isBare, !head.type.isEmpty { bytes.append(header: "Content-Type", head.type.utf8) }
-        for header in head.own {
+      case .routeHeaders:
+        if isSet, !isBare, !head.type.isEmpty { bytes.append(header: "Content-Type", value: head.type.utf8) }
+        for header in head.routeHeaders {
           bytes.append(contentsOf: header.name.utf8)
           bytes.append(static: ": ")
           // Strip line breaks, so that a client's value cannot inject another header.
@@ -146,7 +146,7 @@ extension WebServer {
     case (.nginx, true): bytes.append(static: "Connection: keep-alive\r\n")
     case (.express, true): bytes.append(static: "Connection: keep-alive\r\nKeep-Alive: timeout=5\r\n")
     case (.apache, true):
-      if request.hasToken("keep-alive", in: "Connection") {
+      if request.hasToken("keep-alive", inHeader: "Connection") {
         bytes.append(static: "Keep-Alive: timeout=5, max=100\r\nConnection: Keep-Alive\r\n")
       }
     case (.python, _): if status >= 400 { bytes.append(static: "Connection: close\r\n") }

@@ -3,13 +3,13 @@ import SimSockets
 
 extension WebServer {
   /// Upgrades a connection to a WebSocket if the request asks for it. Returns false otherwise.
-  mutating func upgradeToWebSocket(_ request: WebMessage, _ socket: SocketNumber, into out: inout Outbox<NetAction>)
+  mutating func upgradeToWebSocket(_ request: WebMessage, on socket: SocketNumber, into out: inout Outbox<NetAction>)
     -> Bool
   {
-    guard request.hasToken("websocket", in: "Upgrade"), let key = request.header("Sec-WebSocket-Key") else {
+    guard request.hasToken("websocket", inHeader: "Upgrade"), let key = request.header("Sec-WebSocket-Key") else {
       return false
     }
-    let accept = WebSocketReader.acceptValue(key)
+    let accept = WebSocketReader.acceptValue(forKey: key)
     let answer = WebMessage(
       start: "HTTP/1.1 101 Switching Protocols",
       headers: [.init("Upgrade", "websocket"), .init("Connection", "Upgrade"), .init("Sec-WebSocket-Accept", accept)])
@@ -17,27 +17,27 @@ extension WebServer {
     let rest = connections[existing: socket].reader.takeRest()
     connections[socket] = nil
     sockets[socket] = WebSocketReader()
-    if !rest.isEmpty { echoWebSocketFrames(rest, socket, into: &out) }
+    if !rest.isEmpty { echoWebSocketFrames(rest, on: socket, into: &out) }
     return true
   }
 
   /// Echoes a WebSocket client's frames back to it.
-  mutating func echoWebSocketFrames(_ bytes: [UInt8], _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
+  mutating func echoWebSocketFrames(_ bytes: [UInt8], on socket: SocketNumber, into out: inout Outbox<NetAction>) {
     guard let frames = sockets[existing: socket].parse(bytes) else {
       // 1002: a protocol error.
-      out.post(.send(socket, WebSocketReader.encodeFrame(0x88, [3, 234])))
+      out.post(.send(socket, WebSocketReader.encodeFrame(firstByte: 0x88, payload: [3, 234])))
       if removeConnection(socket, into: &out) { out.post(.close(socket)) }
       return
     }
     for frame in frames {
       switch frame.kind {
       case 8:
-        out.post(.send(socket, WebSocketReader.encodeFrame(0x88, Array(frame.payload.prefix(2)))))
+        out.post(.send(socket, WebSocketReader.encodeFrame(firstByte: 0x88, payload: Array(frame.payload.prefix(2)))))
         if removeConnection(socket, into: &out) { out.post(.close(socket)) }
         return
-      case 9: out.post(.send(socket, WebSocketReader.encodeFrame(0x8A, frame.payload)))
+      case 9: out.post(.send(socket, WebSocketReader.encodeFrame(firstByte: 0x8A, payload: frame.payload)))
       case 10: break
-      default: out.post(.send(socket, WebSocketReader.encodeFrame(frame.mark, frame.payload)))
+      default: out.post(.send(socket, WebSocketReader.encodeFrame(firstByte: frame.firstByte, payload: frame.payload)))
       }
     }
   }

@@ -20,7 +20,7 @@ struct WebServer: Sendable {
     /// The ID of the service call in flight.
     var call: Int?
     /// The time at which the route's delay ends; nil once it has.
-    var wake: Instant?
+    var delayEndTime: Instant?
   }
 
   let site: WebSite
@@ -32,7 +32,7 @@ struct WebServer: Sendable {
   private var callers: SortedMap<Int, SocketNumber> = [:]
   private var deadlines = DeadlineHeap<SocketNumber>()
   /// The number of requests received so far.
-  var served = 0
+  var requestCount = 0
   var clock = DateHeaderCache()
   var proxy: ProxyState?
   /// The most recently served file, cached because most sites get repeated requests for it.
@@ -53,21 +53,21 @@ struct WebServer: Sendable {
     case .accepted(let socket, let port, let remote):
       connections[socket] = Connection(remote: remote, bodyLimit: site.bodyLimit, at: now)
       connections[existing: socket].port = port
-      if let limit = site.style.idleLimit { scheduleTimer(socket, now + limit) }
+      if let limit = site.style.idleLimit { scheduleTimer(for: socket, at: now + limit) }
     case .received(.accepted(let number), let bytes):
       let socket = SocketNumber.accepted(number)
       if sockets.contains(socket) {
-        echoWebSocketFrames(bytes, socket, into: &out)
+        echoWebSocketFrames(bytes, on: socket, into: &out)
       } else if connections.contains(socket) {
         let waits = connections.update(socket) { $0.receive(bytes, at: now) }
         if waits == true { out.post(.send(socket, Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))) }
-        serveQueuedRequests(socket, in: context, at: now, into: &out)
+        serveQueuedRequests(on: socket, in: context, at: now, into: &out)
       }
     case .finished(.accepted(let number)):
       let socket = SocketNumber.accepted(number)
       connections.update(socket) { $0.isEnding = true }
       if sockets.contains(socket), removeConnection(socket, into: &out) { out.post(.close(socket)) }
-      serveQueuedRequests(socket, in: context, at: now, into: &out)
+      serveQueuedRequests(on: socket, in: context, at: now, into: &out)
     case .reset(.accepted(let number)): _ = removeConnection(.accepted(number), into: &out)
     case .due:
       handleTimers(in: context, at: now, into: &out)
@@ -81,7 +81,7 @@ struct WebServer: Sendable {
   /// Removes all state of a connection. Returns false if the connection is unknown.
   mutating func removeConnection(_ socket: SocketNumber, into out: inout Outbox<NetAction>) -> Bool {
     if let call = exchanges.removeValue(socket)?.call {
-      caller.cancel(call, into: &out)
+      caller.cancelCall(call, into: &out)
       callers[call] = nil
     }
     deadlines.cancel(socket)
@@ -90,7 +90,7 @@ struct WebServer: Sendable {
   }
 
   /// Sets a connection's timer, unless an earlier timer is already set. When that timer fires, it schedules the next.
-  private mutating func scheduleTimer(_ socket: SocketNumber, _ instant: Instant) {
+  private mutating func scheduleTimer(for socket: SocketNumber, at instant: Instant) {
     if let armed = deadlines[socket], armed <= instant { return }
     deadlines.set(socket, to: instant)
   }
@@ -99,17 +99,17 @@ struct WebServer: Sendable {
   {
     while let due = deadlines.popFirst(upTo: now) {
       let socket = due.key
-      if let wake = exchanges[socket]?.wake {
+      if let wake = exchanges[socket]?.delayEndTime {
         if wake > now {
-          scheduleTimer(socket, wake)
+          scheduleTimer(for: socket, at: wake)
         } else {
-          exchanges[existing: socket].wake = nil
-          resumeExchange(socket, in: context, at: now, into: &out)
+          exchanges[existing: socket].delayEndTime = nil
+          resumeExchange(on: socket, in: context, at: now, into: &out)
         }
       }
       guard let connection = connections[socket], let limit = site.style.idleLimit else { continue }
       if exchanges.contains(socket) || connection.isIdleSince + limit > now {
-        scheduleTimer(socket, max(connection.isIdleSince, exchanges.contains(socket) ? now : .zero) + limit)
+        scheduleTimer(for: socket, at: max(connection.isIdleSince, exchanges.contains(socket) ? now : .zero) + limit)
       } else if removeConnection(socket, into: &out) {
         out.post(.close(socket))
       }
@@ -120,15 +120,15 @@ struct WebServer: Sendable {
 
   /// Answers a connection's queued requests in order, until one needs a delay or a service call.
   mutating func serveQueuedRequests(
-    _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     while !exchanges.contains(socket), let next = connections.update(socket, { $0.nextPendingWork() }) {
       switch next {
       case .request(let request):
-        served += 1
-        handleRequest(request, socket, in: context, at: now, into: &out)
+        requestCount += 1
+        handleRequest(request, on: socket, in: context, at: now, into: &out)
       case .failure(let failure):
-        rejectMalformedRequest(failure, socket, in: context, at: now, into: &out)
+        rejectMalformedRequest(failure, on: socket, in: context, at: now, into: &out)
         return
       case .end:
         if removeConnection(socket, into: &out) { out.post(.close(socket)) }
@@ -138,53 +138,53 @@ struct WebServer: Sendable {
     }
     // Reset a client that keeps pipelining behind a slow request, so that it cannot exhaust memory.
     let limit = site.bodyLimit
-    if connections.update(socket, { $0.exceedsBacklog(limit) }) == true, removeConnection(socket, into: &out) {
+    if connections.update(socket, { $0.exceedsBacklog(bodyByteLimit: limit) }) == true, removeConnection(socket, into: &out) {
       out.post(.reset(socket))
     }
   }
 
   private mutating func handleRequest(
-    _ request: WebMessage, _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    _ request: WebMessage, on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
     var filling = TemplateContext(
-      place: context, now: now, request: request, remote: connections[existing: socket].remote, number: served)
-    if proxy != nil { return routeProxyRequest(filling, socket, into: &out) }
+      place: context, now: now, request: request, remote: connections[existing: socket].remote, number: requestCount)
+    if proxy != nil { return routeProxyRequest(filling, on: socket, into: &out) }
     let path = WebServer.decodedPath(of: request)
     let method = request.method
     var allowed: [String] = []
     for route in site.routes {
       guard let parts = route.path.match(path) else { continue }
-      if !route.accepts(method) {
+      if !route.accepts(method: method) {
         allowed += route.methods
         continue
       }
-      if route.echoesSocket, upgradeToWebSocket(request, socket, into: &out) { return }
-      let pause = responseDelay(of: route, filling)
+      if route.echoesSocket, upgradeToWebSocket(request, on: socket, into: &out) { return }
+      let pause = responseDelay(of: route, templateContext: filling)
       filling.results = parts
       if pause <= .zero, route.calls.isEmpty {
-        sendReply(route.reply, filling, socket, into: &out)
+        sendReply(route.reply, templateContext: filling, on: socket, into: &out)
         return
       }
       exchanges[socket] = PendingHTTPExchange(
-        request: request, route: route, results: parts, number: served, wake: pause > .zero ? now + pause : nil)
+        request: request, route: route, results: parts, number: requestCount, delayEndTime: pause > .zero ? now + pause : nil)
       if pause > .zero {
-        scheduleTimer(socket, now + pause)
+        scheduleTimer(for: socket, at: now + pause)
       } else {
-        advanceExchange(socket, in: context, at: now, into: &out)
+        advanceExchange(on: socket, in: context, at: now, into: &out)
       }
       return
     }
     if site.isRegistry {
-      sendReply(RegistryCatalogEndpoint.response(method: method, path, in: context), filling, socket, into: &out)
+      sendReply(RegistryCatalogEndpoint.response(method: method, path: path, in: context), templateContext: filling, on: socket, into: &out)
     } else if let folder = site.folder, allowed.isEmpty {
-      serveFile(path, folder, filling, socket, into: &out)
+      serveFile(path, from: folder, templateContext: filling, on: socket, into: &out)
     } else {
-      sendErrorPage(allowed.isEmpty ? 404 : 405, allowing: allowed, filling, socket, into: &out)
+      sendErrorPage(status: allowed.isEmpty ? 404 : 405, allowing: allowed, templateContext: filling, on: socket, into: &out)
     }
   }
 
-  private func responseDelay(of route: WebRoute, _ context: TemplateContext) -> Duration {
+  private func responseDelay(of route: WebRoute, templateContext context: TemplateContext) -> Duration {
     guard let name = route.delayedBy, let request = context.request,
       let text = URLEncodedForm.value(of: name, in: URLEncodedForm.query(of: request.target)),
       let asked = Duration(go: String(decoding: text, as: UTF8.self))
@@ -204,7 +204,7 @@ struct WebServer: Sendable {
 
   /// Starts the next service call of an exchange, or sends its response if none is left.
   private mutating func advanceExchange(
-    _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard let connection = connections[socket] else { return }
     while let exchange = exchanges[socket] {
@@ -213,34 +213,34 @@ struct WebServer: Sendable {
         results: exchange.results)
       if exchange.nextCall == exchange.route.calls.count {
         exchanges[socket] = nil
-        sendReply(exchange.route.reply, filling, socket, into: &out)
+        sendReply(exchange.route.reply, templateContext: filling, on: socket, into: &out)
         break
       }
-      if let call = caller.startCall(exchange.route.calls[exchange.nextCall], filling, into: &out) {
+      if let call = caller.startCall(exchange.route.calls[exchange.nextCall], templateContext: filling, into: &out) {
         exchanges[existing: socket].call = call
         callers[call] = socket
         return
       }
-      recordCallResult(nil, socket, filling, into: &out)
+      recordCallResult(nil, on: socket, templateContext: filling, into: &out)
     }
   }
 
   /// Resumes a waiting exchange, then the requests queued behind it. The wait does not count as idle time.
   private mutating func resumeExchange(
-    _ socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
-    advanceExchange(socket, in: context, at: now, into: &out)
+    advanceExchange(on: socket, in: context, at: now, into: &out)
     connections.update(socket) { $0.isIdleSince = now }
-    serveQueuedRequests(socket, in: context, at: now, into: &out)
+    serveQueuedRequests(on: socket, in: context, at: now, into: &out)
   }
 
   /// Records the result of an exchange's service call. If the call failed without a fallback, sends an error response.
   private mutating func recordCallResult(
-    _ result: [UInt8]?, _ socket: SocketNumber, _ context: TemplateContext, into out: inout Outbox<NetAction>
+    _ result: [UInt8]?, on socket: SocketNumber, templateContext context: TemplateContext, into out: inout Outbox<NetAction>
   ) {
     guard let exchange = exchanges[socket] else { return }
     let call = exchange.route.calls[exchange.nextCall]
-    if var result = result ?? call.otherwise.map({ context.render($0) }) {
+    if var result = result ?? call.fallbackResult.map({ context.render($0) }) {
       if let shape = call.resultTemplate, !result.isEmpty {
         var inner = context
         inner.results.append(NamedBytes(name: call.name, bytes: result))
@@ -253,9 +253,9 @@ struct WebServer: Sendable {
     }
     exchanges[socket] = nil
     if let failure = exchange.route.failure {
-      sendReply(failure, context, socket, into: &out)
+      sendReply(failure, templateContext: context, on: socket, into: &out)
     } else {
-      sendErrorPage(500, context, socket, into: &out)
+      sendErrorPage(status: 500, templateContext: context, on: socket, into: &out)
     }
   }
 
@@ -269,8 +269,8 @@ struct WebServer: Sendable {
       let filling = TemplateContext(
         place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
         results: exchange.results)
-      recordCallResult(outcome.result, socket, filling, into: &out)
-      resumeExchange(socket, in: context, at: now, into: &out)
+      recordCallResult(outcome.result, on: socket, templateContext: filling, into: &out)
+      resumeExchange(on: socket, in: context, at: now, into: &out)
     }
   }
 }

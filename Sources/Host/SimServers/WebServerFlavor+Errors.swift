@@ -2,8 +2,8 @@ import SimBase
 
 extension WebServerFlavor {
   /// Returns the default error page for a status, with the text that the real server uses.
-  func errorPage(_ status: Int, server: String?) -> WebReply {
-    let reason = self == .nginx ? reasonPhrase(status) : WebServerFlavor.reasons[status] ?? ""
+  func errorPage(forStatus status: Int, server: String?) -> WebReply {
+    let reason = self == .nginx ? reasonPhrase(forStatus: status) : WebServerFlavor.reasons[status] ?? ""
     switch self {
     case .nginx:
       let title = "\(status) \(reason)"
@@ -14,7 +14,7 @@ extension WebServerFlavor {
     case .apache:
       let text =
         "<!DOCTYPE HTML PUBLIC \"-//IETF//DTD HTML 2.0//EN\">\n<html><head>\n<title>\(status) \(reason)</title>\n"
-        + "</head><body>\n<h1>\(reason)</h1>\n<p>\(apacheErrorText(status))</p>\n</body></html>\n"
+        + "</head><body>\n<h1>\(reason)</h1>\n<p>\(apacheErrorText(forStatus: status))</p>\n</body></html>\n"
       return WebReply(status, type: "text/html; charset=iso-8859-1", Template(text))
     case .python:
       let message = status == 404 ? "File not found" : reason
@@ -39,7 +39,7 @@ extension WebServerFlavor {
     case .flask:
       let text =
         "<!DOCTYPE HTML PUBLIC \"-//W3C//DTD HTML 3.2 Final//EN\">\n<title>\(status) \(reason)</title>\n<h1>\(reason)</h1>\n"
-        + "<p>\(flaskErrorText(status))</p>\n"
+        + "<p>\(flaskErrorText(forStatus: status))</p>\n"
       return WebReply(status, type: "text/html", Template(text))
     case .go:
       if status == 404 {
@@ -74,7 +74,7 @@ extension WebServerFlavor {
     }
   }
 
-  private func apacheErrorText(_ status: Int) -> String {
+  private func apacheErrorText(forStatus status: Int) -> String {
     switch status {
     case 400: "Your browser sent a request that this server could not understand.<br />\n"
     case 403: "You don't have permission to access this resource."
@@ -86,7 +86,7 @@ extension WebServerFlavor {
     }
   }
 
-  private func flaskErrorText(_ status: Int) -> String {
+  private func flaskErrorText(forStatus status: Int) -> String {
     switch status {
     case 400: "The browser (or proxy) sent a request that this server could not understand."
     case 404:

@@ -25,7 +25,7 @@ public enum WebServerFlavor: UInt8, Hashable, Sendable {
   enum HeaderField: Sendable {
     case server, date, type, length, modified, connection, tag, ranges
     /// The headers that the route adds.
-    case own
+    case routeHeaders
   }
 
   var fields: [HeaderField] {
@@ -42,17 +42,17 @@ public enum WebServerFlavor: UInt8, Hashable, Sendable {
   }
 
   private static let nginxFields: [HeaderField] = [
-    .server, .date, .type, .length, .modified, .connection, .own, .tag, .ranges,
+    .server, .date, .type, .length, .modified, .connection, .routeHeaders, .tag, .ranges,
   ]
   private static let apacheFields: [HeaderField] = [
-    .date, .server, .modified, .tag, .ranges, .own, .length, .connection, .type,
+    .date, .server, .modified, .tag, .ranges, .routeHeaders, .length, .connection, .type,
   ]
-  private static let pythonFields: [HeaderField] = [.server, .date, .own, .connection, .type, .length, .modified]
-  private static let flaskFields: [HeaderField] = [.type, .own, .length, .server, .date]
-  private static let goFields: [HeaderField] = [.own, .date, .length, .type, .connection]
-  private static let springFields: [HeaderField] = [.own, .type, .length, .date, .connection]
-  private static let expressFields: [HeaderField] = [.own, .type, .length, .tag, .date, .connection]
-  private static let busyboxFields: [HeaderField] = [.date, .connection, .own, .type]
+  private static let pythonFields: [HeaderField] = [.server, .date, .routeHeaders, .connection, .type, .length, .modified]
+  private static let flaskFields: [HeaderField] = [.type, .routeHeaders, .length, .server, .date]
+  private static let goFields: [HeaderField] = [.routeHeaders, .date, .length, .type, .connection]
+  private static let springFields: [HeaderField] = [.routeHeaders, .type, .length, .date, .connection]
+  private static let expressFields: [HeaderField] = [.routeHeaders, .type, .length, .tag, .date, .connection]
+  private static let busyboxFields: [HeaderField] = [.date, .connection, .routeHeaders, .type]
 
   /// The value of the `Server` header; nil if this server sends none.
   var server: String? {
@@ -92,7 +92,7 @@ public enum WebServerFlavor: UInt8, Hashable, Sendable {
   }
 
   /// Returns the reason phrase for a status. Tomcat sends none.
-  func reasonPhrase(_ status: Int) -> String {
+  func reasonPhrase(forStatus status: Int) -> String {
     if self == .spring { return "" }
     if self == .flask { return (WebServerFlavor.reasons[status] ?? "").uppercased() }
     if self == .nginx, status == 405 { return "Not Allowed" }

@@ -88,7 +88,7 @@ public struct WebRoute: Hashable, Sendable {
     self.delay = delay
   }
 
-  func accepts(_ method: some StringProtocol) -> Bool {
+  func accepts(method: some StringProtocol) -> Bool {
     methods.isEmpty || methods.contains { $0 == method || ($0 == "GET" && method == "HEAD") }
   }
 }

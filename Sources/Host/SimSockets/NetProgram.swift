@@ -72,7 +72,7 @@ public struct ProgramEnvironment {
 /// code that runs the program chooses those of incoming connections.
 public enum SocketNumber: Hashable, Comparable, Sendable {
   /// A connection that the program opened.
-  case own(Int)
+  case outgoing(Int)
   /// A connection that the program accepted.
   case accepted(Int)
 }
@@ -218,11 +218,11 @@ public enum DNSLookupResult: Sendable, Hashable {
   /// The names from a reverse lookup.
   case names([String])
   /// The name exists but has no record of the requested type.
-  case nothing
+  case noRecords
   /// There is no such name: NXDOMAIN.
   case unknown
   /// The upstream servers could not answer: SERVFAIL.
   case failure
   /// The query timed out.
-  case silence
+  case timedOut
 }

@@ -2,7 +2,7 @@
 
 extension WebMessage {
   /// Parses a complete message head, including the empty line that ends it.
-  init(head bytes: UnsafeBufferPointer<UInt8>, isAnswer: Bool) throws(WebMessageError) {
+  init(head bytes: UnsafeBufferPointer<UInt8>, isResponse: Bool) throws(WebMessageError) {
     self.init(start: "")
     headers.reserveCapacity(8)
     var offset = 0
@@ -13,7 +13,7 @@ extension WebMessage {
       if end > offset, bytes[end - 1] == 13 { end -= 1 }
       let line = UnsafeBufferPointer(rebasing: bytes[offset..<end])
       if offset == 0 {
-        guard WebMessage.isValidStartLine(line, isAnswer: isAnswer) else { throw .notHTTP }
+        guard WebMessage.isValidStartLine(line, isResponse: isResponse) else { throw .notHTTP }
         start = String(decoding: line, as: UTF8.self)
       } else if end > offset {
         guard let header = WebMessage.parseHeaderLine(line) else { throw .malformed }
@@ -24,8 +24,8 @@ extension WebMessage {
   }
 
   /// Returns whether a line is a valid status line (if `isResponse`) or request line.
-  private static func isValidStartLine(_ line: UnsafeBufferPointer<UInt8>, isAnswer: Bool) -> Bool {
-    if isAnswer { return line.starts(with: "HTTP/".utf8) && line.count >= 12 && line[8] == 32 }
+  private static func isValidStartLine(_ line: UnsafeBufferPointer<UInt8>, isResponse: Bool) -> Bool {
+    if isResponse { return line.starts(with: "HTTP/".utf8) && line.count >= 12 && line[8] == 32 }
     guard let method = line.firstIndex(of: 32), let target = line.lastIndex(of: 32), method > 0, target > method + 1,
       line[..<method].allSatisfy({ (65...90).contains($0) || $0 == 45 || $0 == 95 || (97...122).contains($0) }),
       !line[(method + 1)..<target].contains(where: { $0 <= 32 || $0 == 127 })

@@ -34,11 +34,11 @@ public struct WebMessage: Hashable, Sendable {
   }
 
   /// Returns whether a comma-separated header, such as `Connection`, contains a token.
-  public func hasToken(_ word: String, in name: String) -> Bool {
+  public func hasToken(_ token: String, inHeader name: String) -> Bool {
     for header in headers where header.name.equalsHeaderName(name) {
       for part in header.value.utf8.split(separator: UInt8(ascii: ",")) {
         let bare = part.drop { $0 == 32 || $0 == 9 }.prefix { $0 != 32 && $0 != 9 && $0 != UInt8(ascii: ";") }
-        if bare.equalsIgnoringCase(word.utf8) { return true }
+        if bare.equalsIgnoringCase(token.utf8) { return true }
       }
     }
     return false
@@ -64,7 +64,7 @@ public struct WebMessage: Hashable, Sendable {
   /// Source: RFC 9112, 9.3.
   public var keepsAlive: Bool {
     let isOld = start.utf8.starts(with: "HTTP/1.0".utf8) || start.utf8.suffix(8).elementsEqual("HTTP/1.0".utf8)
-    return isOld ? hasToken("keep-alive", in: "Connection") : !hasToken("close", in: "Connection")
+    return isOld ? hasToken("keep-alive", inHeader: "Connection") : !hasToken("close", inHeader: "Connection")
   }
 
   /// The message's wire encoding. With chunked transfer encoding, the body is sent as a single chunk.
@@ -81,7 +81,7 @@ public struct WebMessage: Hashable, Sendable {
       bytes.append(contentsOf: [13, 10])
     }
     bytes.append(contentsOf: [13, 10])
-    if !hasToken("chunked", in: "Transfer-Encoding") {
+    if !hasToken("chunked", inHeader: "Transfer-Encoding") {
       bytes.append(contentsOf: body)
       return bytes
     }

@@ -8,7 +8,7 @@
 /// Source: RFC 9112, 6 and 7.
 public struct WebMessageReader: Sendable {
   /// A parsed piece of a message.
-  public enum Part: Equatable, Sendable {
+  public enum MessagePart: Equatable, Sendable {
     /// The start line and headers, without a body. Each interim (1xx) response is a separate head.
     case head(WebMessage)
     /// Bytes of the body.
@@ -19,7 +19,7 @@ public struct WebMessageReader: Sendable {
     case failure(WebMessageError)
   }
 
-  private enum Stage: Sendable, Hashable {
+  private enum ParsePhase: Sendable, Hashable {
     case head
     case body(missing: Int)
     case chunkSize
@@ -31,7 +31,7 @@ public struct WebMessageReader: Sendable {
   }
 
   /// Whether the reader parses responses rather than requests.
-  public let isAnswer: Bool
+  public let isResponse: Bool
   /// Whether the next response is to a HEAD request, and so has no body regardless of its headers.
   public var answersHead: Bool
   /// The maximum head size in bytes: 64 KiB for requests, and 300 KiB for responses, as in curl.
@@ -46,7 +46,7 @@ public struct WebMessageReader: Sendable {
   private var readOffset = 0
   /// The offset up to which an incomplete head has been searched for its end, so that no byte is searched twice.
   private var searched = 0
-  private var stage = Stage.head
+  private var stage = ParsePhase.head
   /// The status code of the current or most recent response; 0 for requests.
   private var status = 0
   private var bodySize = 0
@@ -55,7 +55,7 @@ public struct WebMessageReader: Sendable {
   private var expectsContinue = false
 
   public init(isAnswer: Bool, answersHead: Bool = false) {
-    self.isAnswer = isAnswer
+    self.isResponse = isAnswer
     self.answersHead = answersHead
     headLimit = isAnswer ? 300 << 10 : 64 << 10
     bodyLimit = isAnswer ? .max : 64 << 20
@@ -76,7 +76,7 @@ public struct WebMessageReader: Sendable {
         // A body that arrived in one piece is not copied.
         case .body(let piece): if message.body.isEmpty { message.body = Array(piece) } else { message.body += piece }
         case .end:
-          let leaves = isAnswer ? status == 101 : message.header("Upgrade") != nil
+          let leaves = isResponse ? status == 101 : message.header("Upgrade") != nil
           messages.append(message)
           message = WebMessage(start: "")
           if leaves { break reading }
@@ -93,10 +93,10 @@ public struct WebMessageReader: Sendable {
 
   /// Parses more bytes and returns the parts of the next message, up to its end. The body is not buffered, which suits
   /// callers that print a truncated or endless body, or only count its bytes.
-  public mutating func parseParts(_ bytes: [UInt8]) -> [Part] {
+  public mutating func parseParts(_ bytes: [UInt8]) -> [MessagePart] {
     if failure != nil { return [] }
     appendToBuffer(bytes)
-    var parts: [Part] = []
+    var parts: [MessagePart] = []
     do throws(WebMessageError) {
       while let part = try parseNextPart() {
         if part == .end, isInterim { continue }
@@ -125,13 +125,13 @@ public struct WebMessageReader: Sendable {
   public var isBetweenMessages: Bool { stage == .head && readOffset == buffer.count }
 
   /// Whether no bytes have arrived at all.
-  public var isUntouched: Bool { isBetweenMessages && headSize == 0 }
+  public var hasReceivedNothing: Bool { isBetweenMessages && headSize == 0 }
 
   /// Whether the connection can end now without truncating a response.
   public var mayEnd: Bool { stage == .untilEnd || stage == .over || (isBetweenMessages && status > 0 && !isInterim) }
 
   /// The number of outstanding bytes in a body of known length; nil in any other state.
-  public var missing: Int? { if case .body(let missing) = stage { missing } else { nil } }
+  public var missingBodyBytes: Int? { if case .body(let missing) = stage { missing } else { nil } }
 
   /// The unparsed bytes. After an error, these are the bytes that caused it.
   public var rest: ArraySlice<UInt8> { buffer[readOffset...] }
@@ -177,23 +177,23 @@ public struct WebMessageReader: Sendable {
   }
 
   /// Parses the next part. Returns nil if more input is needed.
-  private mutating func parseNextPart() throws(WebMessageError) -> Part? {
+  private mutating func parseNextPart() throws(WebMessageError) -> MessagePart? {
     while true {
       switch stage {
       case .head:
         // Reject a TLS handshake immediately, since it would never complete a head.
         if buffer[readOffset...].starts(with: [0x16, 3]) { throw .malformed }
         guard let head = try takeHead() else { return nil }
-        status = isAnswer ? head.status ?? 0 : 0
+        status = isResponse ? head.status ?? 0 : 0
         bodySize = 0
         stage = try bodyStage(of: head)
         expectsContinue =
-          !isAnswer && stage != .body(missing: 0) && head.hasToken("100-continue", in: "Expect")
+          !isResponse && stage != .body(missing: 0) && head.hasToken("100-continue", inHeader: "Expect")
           && readOffset == buffer.count
         return .head(head)
       case .body(let missing):
         if missing == 0 { return finishMessage() }
-        guard let piece = takeBodyBytes(missing) else { return nil }
+        guard let piece = takeBodyBytes(atMost: missing) else { return nil }
         stage = .body(missing: missing - piece.count)
         return .body(piece)
       case .chunkSize:
@@ -205,7 +205,7 @@ public struct WebMessageReader: Sendable {
         if size > bodyLimit - bodySize { throw .bodyTooLarge }
         stage = size == 0 ? .trailer : .chunk(missing: size)
       case .chunk(let missing):
-        guard let piece = takeBodyBytes(missing) else { return nil }
+        guard let piece = takeBodyBytes(atMost: missing) else { return nil }
         stage = missing == piece.count ? .chunkEnd : .chunk(missing: missing - piece.count)
         return .body(piece)
       case .chunkEnd:
@@ -215,20 +215,20 @@ public struct WebMessageReader: Sendable {
       case .trailer:
         guard let line = try takeLine() else { return nil }
         if line.isEmpty { return finishMessage() }
-      case .untilEnd: return takeBodyBytes(.max).map { .body($0) }
+      case .untilEnd: return takeBodyBytes(atMost: .max).map { .body($0) }
       case .over: return nil
       }
     }
   }
 
-  private mutating func finishMessage() -> Part {
+  private mutating func finishMessage() -> MessagePart {
     expectsContinue = false
     stage = status == 101 ? .over : .head
     return .end
   }
 
   /// Consumes up to `missing` body bytes. Returns nil if none are buffered.
-  private mutating func takeBodyBytes(_ missing: Int) -> ArraySlice<UInt8>? {
+  private mutating func takeBodyBytes(atMost missing: Int) -> ArraySlice<UInt8>? {
     let count = min(missing, buffer.count - readOffset)
     if count == 0 { return nil }
     defer { readOffset += count }
@@ -247,8 +247,8 @@ public struct WebMessageReader: Sendable {
   }
 
   /// Returns the state for reading a message's body, according to its framing.
-  private mutating func bodyStage(of head: WebMessage) throws(WebMessageError) -> Stage {
-    if isAnswer, let status = head.status {
+  private mutating func bodyStage(of head: WebMessage) throws(WebMessageError) -> ParsePhase {
+    if isResponse, let status = head.status {
       let isBare = answersHead || (100..<200).contains(status) || status == 204 || status == 304
       // An interim response is not the final response to the HEAD request.
       if status >= 200 { answersHead = false }
@@ -257,10 +257,10 @@ public struct WebMessageReader: Sendable {
     let lengths = head.headers.filter { $0.name.utf8.count == 14 && $0.name.lowercased() == "content-length" }
     if head.header("Transfer-Encoding") != nil {
       // Reject ambiguous framing, which enables request smuggling: RFC 9112, 6.3.
-      if !isAnswer && (!lengths.isEmpty || !head.hasToken("chunked", in: "Transfer-Encoding")) { throw .malformed }
-      return head.hasToken("chunked", in: "Transfer-Encoding") ? .chunkSize : .untilEnd
+      if !isResponse && (!lengths.isEmpty || !head.hasToken("chunked", inHeader: "Transfer-Encoding")) { throw .malformed }
+      return head.hasToken("chunked", inHeader: "Transfer-Encoding") ? .chunkSize : .untilEnd
     }
-    guard let first = lengths.first else { return isAnswer ? .untilEnd : .body(missing: 0) }
+    guard let first = lengths.first else { return isResponse ? .untilEnd : .body(missing: 0) }
     guard lengths.allSatisfy({ $0.value == first.value }), first.value.utf8.allSatisfy({ (48...57).contains($0) }),
       let length = Int(first.value)
     else { throw .malformed }
@@ -277,12 +277,12 @@ extension WebMessageReader {
     guard let end = findEndOfHead() else {
       if buffer.count - readOffset > headLimit { throw .headTooLarge }
       // Fail early if the response cannot begin with `HTTP/`.
-      if isAnswer, !zip(buffer[readOffset...], "HTTP/".utf8).allSatisfy({ $0 == $1 }) { throw .notHTTP }
+      if isResponse, !zip(buffer[readOffset...], "HTTP/".utf8).allSatisfy({ $0 == $1 }) { throw .notHTTP }
       return nil
     }
     if end - readOffset > headLimit { throw .headTooLarge }
     let head = try buffer.withUnsafeBufferPointer { bytes throws(WebMessageError) in
-      try WebMessage(head: UnsafeBufferPointer(rebasing: bytes[readOffset..<end]), isAnswer: isAnswer)
+      try WebMessage(head: UnsafeBufferPointer(rebasing: bytes[readOffset..<end]), isResponse: isResponse)
     }
     headSize += end - readOffset
     readOffset = end

@@ -8,9 +8,9 @@ public struct WebSocketReader: Sendable {
   /// One frame, unmasked.
   public struct Frame {
     /// The frame's first byte, which holds the FIN bit and the opcode.
-    public var mark: UInt8
+    public var firstByte: UInt8
     public var payload: [UInt8]
-    public var kind: UInt8 { mark & 15 }
+    public var kind: UInt8 { firstByte & 15 }
   }
 
   private var buffer: [UInt8]
@@ -39,7 +39,7 @@ public struct WebSocketReader: Sendable {
       let mask = Array(buffer[start..<start + 4])
       var payload = Array(buffer[(start + 4)..<(start + 4 + length)])
       for index in payload.indices { payload[index] ^= mask[index & 3] }
-      frames.append(Frame(mark: buffer[offset], payload: payload))
+      frames.append(Frame(firstByte: buffer[offset], payload: payload))
       offset = start + 4 + length
     }
     buffer.removeFirst(offset)
@@ -47,12 +47,12 @@ public struct WebSocketReader: Sendable {
   }
 
   /// Returns the `Sec-WebSocket-Accept` value for a client's key.
-  public static func acceptValue(_ key: String) -> String {
+  public static func acceptValue(forKey key: String) -> String {
     Base64.encode(SHA1.digest(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)))
   }
 
   /// Encodes an unmasked frame, as a server sends it.
-  public static func encodeFrame(_ mark: UInt8, _ payload: [UInt8]) -> [UInt8] {
+  public static func encodeFrame(firstByte mark: UInt8, payload: [UInt8]) -> [UInt8] {
     var bytes = [mark]
     switch payload.count {
     case ...125: bytes.append(UInt8(payload.count))

@@ -7,30 +7,30 @@ import SimBase
 /// missing components set to zero.
 struct InformationalCommand {
   /// The flags or subcommands that trigger this output.
-  var words: [String]
+  var triggerArguments: [String]
   /// The output text, in which `{version}` is replaced by the program's version.
-  var answer: String
+  var outputText: String
   /// Whether the output goes to standard error.
-  var isComplaint = false
+  var writesToStandardError = false
 
   /// Returns the program that prints the output for this command line; nil if it is not an informational command.
-  static func makeProgram(_ words: [String], in persona: Persona) -> SimulatedProgram? {
-    guard words.count > 1, let name = words.first.map(LocalImage.baseName), let page = knownPrograms[name] else {
+  static func makeProgram(_ commandLine: [String], in persona: Persona) -> SimulatedProgram? {
+    guard commandLine.count > 1, let name = commandLine.first.map(LocalImage.baseName), let page = knownPrograms[name] else {
       return nil
     }
-    guard let asked = page.inquiries.first(where: { $0.words.contains(words[1]) }) else { return nil }
+    guard let asked = page.inquiries.first(where: { $0.triggerArguments.contains(commandLine[1]) }) else { return nil }
     let isOwn = LocalImage.baseName(persona.name) == page.image
     let version = isOwn ? persona.release ?? page.version : page.version
-    let text = asked.answer.replacing("{version}", with: version)
+    let text = asked.outputText.replacing("{version}", with: version)
     let check =
-      name == "nginx" && ["-t", "-s"].contains(words[1])
-      ? [ProgramStep.checkProxy(reloads: words.last == "reload")] : []
+      name == "nginx" && ["-t", "-s"].contains(commandLine[1])
+      ? [ProgramStep.checkProxy(reloads: commandLine.last == "reload")] : []
     return SimulatedProgram(
-      prologue: check + [asked.isComplaint ? .writeError(text) : .print(text)], ending: .exit(0), onStop: .none)
+      prologue: check + [asked.writesToStandardError ? .writeError(text) : .print(text)], ending: .exit(0), onStop: .none)
   }
 
   /// The version and informational commands of one program.
-  private struct ProgramInfo {
+  private struct KnownProgram {
     /// The program's official image.
     var image: String
     /// The newest version.
@@ -44,51 +44,51 @@ struct InformationalCommand {
     }
   }
 
-  private static func makeVersionCommand(_ text: String, _ words: String...) -> InformationalCommand {
-    InformationalCommand(words: ["--version"] + words, answer: text)
+  private static func makeVersionCommand(output text: String, triggers: String...) -> InformationalCommand {
+    InformationalCommand(triggerArguments: ["--version"] + triggers, outputText: text)
   }
 
-  private static let knownPrograms: SortedMap<String, ProgramInfo> = {
-    let nginx = ProgramInfo(
+  private static let knownPrograms: SortedMap<String, KnownProgram> = {
+    let nginx = KnownProgram(
       "nginx", "1.29.3",
-      InformationalCommand(words: ["-v", "-V"], answer: "nginx version: nginx/{version}", isComplaint: true),
+      InformationalCommand(triggerArguments: ["-v", "-V"], outputText: "nginx version: nginx/{version}", writesToStandardError: true),
       InformationalCommand(
-        words: ["-t"],
-        answer: "nginx: the configuration file /etc/nginx/nginx.conf syntax is ok\n"
-          + "nginx: configuration file /etc/nginx/nginx.conf test is successful", isComplaint: true),
-      InformationalCommand(words: ["-s"], answer: "[notice] 30#30: signal process started", isComplaint: true))
-    let httpd = ProgramInfo(
+        triggerArguments: ["-t"],
+        outputText: "nginx: the configuration file /etc/nginx/nginx.conf syntax is ok\n"
+          + "nginx: configuration file /etc/nginx/nginx.conf test is successful", writesToStandardError: true),
+      InformationalCommand(triggerArguments: ["-s"], outputText: "[notice] 30#30: signal process started", writesToStandardError: true))
+    let httpd = KnownProgram(
       "httpd", "2.4.65",
       InformationalCommand(
-        words: ["-v"], answer: "Server version: Apache/{version} (Unix)\nServer built:   Jul 23 2025 23:21:04"),
-      InformationalCommand(words: ["-t", "configtest"], answer: "Syntax OK", isComplaint: true))
-    let python = ProgramInfo("python", "3.13.7", makeVersionCommand("Python {version}", "-V"))
+        triggerArguments: ["-v"], outputText: "Server version: Apache/{version} (Unix)\nServer built:   Jul 23 2025 23:21:04"),
+      InformationalCommand(triggerArguments: ["-t", "configtest"], outputText: "Syntax OK", writesToStandardError: true))
+    let python = KnownProgram("python", "3.13.7", makeVersionCommand(output: "Python {version}", triggers: "-V"))
     let postgres = "(PostgreSQL) {version}"
-    var manual: SortedMap<String, ProgramInfo> = [
+    var manual: SortedMap<String, KnownProgram> = [
       "nginx": nginx, "python": python, "python3": python,
-      "node": ProgramInfo("node", "22.20.0", makeVersionCommand("v{version}", "-v")),
-      "npm": ProgramInfo("", "10.9.3", makeVersionCommand("{version}", "-v")),
-      "redis-server": ProgramInfo(
+      "node": KnownProgram("node", "22.20.0", makeVersionCommand(output: "v{version}", triggers: "-v")),
+      "npm": KnownProgram("", "10.9.3", makeVersionCommand(output: "{version}", triggers: "-v")),
+      "redis-server": KnownProgram(
         "redis", "8.2.1",
-        makeVersionCommand("Redis server v={version} sha=00000000:1 malloc=jemalloc-5.3.0 bits=64", "-v")),
-      "mysqld": ProgramInfo(
+        makeVersionCommand(output: "Redis server v={version} sha=00000000:1 malloc=jemalloc-5.3.0 bits=64", triggers: "-v")),
+      "mysqld": KnownProgram(
         "mysql", "9.4.0",
-        makeVersionCommand("/usr/sbin/mysqld  Ver {version} for Linux on x86_64 (MySQL Community Server - GPL)", "-V")),
-      "mariadbd": ProgramInfo(
+        makeVersionCommand(output: "/usr/sbin/mysqld  Ver {version} for Linux on x86_64 (MySQL Community Server - GPL)", triggers: "-V")),
+      "mariadbd": KnownProgram(
         "mariadb", "12.0.2",
         makeVersionCommand(
-          "mariadbd  Ver {version}-MariaDB-ubu2404 for debian-linux-gnu on x86_64 (mariadb.org binary)", "-V")),
-      "mongod": ProgramInfo("mongo", "8.2.1", makeVersionCommand("db version v{version}")),
-      "memcached": ProgramInfo("memcached", "1.6.39", makeVersionCommand("memcached {version}", "-V")),
-      "traefik": ProgramInfo(
-        "traefik", "3.5.3", makeVersionCommand("Version:      {version}\nCodename:     chabichou", "version")),
-      "registry": ProgramInfo(
+          output: "mariadbd  Ver {version}-MariaDB-ubu2404 for debian-linux-gnu on x86_64 (mariadb.org binary)", triggers: "-V")),
+      "mongod": KnownProgram("mongo", "8.2.1", makeVersionCommand(output: "db version v{version}")),
+      "memcached": KnownProgram("memcached", "1.6.39", makeVersionCommand(output: "memcached {version}", triggers: "-V")),
+      "traefik": KnownProgram(
+        "traefik", "3.5.3", makeVersionCommand(output: "Version:      {version}\nCodename:     chabichou", triggers: "version")),
+      "registry": KnownProgram(
         "registry", "3.0.0",
-        makeVersionCommand("/bin/registry github.com/distribution/distribution/v3 v{version}", "-v")),
+        makeVersionCommand(output: "/bin/registry github.com/distribution/distribution/v3 v{version}", triggers: "-v")),
     ]
     for name in ["httpd", "apachectl"] { manual[name] = httpd }
     for name in ["postgres", "psql", "pg_isready", "pg_dump"] {
-      manual[name] = ProgramInfo("postgres", "18.0", makeVersionCommand("\(name) \(postgres)", "-V"))
+      manual[name] = KnownProgram("postgres", "18.0", makeVersionCommand(output: "\(name) \(postgres)", triggers: "-V"))
     }
     return manual
   }()

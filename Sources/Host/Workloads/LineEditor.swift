@@ -43,8 +43,8 @@ struct LineEditor: Sendable {
     case 5: return moveCursor(to: line.count)
     case 6: return moveCursor(to: cursor + 1)
     case 11: return replaceCharacters(cursor..<line.count, by: [])
-    case 14: return recallHistoryEntry(recalled - 1)
-    case 16: return recallHistoryEntry(recalled + 1)
+    case 14: return recallHistoryEntry(entriesBack: recalled - 1)
+    case 16: return recallHistoryEntry(entriesBack: recalled + 1)
     case 23:
       let rest = line[..<cursor].reversed().drop { $0 == [32] }.drop { $0 != [32] }
       return replaceCharacters(rest.count..<cursor, by: [])
@@ -76,7 +76,7 @@ struct LineEditor: Sendable {
   private func redrawLine(at index: Int) -> [UInt8] {
     let character = line[index]
     if character.count < (~character[0]).leadingZeroBitCount { return [] }
-    return line[index...].joined() + backspaces(line.count - cursor)
+    return line[index...].joined() + backspaces(count: line.count - cursor)
   }
 
   private mutating func continueEscapeSequence(_ byte: UInt8) -> [UInt8] {
@@ -88,7 +88,7 @@ struct LineEditor: Sendable {
     return key.map { handlePromptKey($0) } ?? []
   }
 
-  private mutating func recallHistoryEntry(_ depth: Int) -> [UInt8] {
+  private mutating func recallHistoryEntry(entriesBack depth: Int) -> [UInt8] {
     guard (0...history.count).contains(depth) else { return [] }
     if recalled == 0 { draft = line }
     recalled = depth
@@ -98,7 +98,7 @@ struct LineEditor: Sendable {
   private mutating func moveCursor(to index: Int) -> [UInt8] {
     guard (0...line.count).contains(index) else { return [] }
     defer { cursor = index }
-    return index < cursor ? backspaces(cursor - index) : Array(line[cursor..<index].joined())
+    return index < cursor ? backspaces(count: cursor - index) : Array(line[cursor..<index].joined())
   }
 
   /// Replaces characters, moves the cursor after the new ones, and returns the bytes that redraw the rest of the line.
@@ -107,8 +107,8 @@ struct LineEditor: Sendable {
     line.replaceSubrange(range, with: new)
     cursor += new.count
     let blanks = [UInt8](repeating: 32, count: max(0, range.count - new.count))
-    return movement + line[range.lowerBound...].joined() + blanks + backspaces(blanks.count + line.count - cursor)
+    return movement + line[range.lowerBound...].joined() + blanks + backspaces(count: blanks.count + line.count - cursor)
   }
 
-  private func backspaces(_ count: Int) -> [UInt8] { Array(repeating: 8, count: count) }
+  private func backspaces(count: Int) -> [UInt8] { Array(repeating: 8, count: count) }
 }

@@ -17,7 +17,7 @@ public struct LocalImage: Sendable {
   }
 
   /// How the simulated behaviour of the image's containers was chosen.
-  public enum Behaviour: Hashable, Sendable {
+  public enum BehaviourOrigin: Hashable, Sendable {
     /// The image's command is a known program with this name.
     case command(String)
     /// The image contains a program file that was recognized as the program of the known image `like`.
@@ -39,37 +39,37 @@ public struct LocalImage: Sendable {
   }
 
   /// Strips wrappers from a command line: `tini --`, `exec`, and `sh -c` around a simple command.
-  static func unwrapCommand(_ words: [String]) -> [String] {
-    var words = words[...]
-    while let first = words.first {
+  static func unwrapCommand(_ commandLine: [String]) -> [String] {
+    var commandLine = commandLine[...]
+    while let first = commandLine.first {
       let name = baseName(first)
-      if ["exec", "tini", "dumb-init", "busybox"].contains(name), words.count > 1 {
-        words = words.dropFirst().drop { $0.hasPrefix("-") }
-      } else if ["sh", "ash", "bash", "dash"].contains(name), words.count == 3, words[words.startIndex + 1] == "-c",
-        !words[words.startIndex + 2].contains(where: { "|&;<>()$`\n".contains($0) })
+      if ["exec", "tini", "dumb-init", "busybox"].contains(name), commandLine.count > 1 {
+        commandLine = commandLine.dropFirst().drop { $0.hasPrefix("-") }
+      } else if ["sh", "ash", "bash", "dash"].contains(name), commandLine.count == 3, commandLine[commandLine.startIndex + 1] == "-c",
+        !commandLine[commandLine.startIndex + 2].contains(where: { "|&;<>()$`\n".contains($0) })
       {
-        let line = words[words.startIndex + 2]
-        words = line.split(separator: " ").map { $0.filter { $0 != "'" && $0 != "\"" } }[...]
+        let line = commandLine[commandLine.startIndex + 2]
+        commandLine = line.split(separator: " ").map { $0.filter { $0 != "'" && $0 != "\"" } }[...]
       } else {
         break
       }
     }
-    return Array(words)
+    return Array(commandLine)
   }
 
   static func baseName(_ path: some StringProtocol) -> String { String(path.split(separator: "/").last ?? "") }
 
   /// Resolves a command argument to an absolute path, relative to the image's working directory.
-  func absolutePath(_ word: String) -> String {
-    FileTree.absolutePath(word, from: config.workingDirectory.isEmpty ? "/" : config.workingDirectory)
+  func absolutePath(_ argument: String) -> String {
+    FileTree.absolutePath(argument, from: config.workingDirectory.isEmpty ? "/" : config.workingDirectory)
   }
 
   /// Returns the file that a command argument names, searching the working directory and then `PATH`.
-  func findFile(_ word: String) -> (path: String, bytes: [UInt8])? {
+  func findFile(_ argument: String) -> (path: String, bytes: [UInt8])? {
     let search = (config.env.last { $0.hasPrefix("PATH=") } ?? Persona.usualPath).dropFirst(5)
     let path =
-      files.exists(absolutePath(word))
-      ? absolutePath(word) : files.findProgram(named: word, on: search) ?? absolutePath(word)
+      files.exists(absolutePath(argument))
+      ? absolutePath(argument) : files.findProgram(named: argument, on: search) ?? absolutePath(argument)
     return (try? files.read(path)).map { (path, $0) }
   }
 }
@@ -80,25 +80,25 @@ extension Persona {
   ///
   /// The behaviour is inferred from the command first, then from the program's content, then from the image's name.
   /// If the command is a script, the content and the name can still identify the server that the script starts.
-  public mutating func adaptToImage(_ image: LocalImage, with library: PersonaLibrary) -> LocalImage.Behaviour? {
+  public mutating func adaptToImage(_ image: LocalImage, with library: PersonaLibrary) -> LocalImage.BehaviourOrigin? {
     let words = applyingEntryPoint((image.config.entrypoint ?? []) + (image.config.command ?? []))
     let plain = LocalImage.unwrapCommand(words)
     guard let first = plain.first else { return nil }
     let name = LocalImage.baseName(first)
     // Apache's `httpd` is not busybox's `httpd`.
     let isThere = (has(tool: name) || runsAnything) && !(name == "httpd" && program(for: plain) != nil)
-    if isThere, let server = RecognizedServerCommand.recognize(plain, in: image.absolutePath(".")), !server.isDaemon {
+    if isThere, let server = RecognizedServerCommand.recognizeServer(plain, in: image.absolutePath(".")), !server.isDaemon {
       registerProgram(SimulatedProgram(onStop: .none), for: words)
       addServices([server.service])
       return .command(server.name)
     }
-    if let (program, services) = RecognizedServerCommand.installedPackageServer(name, in: image, on: self) {
+    if let (program, services) = RecognizedServerCommand.installedPackageServer(named: name, in: image, basePersona: self) {
       registerProgram(program, for: words)
       addServices(services)
       return .command(name)
     }
-    let likeness = TutorialProgramMatcher.matchPersona(plain, of: image, in: library)
-    let isKnown = canSimulate(words, plain, image)
+    let likeness = TutorialProgramMatcher.matchPersona(for: plain, of: image, in: library)
+    let isKnown = canSimulate(words, unwrappedCommand: plain, in: image)
     if let likeness { adoptBehaviour(from: likeness.persona) }
     if isKnown { return .command(name) }
     if let likeness {
@@ -113,39 +113,39 @@ extension Persona {
   }
 
   /// Returns whether the persona's programs, its tools or the shell can simulate a command.
-  private func canSimulate(_ words: [String], _ plain: [String], _ image: LocalImage) -> Bool {
+  private func canSimulate(_ commandLine: [String], unwrappedCommand plain: [String], in image: LocalImage) -> Bool {
     let name = LocalImage.baseName(plain[0])
     if Persona.interpreters.contains(name), plain.count > 1 { return false }
     if let file = image.findFile(plain[0]), file.bytes.starts(with: "#!".utf8) {
       let line = String(decoding: file.bytes.prefix { $0 != 0x0A }, as: UTF8.self)
       return ["sh", "bash", "ash", "dash"].contains { line.hasSuffix("/\($0)") || line.hasSuffix(" \($0)") }
     }
-    switch try? resolveCommand(words) {
+    switch try? resolveCommand(commandLine) {
     // A shell would discover a missing program only at run time, so check for it here.
-    case .command: return has(tool: name) || program(for: plain) != nil || words.count == 3 && plain == words
+    case .command: return has(tool: name) || program(for: plain) != nil || commandLine.count == 3 && plain == commandLine
     case .program: return !runsAnything
     case nil: return false
     }
   }
 
   /// Registers `program` as the simulation of exactly this command line.
-  private mutating func registerProgram(_ program: SimulatedProgram, for words: [String]) {
-    guard let first = words.first else { return }
-    binaries.insert(Binary(LocalImage.baseName(first), arguments: Array(words.dropFirst()), program: program), at: 0)
+  private mutating func registerProgram(_ program: SimulatedProgram, for commandLine: [String]) {
+    guard let first = commandLine.first else { return }
+    binaries.insert(Binary(LocalImage.baseName(first), arguments: Array(commandLine.dropFirst()), program: program), at: 0)
   }
 
   /// Adds these services, skipping any whose port is already served.
-  private mutating func addServices(_ more: [PersonaService]) {
-    for service in more where service.port == nil || !services.contains(where: { $0.port == service.port }) {
+  private mutating func addServices(_ newServices: [PersonaService]) {
+    for service in newServices where service.port == nil || !services.contains(where: { $0.port == service.port }) {
       services.append(service)
     }
   }
 
   /// Copies the main program and services of another persona. Interpreters such as `python` then run that program too,
   /// because scripts in their languages are not simulated.
-  private mutating func adoptBehaviour(from likeness: Persona) {
-    if let program = likeness.binaries.first?.program { fallbackProgram = program }
-    addServices(likeness.services)
+  private mutating func adoptBehaviour(from other: Persona) {
+    if let program = other.binaries.first?.program { fallbackProgram = program }
+    addServices(other.services)
     let names = Persona.interpreters.filter(has(tool:))
     if names.isEmpty { return }
     var binary = Binary("", program: fallbackProgram.value)

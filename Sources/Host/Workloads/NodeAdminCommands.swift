@@ -9,10 +9,10 @@ public enum NodeAdminCommands {
   ]
 
   /// Returns the normalized command line to forward to `World`; nil if it is not a node administration command.
-  public static func parseAdminCommand(_ words: [String]) -> [String]? {
-    guard let path = words.first else { return nil }
+  public static func parseAdminCommand(_ commandLine: [String]) -> [String]? {
+    guard let path = commandLine.first else { return nil }
     let name = LocalImage.baseName(path)
-    let rest = words.dropFirst()
+    let rest = commandLine.dropFirst()
     if path.hasPrefix("/etc/init.d/") { return ["service", name] + rest }
     let switchesLink =
       ["ip", "ifconfig"].contains(name) && rest.contains("eth0") && ["up", "down"].contains(rest.last)

@@ -18,28 +18,28 @@ public enum PackageManager {
   }
 
   /// Returns the packages that an install command names.
-  static func parsePackageNames(in words: [String]) -> [String] {
-    words.drop { $0 != "install" && $0 != "add" }.dropFirst().filter { !$0.hasPrefix("-") }
+  static func parsePackageNames(in commandLine: [String]) -> [String] {
+    commandLine.drop { $0 != "install" && $0 != "add" }.dropFirst().filter { !$0.hasPrefix("-") }
       .map { String($0.prefix { $0 != "=" }) }
   }
 
   /// Runs a package manager command and returns its output.
-  public static func run(_ words: [String], on files: inout FileTree, at now: Instant) throws(FileError) -> String {
+  public static func run(_ commandLine: [String], on files: inout FileTree, at now: Instant) throws(FileError) -> String {
     let before = installedPackages(in: files)
-    let isAlpines = words.first.map(LocalImage.baseName) == "apk"
-    let new = parsePackageNames(in: words).filter { !before.contains($0) }
+    let isAlpines = commandLine.first.map(LocalImage.baseName) == "apk"
+    let new = parsePackageNames(in: commandLine).filter { !before.contains($0) }
     var text = isAlpines ? "" : "Reading package lists...\n"
     for (index, name) in new.enumerated() {
       for folder in ["/usr/bin", "/var/lib"] { try files.makeDirectory(folder, parents: true, at: now) }
-      try files.append(listPath, Array((name + "\n").utf8), at: now)
+      try files.append(listPath, contents: Array((name + "\n").utf8), at: now)
       // Create an empty file for each tool, so that shells that are already running find it.
       for tool in tools(of: name) where Persona.Toolbox.hosted.contains(tool) {
-        try files.write("/usr/bin/" + tool, [], mode: 0o755, at: now)
+        try files.write("/usr/bin/" + tool, contents: [], mode: 0o755, at: now)
       }
       text += isAlpines ? "(\(index + 1)/\(new.count)) Installing \(name)\n" : "Setting up \(name) ...\n"
     }
     if isAlpines { text += "OK: \(before.count + new.count) packages added\n" }
-    return words.contains { ["-q", "-qq", "--quiet"].contains($0) } ? "" : text
+    return commandLine.contains { ["-q", "-qq", "--quiet"].contains($0) } ? "" : text
   }
 
   /// Returns the tools that a package provides.

@@ -10,38 +10,38 @@ extension Persona {
     public var program: String
     /// The non-option arguments that also make the script prepend the program: subcommands such as `serve`, and file
     /// suffixes such as `.conf`.
-    public var words: [String]
+    public var triggerArguments: [String]
     /// Whether the script prepends the program for any first argument that is not a command, such as a URL for curl.
-    public var takesAnyWord: Bool
+    public var acceptsAnyArgument: Bool
 
     public init(_ program: String, words: [String] = [], takesAnyWord: Bool = false) {
       self.program = program
-      self.words = words
-      self.takesAnyWord = takesAnyWord
+      self.triggerArguments = words
+      self.acceptsAnyArgument = takesAnyWord
     }
   }
 
   /// Returns the command line that finally runs, after removing wrapper scripts and applying the entrypoint's rule.
-  func applyingEntryPoint(_ words: [String]) -> [String] {
-    var rest = words[...]
+  func applyingEntryPoint(_ commandLine: [String]) -> [String] {
+    var rest = commandLine[...]
     // A wrapper ends in `exec "$@"`. Without arguments, or with only options, it runs the image's main program.
     while rest.count > 1, let first = rest.first, wrappers.contains(first) {
       let next = rest[rest.startIndex + 1]
       if entryPoint == nil, next.hasPrefix("-"), next != "--" { break }
       rest.removeFirst()
     }
-    guard let entryPoint, rest.count < words.count, let first = rest.first, isArgument(first, for: entryPoint) else {
+    guard let entryPoint, rest.count < commandLine.count, let first = rest.first, isArgument(first, for: entryPoint) else {
       return Array(rest)
     }
     return [entryPoint.program] + rest
   }
 
-  private func isArgument(_ word: String, for entry: EntryPoint) -> Bool {
-    if word.hasPrefix("-") || entry.words.contains(where: { $0 == word || ($0.hasPrefix(".") && word.hasSuffix($0)) }) {
+  private func isArgument(_ argument: String, for entryPoint: EntryPoint) -> Bool {
+    if argument.hasPrefix("-") || entryPoint.triggerArguments.contains(where: { $0 == argument || ($0.hasPrefix(".") && argument.hasSuffix($0)) }) {
       return true
     }
-    let name = LocalImage.baseName(word)
-    return entry.takesAnyWord && !has(tool: name) && !binaries.contains { $0.names.contains(name) }
+    let name = LocalImage.baseName(argument)
+    return entryPoint.acceptsAnyArgument && !has(tool: name) && !binaries.contains { $0.names.contains(name) }
   }
 
   /// The entry points of the built-in images, by image name.

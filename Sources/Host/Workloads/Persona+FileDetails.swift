@@ -13,22 +13,22 @@ extension Persona {
     for path in ["/dev/shm", "/mnt", "/opt", "/srv", "/var/cache", "/var/run"] {
       try? tree.makeDirectory(path, parents: true, at: .zero)
     }
-    for path in ["/dev/shm", "/tmp", "/var/tmp"] { try? tree.setMode(path, 0o1777) }
-    try? tree.setMode("/root", 0o700)
+    for path in ["/dev/shm", "/tmp", "/var/tmp"] { try? tree.setMode(of: path, to: 0o1777) }
+    try? tree.setMode(of: "/root", to: 0o700)
     let groups = toolbox == .debian ? "sudo:x:27:\nnogroup:x:65534:\n" : "wheel:x:10:\n"
     let common = "audio:x:29:\nvideo:x:44:\nstaff:x:50:\nusers:x:100:\n"
-    try? tree.append("/etc/group", Array((groups + common).utf8), at: .zero)
+    try? tree.append("/etc/group", contents: Array((groups + common).utf8), at: .zero)
     if let own = try? UserIdentity(config.user.isEmpty ? LocalImage.baseName(name) : config.user, in: tree) {
       for path in config.volumes + [own.home] + (config.user.isEmpty ? [] : [config.workingDirectory])
       where path.count > 1 {
         try? tree.makeDirectory(path, parents: true, at: .zero)
-        try? tree.setOwner(path, user: UInt32(clamping: own.userID), group: UInt32(clamping: own.groupID))
+        try? tree.setOwner(of: path, user: UInt32(clamping: own.userID), group: UInt32(clamping: own.groupID))
       }
     }
     if name != "nginx" { return }
     for path in ["/etc/nginx/conf.d", "/var/log/nginx"] { try? tree.makeDirectory(path, parents: true, at: .zero) }
     for file in Persona.nginxFiles where !tree.exists(file.path) {
-      try? tree.write(file.path, Array(file.text.utf8), at: .zero)
+      try? tree.write(file.path, contents: Array(file.text.utf8), at: .zero)
     }
   }
 

@@ -14,10 +14,10 @@ extension Persona {
     for (path, text) in systemFiles + files.map({ ($0.path, $0.text) }) {
       let parent = path.split(separator: "/").dropLast().joined(separator: "/")
       try? tree.makeDirectory("/" + parent, parents: true, at: .zero)
-      try? tree.write(path, Array(text.utf8), at: .zero)
+      try? tree.write(path, contents: Array(text.utf8), at: .zero)
     }
     // One file represents all busybox applets. It also identifies the persona of an exported file system.
-    if toolbox == .busybox { try? tree.write("/bin/busybox", [], mode: 0o755, at: .zero) }
+    if toolbox == .busybox { try? tree.write("/bin/busybox", contents: [], mode: 0o755, at: .zero) }
     if !config.workingDirectory.isEmpty { try? tree.makeDirectory(config.workingDirectory, parents: true, at: .zero) }
     if hasDetailedFiles { addFileDetails(&tree) }
     return tree
@@ -48,7 +48,7 @@ extension Persona {
   private var accounts: (users: String, groups: String) {
     var users = "root:x:0:0:root:/root:/bin/sh\n"
     var groups = "root:x:0:\n"
-    func addAccount(_ name: String, _ number: Int, _ home: String) {
+    func addAccount(_ name: String, id number: Int, home: String) {
       users += "\(name):x:\(number):\(number):\(name):\(home):/sbin/nologin\n"
       groups += "\(name):x:\(number):\n"
     }
@@ -56,7 +56,7 @@ extension Persona {
       ("bin", 1, "/bin"), ("daemon", 2, "/sbin"), ("adm", 3, "/var/adm"), ("mail", 8, "/var/mail"),
       ("www-data", 33, "/var/www"), ("operator", 37, "/"), ("backup", 34, "/var/backups"), ("games", 60, "/usr/games"),
     ]
-    if toolbox != .none { for (name, number, home) in base { addAccount(name, number, home) } }
+    if toolbox != .none { for (name, number, home) in base { addAccount(name, id: number, home: home) } }
     let named = config.user.split(separator: ":").map(String.init).filter { Int($0) == nil }
     let own = String(name.split(separator: "/").last ?? "")
     let extra = (["busybox", "alpine", "debian", "ubuntu"].contains(own) ? [] : [own]) + named
@@ -64,9 +64,9 @@ extension Persona {
     for (index, name) in extra.enumerated() where !known.contains(name) && !extra[..<index].contains(name) {
       if hasDetailedFiles, name == "python" { continue }
       let known = hasDetailedFiles ? Persona.accounts[name] : nil
-      addAccount(name, known?.number ?? 101 + index, known?.home ?? "/var/lib/\(name)")
+      addAccount(name, id: known?.number ?? 101 + index, home: known?.home ?? "/var/lib/\(name)")
     }
-    addAccount("nobody", 65534, "/")
+    addAccount("nobody", id: 65534, home: "/")
     return (users, groups)
   }
 }

@@ -8,7 +8,7 @@ extension Persona {
   public func services(in context: ProgramEnvironment) -> [PersonaService] {
     services.map { service in
       guard let port = service.port else { return service }
-      let number = service.server.listeningPort(port.number, in: context)
+      let number = service.server.listeningPort(default: port.number, in: context)
       if number == port.number { return service }
       var moved = service
       moved.port?.number = number

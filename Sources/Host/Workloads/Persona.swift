@@ -169,29 +169,29 @@ public enum LaunchError: Error, Hashable, Sendable {
 extension Persona {
   /// Resolves a command line to a simulated program or a shell command of this image. An unknown program acts as a
   /// server if `isMain` is true (it is the container's main process), and otherwise exits successfully.
-  public func resolveCommand(_ words: [String], isMain: Bool = true) throws(LaunchError) -> ResolvedCommand {
-    let words = applyingEntryPoint(words)
-    guard let first = words.first else { throw .notOnPath("") }
+  public func resolveCommand(_ commandLine: [String], isMain: Bool = true) throws(LaunchError) -> ResolvedCommand {
+    let commandLine = applyingEntryPoint(commandLine)
+    guard let first = commandLine.first else { throw .notOnPath("") }
     let name = String(first.split(separator: "/").last ?? "")
     let isBare = !first.contains("/")
-    if let program = program(for: words) { return .program(program) }
+    if let program = program(for: commandLine) { return .program(program) }
     if isBare || Persona.toolDirectories.contains(where: { first == $0 + name }) {
       if has(tool: name) {
-        if let program = SimulatedProgram(plainCommand: words) { return .program(Shared(program)) }
-        return .command(words)
+        if let program = SimulatedProgram(plainCommand: commandLine) { return .program(Shared(program)) }
+        return .command(commandLine)
       }
     }
-    if startsServer(words) { return .command(words) }
-    if let program = programForUnknownImage(words, isMain: isMain) { return .program(program) }
+    if startsServer(commandLine) { return .command(commandLine) }
+    if let program = programForUnknownImage(commandLine, isMain: isMain) { return .program(program) }
     throw isBare ? .notOnPath(first) : .noSuchFile(first)
   }
 
   /// Returns the persona's program that a command line invokes, if any.
-  func program(for words: [String]) -> Shared<SimulatedProgram>? {
-    let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
-    let arguments = Array(words.dropFirst())
+  func program(for commandLine: [String]) -> Shared<SimulatedProgram>? {
+    let name = commandLine.first?.split(separator: "/").last.map(String.init) ?? ""
+    let arguments = Array(commandLine.dropFirst())
     let program = binaries.first { $0.names.contains(name) && ($0.arguments ?? arguments) == arguments }?.program
-    if program != nil || has(tool: name), let answer = InformationalCommand.makeProgram(words, in: self) {
+    if program != nil || has(tool: name), let answer = InformationalCommand.makeProgram(commandLine, in: self) {
       return Shared(answer)
     }
     return program

@@ -4,41 +4,41 @@ import SimBase
 
 extension PersonaLibrary {
   static let bases: [Persona] = [
-    makeBaseImagePersona("alpine", [.alpine], .busybox, shell: ["/bin/sh"]),
-    makeBaseImagePersona("busybox", [.busybox], .busybox, shell: ["sh"]),
-    makeBaseImagePersona("debian", [.debian, .init("debian extras", size: 38_400_000)], .debian, shell: ["bash"]),
-    makeBaseImagePersona("ubuntu", [.init("ubuntu 24.04", size: 78_100_000)], .debian, shell: ["/bin/bash"]),
-    makeBaseImagePersona("centos", [.init("centos 7", size: 204_000_000)], .debian, shell: ["/bin/bash"]),
+    makeBaseImagePersona(named: "alpine", layers: [.alpine], toolbox: .busybox, shell: ["/bin/sh"]),
+    makeBaseImagePersona(named: "busybox", layers: [.busybox], toolbox: .busybox, shell: ["sh"]),
+    makeBaseImagePersona(named: "debian", layers: [.debian, .init("debian extras", size: 38_400_000)], toolbox: .debian, shell: ["bash"]),
+    makeBaseImagePersona(named: "ubuntu", layers: [.init("ubuntu 24.04", size: 78_100_000)], toolbox: .debian, shell: ["/bin/bash"]),
+    makeBaseImagePersona(named: "centos", layers: [.init("centos 7", size: 204_000_000)], toolbox: .debian, shell: ["/bin/bash"]),
     makeBaseImagePersona(
-      "bash", [.alpine, .init("bash 5.3", size: 6_200_000)], .busybox, shell: ["bash"], extra: ["bash"]),
+      named: "bash", layers: [.alpine, .init("bash 5.3", size: 6_200_000)], toolbox: .busybox, shell: ["bash"], extraTools: ["bash"]),
     makeBaseImagePersona(
-      "nicolaka/netshoot", [.alpine, .init("netshoot", size: 480_000_000)], .busybox, shell: ["zsh"],
-      extra: ["zsh", "bash", "curl", "dig"]),
+      named: "nicolaka/netshoot", layers: [.alpine, .init("netshoot", size: 480_000_000)], toolbox: .busybox, shell: ["zsh"],
+      extraTools: ["zsh", "bash", "curl", "dig"]),
     makeBaseImagePersona(
-      "curlimages/curl", [.alpine, .init("curl 8", size: 13_700_000)], .busybox, shell: ["curl"],
-      entry: ["/entrypoint.sh"],
-      extra: ["curl"]),
+      named: "curlimages/curl", layers: [.alpine, .init("curl 8", size: 13_700_000)], toolbox: .busybox, shell: ["curl"],
+      entrypoint: ["/entrypoint.sh"],
+      extraTools: ["curl"]),
     makeBaseImagePersona(
-      "python", [.debian, .init("python 3.13", size: 46_100_000)], .debian, shell: ["python3"],
-      extra: ["python3", "python"]),
+      named: "python", layers: [.debian, .init("python 3.13", size: 46_100_000)], toolbox: .debian, shell: ["python3"],
+      extraTools: ["python3", "python"]),
     makeBaseImagePersona(
-      "node", [.debian, .init("node 22", size: 147_000_000)], .debian, shell: ["node"], entry: ["docker-entrypoint.sh"],
-      extra: ["node", "npm"]),
+      named: "node", layers: [.debian, .init("node 22", size: 147_000_000)], toolbox: .debian, shell: ["node"], entrypoint: ["docker-entrypoint.sh"],
+      extraTools: ["node", "npm"]),
     helloWorld,
   ]
 
   private static func makeBaseImagePersona(
-    _ name: String, _ layers: [Persona.Layer], _ toolbox: Persona.Toolbox, shell: [String], entry: [String]? = nil,
-    extra: [String] = []
+    named name: String, layers: [Persona.Layer], toolbox: Persona.Toolbox, shell: [String], entrypoint: [String]? = nil,
+    extraTools: [String] = []
   ) -> Persona {
     var persona = Persona(name, layers: layers)
     persona.toolbox = toolbox
-    persona.extraTools = extra
+    persona.extraTools = extraTools
     persona.config.env = [Persona.usualPath]
-    persona.config.entrypoint = entry
+    persona.config.entrypoint = entrypoint
     persona.config.command = shell
-    persona.wrappers = entry ?? []
-    persona.usesGenericServer = extra.contains(where: Persona.interpreters.contains)
+    persona.wrappers = entrypoint ?? []
+    persona.usesGenericServer = extraTools.contains(where: Persona.interpreters.contains)
     return persona
   }
 

@@ -6,58 +6,58 @@ import SimServers
 extension PersonaLibrary {
   static let servers: [Persona] = [
     makeNginxPersona(
-      tags: ["alpine", "stable-alpine", "mainline-alpine"], [.alpine, .init("nginx alpine", size: 44_200_000)]),
-    makeNginxPersona(tags: [], [.debian, .init("nginx", size: 113_500_000)]),
-    makeHttpdPersona(tags: ["alpine", "2.4-alpine"], [.alpine, .init("httpd alpine", size: 54_600_000)]),
-    makeHttpdPersona(tags: [], [.debian, .init("httpd 2.4", size: 69_300_000)]),
-    makeRedisPersona(tags: ["alpine", "7-alpine"], [.alpine, .init("redis alpine", size: 33_100_000)]),
+      tags: ["alpine", "stable-alpine", "mainline-alpine"], layers: [.alpine, .init("nginx alpine", size: 44_200_000)]),
+    makeNginxPersona(tags: [], layers: [.debian, .init("nginx", size: 113_500_000)]),
+    makeHttpdPersona(tags: ["alpine", "2.4-alpine"], layers: [.alpine, .init("httpd alpine", size: 54_600_000)]),
+    makeHttpdPersona(tags: [], layers: [.debian, .init("httpd 2.4", size: 69_300_000)]),
+    makeRedisPersona(tags: ["alpine", "7-alpine"], layers: [.alpine, .init("redis alpine", size: 33_100_000)]),
     makeRedisPersona(
-      tags: ["3.0.6", "3.0.7"], [.init("debian 8", size: 125_000_000), .init("redis 3.0", size: 26_000_000)]),
-    makeRedisPersona(tags: [], [.debian, .init("redis", size: 58_200_000)]),
+      tags: ["3.0.6", "3.0.7"], layers: [.init("debian 8", size: 125_000_000), .init("redis 3.0", size: 26_000_000)]),
+    makeRedisPersona(tags: [], layers: [.debian, .init("redis", size: 58_200_000)]),
     makeServerPersona(
-      "hashicorp/http-echo", [.init("http-echo", size: 7_840_000)], port: 5678,
-      entry: ["/http-echo"], command: nil, ready: [.writeError("[INFO] server is listening on :5678")],
+      named: "hashicorp/http-echo", layers: [.init("http-echo", size: 7_840_000)], port: 5678,
+      entrypoint: ["/http-echo"], command: nil, startupSteps: [.writeError("[INFO] server is listening on :5678")],
       tools: Persona.Toolbox.none),
     makeServerPersona(
-      "registry", [.alpine, .init("registry", size: 17_100_000)], port: 5000,
-      entry: ["/entrypoint.sh"],
-      command: ["/etc/docker/registry/config.yml"], ready: [.writeError("level=info msg=\"listening on [::]:5000\"")],
-      stop: .exits(2, after: .milliseconds(5)), binary: "config.yml", volumes: ["/var/lib/registry"], tools: .busybox),
+      named: "registry", layers: [.alpine, .init("registry", size: 17_100_000)], port: 5000,
+      entrypoint: ["/entrypoint.sh"],
+      command: ["/etc/docker/registry/config.yml"], startupSteps: [.writeError("level=info msg=\"listening on [::]:5000\"")],
+      stopReaction: .exits(2, after: .milliseconds(5)), binary: "config.yml", volumes: ["/var/lib/registry"], tools: .busybox),
     makeServerPersona(
-      "traefik/whoami", [.init("whoami", size: 6_380_000)], port: 80, entry: ["/whoami"],
+      named: "traefik/whoami", layers: [.init("whoami", size: 6_380_000)], port: 80, entrypoint: ["/whoami"],
       command: nil,
-      ready: [.writeError("Starting up on port 80")], stop: .exits(2, after: .zero), tools: Persona.Toolbox.none),
+      startupSteps: [.writeError("Starting up on port 80")], stopReaction: .exits(2, after: .zero), tools: Persona.Toolbox.none),
     makeServerPersona(
-      "portainer/portainer-ce", [.init("portainer", size: 268_000_000)], port: 9000, entry: ["/portainer"],
+      named: "portainer/portainer-ce", layers: [.init("portainer", size: 268_000_000)], port: 9000, entrypoint: ["/portainer"],
       command: nil,
-      ready: [.pause(.milliseconds(600)), .writeError("starting HTTP server | bind_address=:9000")],
-      more: [8000, 9443],
+      startupSteps: [.pause(.milliseconds(600)), .writeError("starting HTTP server | bind_address=:9000")],
+      extraPorts: [8000, 9443],
       volumes: ["/data"], tools: Persona.Toolbox.none),
     makeServerPersona(
-      "dockersamples/visualizer", [.alpine, .init("visualizer", size: 180_000_000)], port: 8080,
-      entry: ["/sbin/tini", "--"], command: ["node", "server.js"], ready: [.pause(.milliseconds(700))], binary: "node",
+      named: "dockersamples/visualizer", layers: [.alpine, .init("visualizer", size: 180_000_000)], port: 8080,
+      entrypoint: ["/sbin/tini", "--"], command: ["node", "server.js"], startupSteps: [.pause(.milliseconds(700))], binary: "node",
       tools: .busybox),
-    makeDatabasePersona("postgres", [.debian, .init("postgres 18", size: 360_000_000)], 5432, "postgres", "SIGINT"),
+    makeDatabasePersona(named: "postgres", layers: [.debian, .init("postgres 18", size: 360_000_000)], port: 5432, binary: "postgres", stopSignal: "SIGINT"),
     makeDatabasePersona(
-      "mysql", [.init("oracle linux 9", size: 118_000_000), .init("mysql 9", size: 680_000_000)], 3306, "mysqld", nil),
+      named: "mysql", layers: [.init("oracle linux 9", size: 118_000_000), .init("mysql 9", size: 680_000_000)], port: 3306, binary: "mysqld", stopSignal: nil),
     makeDatabasePersona(
-      "mariadb", [.init("ubuntu 24.04", size: 78_100_000), .init("mariadb", size: 252_000_000)], 3306, "mariadbd", nil),
+      named: "mariadb", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("mariadb", size: 252_000_000)], port: 3306, binary: "mariadbd", stopSignal: nil),
     makeDatabasePersona(
-      "mongo", [.init("ubuntu 24.04", size: 78_100_000), .init("mongo 8", size: 790_000_000)], 27017, "mongod", nil),
+      named: "mongo", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("mongo 8", size: 790_000_000)], port: 27017, binary: "mongod", stopSignal: nil),
     makeDatabasePersona(
-      "rabbitmq", [.init("ubuntu 24.04", size: 78_100_000), .init("rabbitmq", size: 150_000_000)], 5672,
-      "rabbitmq-server", nil),
-    makeDatabasePersona("memcached", [.debian, .init("memcached", size: 6_300_000)], 11211, "memcached", nil),
+      named: "rabbitmq", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("rabbitmq", size: 150_000_000)], port: 5672,
+      binary: "rabbitmq-server", stopSignal: nil),
+    makeDatabasePersona(named: "memcached", layers: [.debian, .init("memcached", size: 6_300_000)], port: 11211, binary: "memcached", stopSignal: nil),
     makeServerPersona(
-      "traefik", [.alpine, .init("traefik 3", size: 215_000_000)], port: 80, entry: ["/entrypoint.sh"],
-      command: ["traefik"], ready: [], binary: "traefik", tools: .busybox),
+      named: "traefik", layers: [.alpine, .init("traefik 3", size: 215_000_000)], port: 80, entrypoint: ["/entrypoint.sh"],
+      command: ["traefik"], startupSteps: [], binary: "traefik", tools: .busybox),
   ]
 
-  private static func makeNginxPersona(tags: [String], _ layers: [Persona.Layer]) -> Persona {
+  private static func makeNginxPersona(tags: [String], layers: [Persona.Layer]) -> Persona {
     var persona = makeServerPersona(
-      "nginx", layers, port: 80, entry: ["/docker-entrypoint.sh"],
+      named: "nginx", layers: layers, port: 80, entrypoint: ["/docker-entrypoint.sh"],
       command: ["nginx", "-g", "daemon off;"],
-      ready: [.print("/docker-entrypoint.sh: Configuration complete; ready for start up")], binary: "nginx",
+      startupSteps: [.print("/docker-entrypoint.sh: Configuration complete; ready for start up")], binary: "nginx",
       tools: layers.first == .alpine ? .busybox : .debian)
     persona.tags = tags
     persona.extraTools = ["curl"]
@@ -66,12 +66,12 @@ extension PersonaLibrary {
     return persona
   }
 
-  private static func makeHttpdPersona(tags: [String], _ layers: [Persona.Layer]) -> Persona {
+  private static func makeHttpdPersona(tags: [String], layers: [Persona.Layer]) -> Persona {
     let page = "<html><body><h1>It works!</h1></body></html>\n"
     var persona = makeServerPersona(
-      "httpd", layers, port: 80,
-      entry: nil, command: ["httpd-foreground"],
-      ready: [
+      named: "httpd", layers: layers, port: 80,
+      entrypoint: nil, command: ["httpd-foreground"],
+      startupSteps: [
         .writeError(
           "AH00558: httpd: Could not reliably determine the server's fully qualified domain name, using {hostname}")
       ],
@@ -83,10 +83,10 @@ extension PersonaLibrary {
     return persona
   }
 
-  private static func makeRedisPersona(tags: [String], _ layers: [Persona.Layer]) -> Persona {
+  private static func makeRedisPersona(tags: [String], layers: [Persona.Layer]) -> Persona {
     var persona = makeServerPersona(
-      "redis", layers, port: 6379, entry: ["docker-entrypoint.sh"], command: ["redis-server"],
-      ready: [.print("Ready to accept connections")], binary: "redis-server", volumes: ["/data"],
+      named: "redis", layers: layers, port: 6379, entrypoint: ["docker-entrypoint.sh"], command: ["redis-server"],
+      startupSteps: [.print("Ready to accept connections")], binary: "redis-server", volumes: ["/data"],
       tools: layers.first == .alpine ? .busybox : .debian)
     persona.tags = tags
     persona.extraTools = ["redis-cli"]
@@ -95,12 +95,12 @@ extension PersonaLibrary {
   }
 
   private static func makeDatabasePersona(
-    _ name: String, _ layers: [Persona.Layer], _ port: UInt16, _ binary: String, _ stopSignal: String?
+    named name: String, layers: [Persona.Layer], port: UInt16, binary: String, stopSignal: String?
   ) -> Persona {
     var persona = makeServerPersona(
-      name, layers, port: port, entry: ["docker-entrypoint.sh"], command: [binary],
-      ready: [.pause(.milliseconds(1_500)), .writeError("ready to accept connections")],
-      stop: .exits(0, after: .milliseconds(300)), binary: binary, volumes: ["/var/lib/\(name)"], tools: .debian)
+      named: name, layers: layers, port: port, entrypoint: ["docker-entrypoint.sh"], command: [binary],
+      startupSteps: [.pause(.milliseconds(1_500)), .writeError("ready to accept connections")],
+      stopReaction: .exits(0, after: .milliseconds(300)), binary: binary, volumes: ["/var/lib/\(name)"], tools: .debian)
     persona.config.stopSignal = stopSignal
     return persona
   }
@@ -111,24 +111,24 @@ extension PersonaLibrary {
   ]
 
   static func makeServerPersona(
-    _ name: String, _ layers: [Persona.Layer], port: UInt16, entry: [String]?,
-    command: [String]?, ready: [ProgramStep], stop: SimulatedProgram.StopReaction = .exits(0, after: .milliseconds(5)),
-    binary: String? = nil, more: [UInt16] = [], volumes: [String] = [], tools: Persona.Toolbox
+    named name: String, layers: [Persona.Layer], port: UInt16, entrypoint: [String]?,
+    command: [String]?, startupSteps: [ProgramStep], stopReaction: SimulatedProgram.StopReaction = .exits(0, after: .milliseconds(5)),
+    binary: String? = nil, extraPorts: [UInt16] = [], volumes: [String] = [], tools: Persona.Toolbox
   ) -> Persona {
     var persona = Persona(name, layers: layers)
     persona.config.env = [Persona.usualPath]
-    persona.config.entrypoint = entry
+    persona.config.entrypoint = entrypoint
     persona.config.command = command
-    persona.config.exposedPorts = ([port] + more).sorted().map { ContainerPort($0) }
+    persona.config.exposedPorts = ([port] + extraPorts).sorted().map { ContainerPort($0) }
     persona.config.volumes = volumes
     // Unless `binary` is given, the main program is the last element of the entrypoint, or else the command.
-    let main = binary ?? String((entry?.last ?? command?.first ?? name).split(separator: "/").last ?? "")
-    persona.wrappers = Array((entry ?? []).prefix { !$0.hasSuffix("/" + main) && $0 != main })
-    persona.binaries = [Persona.Binary(main, program: SimulatedProgram(prologue: ready, onStop: stop))]
+    let main = binary ?? String((entrypoint?.last ?? command?.first ?? name).split(separator: "/").last ?? "")
+    persona.wrappers = Array((entrypoint ?? []).prefix { !$0.hasSuffix("/" + main) && $0 != main })
+    persona.binaries = [Persona.Binary(main, program: SimulatedProgram(prologue: startupSteps, onStop: stopReaction))]
     persona.binaries[0].names += otherNames[main] ?? []
     persona.toolbox = tools
     let known = KnownServers.servers(of: name).map { PersonaService($0.port, $0.server) }
-    persona.services = known.isEmpty ? ([port] + more).map { PersonaService($0, .opaque) } : known
+    persona.services = known.isEmpty ? ([port] + extraPorts).map { PersonaService($0, .opaque) } : known
     return persona
   }
 }

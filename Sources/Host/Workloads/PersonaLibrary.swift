@@ -20,7 +20,7 @@ public struct PersonaLibrary: Sendable {
   }
 
   /// The user-defined personas.
-  public var own: [Persona]
+  public var userPersonas: [Persona]
   /// Whether unknown repositories are rejected, as Docker Hub would reject them.
   public var isStrict: Bool
   /// Whether images have detailed file systems. False for labs saved before format 4, whose images have minimal files.
@@ -30,8 +30,8 @@ public struct PersonaLibrary: Sendable {
   public var startups: SortedMap<String, Duration> = [:]
 
   /// Creates a library of the built-in personas and the given user-defined personas.
-  public init(own: [Persona] = [], isStrict: Bool = false) {
-    self.own = own
+  public init(userPersonas own: [Persona] = [], isStrict: Bool = false) {
+    self.userPersonas = own
     self.isStrict = isStrict
   }
 
@@ -40,10 +40,10 @@ public struct PersonaLibrary: Sendable {
 
   /// Returns the persona of the image that a registry has under this reference.
   public func persona(for reference: ImageReference) throws(LookupError) -> Persona {
-    try untaggedPersona(reference).adjustedForTag(reference.tag)
+    try untaggedPersona(for: reference).adjustedForTag(reference.tag)
   }
 
-  private func untaggedPersona(_ reference: ImageReference) throws(LookupError) -> Persona {
+  private func untaggedPersona(for reference: ImageReference) throws(LookupError) -> Persona {
     // `.invalid` never resolves (RFC 6761 §6.4). Neither does a name parsed as a host only because it has capitals.
     let host = reference.domain.prefix { $0 != ":" }
     if host.hasSuffix(".invalid") || host.contains(where: \.isUppercase) { throw .noSuchHost(reference.domain) }
@@ -52,7 +52,7 @@ public struct PersonaLibrary: Sendable {
     let named = personas(named: name)
     if !named.isEmpty {
       if let exact = named.first(where: { persona in tag.map { persona.tags.contains($0) } ?? false }) { return exact }
-      let isOwn = own.contains { $0.name == name }
+      let isOwn = userPersonas.contains { $0.name == name }
       if let tag, !isOwn, !OfficialImageTags.isPlausibleTag(tag, of: name) { throw .unknownTag(reference) }
       if let general = named.first(where: { $0.tags.isEmpty }) { return general }
       if tag == nil, let any = named.first { return any }
@@ -60,7 +60,7 @@ public struct PersonaLibrary: Sendable {
     }
     if name.hasPrefix("lab/") || isStrict { throw .denied(repository: name) }
     let last = reference.lastComponent
-    let alike = (own + PersonaLibrary.builtIn).filter {
+    let alike = (userPersonas + PersonaLibrary.builtIn).filter {
       $0.name.split(separator: "/").last.map(String.init) == last && !$0.name.hasPrefix("lab/")
     }
     if let exact = alike.first(where: { persona in tag.map { persona.tags.contains($0) } ?? false }) { return exact }
@@ -69,7 +69,7 @@ public struct PersonaLibrary: Sendable {
   }
 
   /// Returns whether a persona is defined for exactly this repository, without any fallback.
-  public func hasPersona(_ reference: ImageReference) -> Bool { !personas(named: reference.familiarName).isEmpty }
+  public func hasPersona(for reference: ImageReference) -> Bool { !personas(named: reference.familiarName).isEmpty }
 
   /// The persona of the empty `scratch` image.
   public static let scratch = {
@@ -86,7 +86,7 @@ public struct PersonaLibrary: Sendable {
   /// Returns the persona that matches a bare name, including tutorial names such as `friendlyhello` or
   /// `voting-app-vote`.
   func matchingPersona(named name: String) -> Persona? {
-    let alike = (own + PersonaLibrary.builtIn).filter { $0.name.split(separator: "/").last.map(String.init) == name }
+    let alike = (userPersonas + PersonaLibrary.builtIn).filter { $0.name.split(separator: "/").last.map(String.init) == name }
     if let known = alike.first(where: { $0.tags.isEmpty }) ?? alike.first { return known }
     let words = name.split { "-_".contains($0) }.map(String.init)
     if let part = words.last, ["vote", "result", "worker"].contains(part), words.count == 1 || name.includes("voting") {
@@ -109,7 +109,7 @@ public struct PersonaLibrary: Sendable {
   }
 
   private func personas(named name: String) -> [Persona] {
-    let mine = own.filter { $0.name == name }
+    let mine = userPersonas.filter { $0.name == name }
     return mine.isEmpty ? PersonaLibrary.builtIn.filter { $0.name == name } : mine
   }
 
@@ -133,7 +133,7 @@ public struct PersonaLibrary: Sendable {
   static let builtIn: [Persona] = (lab + bases + machines + servers + tutorials).map { known in
     var persona = known
     persona.entryPoint = Persona.entryPoints[known.name]
-    persona.extraTools += Persona.Toolbox.own[known.name] ?? []
+    persona.extraTools += Persona.Toolbox.extraToolsByImage[known.name] ?? []
     return persona
   }
 }

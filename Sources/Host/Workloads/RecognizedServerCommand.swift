@@ -11,78 +11,78 @@ public struct RecognizedServerCommand: Sendable {
   /// Whether the command exits immediately and leaves the server running in the background.
   public var isDaemon = false
   /// The startup message. It is printed only on a terminal, because the real program buffers its output otherwise.
-  public var greeting: String?
+  public var startupMessage: String?
 
   /// Returns the server that a command line starts in `directory`, or nil if it is not a known server.
-  public static func recognize(_ words: [String], in directory: String) -> RecognizedServerCommand? {
-    let words = LocalImage.unwrapCommand(words)
-    guard let first = words.first else { return nil }
+  public static func recognizeServer(_ commandLine: [String], in directory: String) -> RecognizedServerCommand? {
+    let commandLine = LocalImage.unwrapCommand(commandLine)
+    guard let first = commandLine.first else { return nil }
     let name = LocalImage.baseName(first)
-    let rest = Array(words.dropFirst())
-    func absolutePath(_ word: String?) -> String { FileTree.absolutePath(word ?? ".", from: directory) }
+    let rest = Array(commandLine.dropFirst())
+    func absolutePath(of argument: String?) -> String { FileTree.absolutePath(argument ?? ".", from: directory) }
     switch name {
     case "httpd":
       let port = optionValue(of: ["-p"], in: rest).flatMap(parsePort) ?? 80
-      var server = makeFileServer(name, .busybox, absolutePath(optionValue(of: ["-h"], in: rest)), port)
+      var server = makeFileServer(named: name, flavor: .busybox, documentRoot: absolutePath(of: optionValue(of: ["-h"], in: rest)), port: port)
       server.isDaemon = !rest.contains { $0.hasPrefix("-") && !$0.hasPrefix("--") && $0.includes("f") }
       return server
     case "caddy" where rest.first == "file-server":
       return makeFileServer(
-        "caddy file-server", .go, absolutePath(optionValue(of: ["--root", "-r"], in: rest)),
-        parsePortOption(rest, ["--listen", "-l"], 80))
+        named: "caddy file-server", flavor: .go, documentRoot: absolutePath(of: optionValue(of: ["--root", "-r"], in: rest)),
+        port: parsePortOption(rest, optionNames: ["--listen", "-l"], defaultPort: 80))
     case "php":
       guard let address = optionValue(of: ["-S"], in: rest) else { return nil }
-      return makeFileServer("php -S", .go, absolutePath(optionValue(of: ["-t"], in: rest)), parsePort(address) ?? 80)
+      return makeFileServer(named: "php -S", flavor: .go, documentRoot: absolutePath(of: optionValue(of: ["-t"], in: rest)), port: parsePort(address) ?? 80)
     case "ruby" where rest.starts(with: ["-run", "-e", "httpd"]):
       return makeFileServer(
-        "ruby -run -e httpd", .go, absolutePath(rest.dropFirst(3).first),
-        parsePortOption(rest, ["-p", "--port"], 8_080))
+        named: "ruby -run -e httpd", flavor: .go, documentRoot: absolutePath(of: rest.dropFirst(3).first),
+        port: parsePortOption(rest, optionNames: ["-p", "--port"], defaultPort: 8_080))
     case "http-server":
-      return makeFileServer(name, .express, absolutePath(nil), parsePortOption(rest, ["-p", "--port"], 8_080))
+      return makeFileServer(named: name, flavor: .express, documentRoot: absolutePath(of: nil), port: parsePortOption(rest, optionNames: ["-p", "--port"], defaultPort: 8_080))
     case "npx" where rest.contains("http-server"):
-      return makeFileServer("http-server", .express, absolutePath(nil), parsePortOption(rest, ["-p", "--port"], 8_080))
-    default: return name.hasPrefix("python") ? recognizePythonServer(name, rest, absolutePath) : nil
+      return makeFileServer(named: "http-server", flavor: .express, documentRoot: absolutePath(of: nil), port: parsePortOption(rest, optionNames: ["-p", "--port"], defaultPort: 8_080))
+    default: return name.hasPrefix("python") ? recognizePythonServer(named: name, commandLine: rest, resolvePath: absolutePath) : nil
     }
   }
 
   /// Recognizes `python -m http.server`. That server has no signal handlers, so as PID 1 only SIGKILL stops it.
-  private static func recognizePythonServer(_ name: String, _ words: [String], _ path: (String?) -> String)
+  private static func recognizePythonServer(named name: String, commandLine: [String], resolvePath path: (String?) -> String)
     -> RecognizedServerCommand?
   {
-    guard let flag = words.firstIndex(of: "-m"), flag + 1 < words.count,
-      ["http.server", "SimpleHTTPServer"].contains(words[flag + 1])
+    guard let flag = commandLine.firstIndex(of: "-m"), flag + 1 < commandLine.count,
+      ["http.server", "SimpleHTTPServer"].contains(commandLine[flag + 1])
     else { return nil }
-    let options = Array(words[(flag + 2)...])
+    let options = Array(commandLine[(flag + 2)...])
     let port = options.compactMap { UInt16($0) }.first ?? 8_000
     let folder = StaticFileDirectory(path(optionValue(of: ["-d", "--directory"], in: options)))
     var server = RecognizedServerCommand(
-      name: "\(name) -m \(words[flag + 1])",
+      name: "\(name) -m \(commandLine[flag + 1])",
       service: PersonaService(port, .site(WebSite(.python, folder: folder, log: .python))))
-    server.greeting = "Serving HTTP on 0.0.0.0 port \(port) (http://0.0.0.0:\(port)/) ..."
+    server.startupMessage = "Serving HTTP on 0.0.0.0 port \(port) (http://0.0.0.0:\(port)/) ..."
     return server
   }
 
-  private static func makeFileServer(_ name: String, _ style: WebServerFlavor, _ path: String, _ port: UInt16)
+  private static func makeFileServer(named name: String, flavor: WebServerFlavor, documentRoot path: String, port: UInt16)
     -> RecognizedServerCommand
   {
     RecognizedServerCommand(
-      name: name, service: PersonaService(port, .site(WebSite(style, folder: StaticFileDirectory(path)))))
+      name: name, service: PersonaService(port, .site(WebSite(flavor, folder: StaticFileDirectory(path)))))
   }
 
   // MARK: Argument parsing
 
-  private static func parsePortOption(_ words: [String], _ names: [String], _ usual: UInt16) -> UInt16 {
-    optionValue(of: names, in: words).flatMap(parsePort) ?? usual
+  private static func parsePortOption(_ commandLine: [String], optionNames names: [String], defaultPort: UInt16) -> UInt16 {
+    optionValue(of: names, in: commandLine).flatMap(parsePort) ?? defaultPort
   }
 
   /// Parses the port from `8000`, `:8000` or `0.0.0.0:8000`.
   private static func parsePort(_ text: String) -> UInt16? { UInt16(text.split(separator: ":").last ?? "") }
 
   /// Returns an option's value, given as `-p 80`, `-p80` or `--port=80`.
-  private static func optionValue(of names: [String], in words: [String]) -> String? {
-    for (index, word) in words.enumerated() {
+  private static func optionValue(of names: [String], in commandLine: [String]) -> String? {
+    for (index, word) in commandLine.enumerated() {
       guard let name = names.first(where: word.hasPrefix) else { continue }
-      if word == name { return index + 1 < words.count ? words[index + 1] : nil }
+      if word == name { return index + 1 < commandLine.count ? commandLine[index + 1] : nil }
       let rest = word.dropFirst(name.count)
       return String(rest.hasPrefix("=") ? rest.dropFirst() : rest)
     }
@@ -92,7 +92,7 @@ public struct RecognizedServerCommand: Sendable {
 
 extension RecognizedServerCommand {
   /// Returns the program and services of a server that was installed as a package, taken from its official image.
-  static func installedPackageServer(_ name: String, in image: LocalImage, on base: Persona) -> (
+  static func installedPackageServer(named name: String, in image: LocalImage, basePersona base: Persona) -> (
     SimulatedProgram, [PersonaService]
   )? {
     guard let known = packages[name], base.extraTools.contains(name), base.program(for: [name]) == nil,

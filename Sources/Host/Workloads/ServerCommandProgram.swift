@@ -9,8 +9,8 @@ public struct ServerCommandProgram: NetProgram {
   private let isTerminal: Bool
 
   /// Creates the program for a command line run in `directory`. Returns nil if it does not start a known server.
-  public init?(_ words: [String], in directory: String, isTerminal: Bool) {
-    guard let command = RecognizedServerCommand.recognize(words, in: directory) else { return nil }
+  public init?(_ commandLine: [String], in directory: String, isTerminal: Bool) {
+    guard let command = RecognizedServerCommand.recognizeServer(commandLine, in: directory) else { return nil }
     self.command = command
     self.isTerminal = isTerminal
     server = SimulatedServer(command.service.server)
@@ -28,7 +28,7 @@ public struct ServerCommandProgram: NetProgram {
     _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     if case .signal(let number) = event { return out.post(.exit(Int32(truncatingIfNeeded: 128 + number))) }
-    if event == .started, isTerminal, let greeting = command.greeting {
+    if event == .started, isTerminal, let greeting = command.startupMessage {
       out.post(.write(.output, Array((greeting + "\n").utf8)))
     }
     server.step(event, in: context, at: now, into: &out)

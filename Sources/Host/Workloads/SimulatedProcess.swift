@@ -140,13 +140,13 @@ public struct SimulatedProcess: Sendable {
         user: setting.user, programs: persona.hostedTools, mortalPrograms: Persona.Toolbox.exitingOnSignal)
       if let memory = setting.memory { configuration.memory = min(configuration.memory, Int(clamping: memory)) }
       if let count = setting.processes { configuration.processes = min(configuration.processes, Int(clamping: count)) }
-      configuration.zeroSeconds += setting.clockSkew.seconds
+      configuration.startUnixSeconds += setting.clockSkew.seconds
       configuration.limits = setting.limits
       if setting.isMachine {
         configuration.isMachine = true
-        configuration.advice = { NodeAdminCommands.missingCommandHint(for: $0) }
+        configuration.missingCommandHint = { NodeAdminCommands.missingCommandHint(for: $0) }
       } else if persona.isForBuilding {
-        configuration.advice = {
+        configuration.missingCommandHint = {
           "swarmlab: the real image may have `\($0)`, but the lab does not model it. Leave the step out."
         }
       }
@@ -179,9 +179,9 @@ public struct SimulatedProcess: Sendable {
   public var processes: [(processID: Int, command: String)] { commands.first?.shell.processes ?? [] }
 
   /// The memory usage in bytes at the last measurement, which follows each large increase. It is 0 without a shell.
-  public var heldMemory: Int { commands.first?.shell.lastMeasuredMemory ?? 0 }
+  public var lastMeasuredMemory: Int { commands.first?.shell.lastMeasuredMemory ?? 0 }
   /// The current memory usage in bytes, measured on each access.
-  public var countedMemory: Int { commands.first?.shell.currentMemory ?? 0 }
+  public var currentMemory: Int { commands.first?.shell.currentMemory ?? 0 }
 
   /// Whether the persona's main program, run directly or by the shell, has started and is listening.
   public var isServing: Bool {
@@ -207,7 +207,7 @@ public struct SimulatedProcess: Sendable {
       case .wake: program?.advance(to: now, hostname: hostname, into: &out)
       case .signal(let signal):
         let asksToStop = isStopSignal(signal)
-        program?.handleSignal(signal, isInit: isInit, asksToStop: asksToStop, at: now, into: &out)
+        program?.handleSignal(signal, isInit: isInit, isStopSignal: asksToStop, at: now, into: &out)
       case .bytes, .endOfInput, .wrote, .wantsInput, .ended, .notFound, .outOfMemory: break
       }
     } else if !commands.isEmpty {
@@ -248,7 +248,7 @@ public struct SimulatedProcess: Sendable {
         switch action {
         case .write(let stream, let bytes): out.post(.write(stream == .output ? .output : .error, bytes))
         case .run(let id, let command):
-          if !startProgram(id, command, in: files, at: now) { out.post(.run(id, command)) }
+          if !startProgram(id: id, command: command, in: files, at: now) { out.post(.run(id, command)) }
         case .feed(let id, let bytes): out.post(.feed(id, bytes))
         case .endFeed(let id): out.post(.endFeed(id))
         case .signal(let id, let number):
@@ -266,16 +266,16 @@ public struct SimulatedProcess: Sendable {
   }
 
   private mutating func startProgram(
-    _ id: ExternalProcessID, _ command: ExternalCommand, in files: FileTree, at now: Instant
+    id: ExternalProcessID, command: ExternalCommand, in files: FileTree, at now: Instant
   ) -> Bool {
     let persona = commands[0].persona.value.installing(PackageManager.installedPackages(in: files))
     let words = command.arguments
     let isMain = isMain && command.isLast
     guard
       let program = persona.program(for: words)
-        ?? (persona.canStart(words)
-          ? persona.program(ofScriptIn: command, files, isMain: isMain)
-          : persona.program(inFile: command, files) ?? persona.programForUnknownImage(words, isMain: isMain))
+        ?? (persona.canStartCommand(words)
+          ? persona.program(ofScriptIn: command, files: files, isMain: isMain)
+          : persona.program(forBinaryInvokedBy: command, files: files) ?? persona.programForUnknownImage(words, isMain: isMain))
     else { return false }
     commands[0].programs[id] = ProgramExecution(program, at: now)
     return true
@@ -287,18 +287,18 @@ public struct SimulatedProcess: Sendable {
     if commands[0].programs[id] == nil { return nil }
     var out = Outbox<ProcessAction>()
     commands[0].programs[existing: id].handleSignal(
-      signal, isInit: isInit, asksToStop: isStopSignal(signal), at: now, into: &out)
+      signal, isInit: isInit, isStopSignal: isStopSignal(signal), at: now, into: &out)
     return makeShellInputs(from: out, of: id)
   }
 
-  private mutating func advancePrograms(at now: Instant, hostname: String, into outer: inout Outbox<ProcessAction>)
+  private mutating func advancePrograms(at now: Instant, hostname: String, into outbox: inout Outbox<ProcessAction>)
     -> [ShellInput]
   {
     for id in commands[0].programs.keys {
       guard let due = commands[0].programs[id]?.nextDeadline, due <= now else { continue }
       var out = Outbox<ProcessAction>()
       commands[0].programs[existing: id].advance(to: now, hostname: hostname, into: &out)
-      for case .checkProxy(let reloads) in out.actions { outer.post(.checkProxy(reloads: reloads)) }
+      for case .checkProxy(let reloads) in out.actions { outbox.post(.checkProxy(reloads: reloads)) }
       let shellInputs = makeShellInputs(from: out, of: id)
       if !shellInputs.isEmpty { return shellInputs }
     }

@@ -59,30 +59,30 @@ extension SimulatedProgram {
   ///
   /// Sleeping containers and trivial health probes make up most of a storm, and a shell for each would use a hundred
   /// times the memory.
-  public init?(plainCommand words: [String]) {
-    var words = words
-    words[0] = String(words[0].split(separator: "/").last ?? "")
-    if ["sh", "ash", "dash", "bash"].contains(words[0]), words.count == 3, words[1] == "-c" {
-      let line = words[2]
+  public init?(plainCommand commandLine: [String]) {
+    var commandLine = commandLine
+    commandLine[0] = String(commandLine[0].split(separator: "/").last ?? "")
+    if ["sh", "ash", "dash", "bash"].contains(commandLine[0]), commandLine.count == 3, commandLine[1] == "-c" {
+      let line = commandLine[2]
       guard line.utf8.allSatisfy({ 48...57 ~= $0 || 97...122 ~= $0 || [32, 45, 46, 47].contains($0) }) else {
         return nil
       }
-      words = line.split(separator: " ").map(String.init)
+      commandLine = line.split(separator: " ").map(String.init)
     }
-    switch (words.first, words.count) {
+    switch (commandLine.first, commandLine.count) {
     case ("true", _): self.init(ending: .exit(0), onStop: .none)
     case ("false", _): self.init(ending: .exit(1), onStop: .none)
     case ("sleep", 2):
-      if words[1] == "infinity" {
+      if commandLine[1] == "infinity" {
         self.init(onStop: .none)
         return
       }
-      let unit = ["s", "m", "h", "d"].firstIndex { words[1].hasSuffix($0) }
-      let number = unit == nil ? words[1] : String(words[1].dropLast())
+      let unit = ["s", "m", "h", "d"].firstIndex { commandLine[1].hasSuffix($0) }
+      let number = unit == nil ? commandLine[1] : String(commandLine[1].dropLast())
       guard let count = Int64(number), count >= 0, count < 100_000_000 else { return nil }
       let duration = Duration.seconds(count * [1, 60, 3_600, 86_400][unit ?? 0])
       self.init(prologue: [.pause(duration)], ending: .exit(0), onStop: .none)
-    case ("tail", 3) where ["-f", "-F"].contains(words[1]) && words[2] == "/dev/null": self.init(onStop: .none)
+    case ("tail", 3) where ["-f", "-F"].contains(commandLine[1]) && commandLine[2] == "/dev/null": self.init(onStop: .none)
     default: return nil
     }
   }
@@ -119,7 +119,7 @@ public struct ProgramExecution: Sendable {
   mutating func advance(to now: Instant, hostname: String, into out: inout Outbox<ProcessAction>) {
     guard let due = nextDeadline, due <= now else { return }
     if isStopping {
-      exitProgram(stopCode, into: &out)
+      exitProgram(code: stopCode, into: &out)
       return
     }
     nextDeadline = nil
@@ -130,7 +130,7 @@ public struct ProgramExecution: Sendable {
         stepIndex += 1
         performStep(program.prologue[index], at: now, hostname: hostname, into: &out)
       } else if program.rounds.isEmpty {
-        if case .exit(let code) = program.ending { exitProgram(code, into: &out) }
+        if case .exit(let code) = program.ending { exitProgram(code: code, into: &out) }
         return
       } else {
         let inRound = index - program.prologue.count
@@ -150,18 +150,18 @@ public struct ProgramExecution: Sendable {
 
   /// Stops the program, or ignores the signal. PID 1 ignores signals that it has no handler for, except SIGKILL.
   mutating func handleSignal(
-    _ signal: Signal, isInit: Bool, asksToStop: Bool, at now: Instant, into out: inout Outbox<ProcessAction>
+    _ signal: Signal, isInit: Bool, isStopSignal: Bool, at now: Instant, into out: inout Outbox<ProcessAction>
   ) {
     if hasExited { return }
     if signal == .kill {
-      exitProgram(signal.exitCode, into: &out)
-    } else if asksToStop, case .exits(let code, let delay) = program.value.onStop {
+      exitProgram(code: signal.exitCode, into: &out)
+    } else if isStopSignal, case .exits(let code, let delay) = program.value.onStop {
       if isStopping { return }
       isStopping = true
       stopCode = code
       nextDeadline = now + delay
     } else if !isInit && signal.endsByDefault {
-      exitProgram(signal.exitCode, into: &out)
+      exitProgram(code: signal.exitCode, into: &out)
     }
   }
 
@@ -169,18 +169,18 @@ public struct ProgramExecution: Sendable {
     _ step: ProgramStep, at now: Instant, hostname: String, into out: inout Outbox<ProcessAction>
   ) {
     switch step {
-    case .print(let text): out.post(.write(.output, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
-    case .writeError(let text): out.post(.write(.error, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
+    case .print(let text): out.post(.write(.output, Array((expandPlaceholders(text, hostname: hostname) + "\n").utf8)))
+    case .writeError(let text): out.post(.write(.error, Array((expandPlaceholders(text, hostname: hostname) + "\n").utf8)))
     case .pause(let duration): nextDeadline = now + duration
     case .checkProxy(let reloads): out.post(.checkProxy(reloads: reloads))
     }
   }
 
-  private func expandPlaceholders(_ text: String, _ hostname: String) -> String {
+  private func expandPlaceholders(_ text: String, hostname: String) -> String {
     text.includes("{") ? text.replacing("{n}", with: String(round)).replacing("{hostname}", with: hostname) : text
   }
 
-  private mutating func exitProgram(_ code: Int32, into out: inout Outbox<ProcessAction>) {
+  private mutating func exitProgram(code: Int32, into out: inout Outbox<ProcessAction>) {
     hasExited = true
     nextDeadline = nil
     out.post(.exit(code))

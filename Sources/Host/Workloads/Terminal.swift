@@ -6,7 +6,7 @@ import SimBase
 /// signals end of file. On output, each line feed is preceded by a carriage return.
 public struct Terminal: Sendable {
   /// A result of keyboard input.
-  public enum Effect: Sendable, Equatable {
+  public enum InputEffect: Sendable, Equatable {
     /// Bytes to echo to the user.
     case echo([UInt8])
     /// Input for the process: a complete line, or a partial line flushed by ^D.
@@ -23,8 +23,8 @@ public struct Terminal: Sendable {
 
   /// Processes keyboard input and returns the echo, lines and signals that result. At a shell prompt, arrow and
   /// control keys edit the line.
-  public mutating func processKeyboardInput(_ bytes: [UInt8], atPrompt: Bool = false) -> [Effect] {
-    var effects: [Effect] = []
+  public mutating func processKeyboardInput(_ bytes: [UInt8], atPrompt: Bool = false) -> [InputEffect] {
+    var effects: [InputEffect] = []
     var shown: [UInt8] = []
     func flushEcho() {
       if !shown.isEmpty { effects.append(.echo(shown)) }

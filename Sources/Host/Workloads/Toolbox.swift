@@ -20,7 +20,7 @@ extension Persona.Toolbox {
   static let debianOnly: Set<String> = ["apt", "apt-get", "bash", "dash", "getent", "groupadd", "useradd"]
 
   /// The administration tools that official server images include, by image name.
-  static let own: SortedMap<String, [String]> = [
+  static let extraToolsByImage: SortedMap<String, [String]> = [
     "httpd": ["ab", "apachectl", "htpasswd"],
     "mariadb": ["healthcheck.sh", "mariadb", "mariadb-admin", "mysql", "mysqladmin"], "mongo": ["mongo", "mongosh"],
     "mysql": ["mysql", "mysqladmin"], "postgres": ["pg_isready", "psql"],

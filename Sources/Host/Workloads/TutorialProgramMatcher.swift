@@ -8,7 +8,7 @@ enum TutorialProgramMatcher {
   /// The persona that an image matches, and the reason for the match.
   struct PersonaMatch {
     var persona: Persona
-    var behaviour: LocalImage.Behaviour
+    var behaviour: LocalImage.BehaviourOrigin
   }
 
   /// Strings that identify one tutorial's program, with the persona of that tutorial's image.
@@ -20,13 +20,13 @@ enum TutorialProgramMatcher {
 
   /// Matches an image to a persona: first a user-defined persona by name, then by the program that the command runs,
   /// then a built-in persona by name. Returns nil if nothing matches.
-  static func matchPersona(_ words: [String], of image: LocalImage, in library: PersonaLibrary) -> PersonaMatch? {
+  static func matchPersona(for commandLine: [String], of image: LocalImage, in library: PersonaLibrary) -> PersonaMatch? {
     for name in image.names {
-      if let own = library.own.first(where: { LocalImage.baseName($0.name) == name.lastComponent }) {
+      if let own = library.userPersonas.first(where: { LocalImage.baseName($0.name) == name.lastComponent }) {
         return PersonaMatch(persona: own, behaviour: .name(like: own.name))
       }
     }
-    for word in words + words.compactMap(impliedSourceFile) where !word.hasPrefix("-") {
+    for word in commandLine + commandLine.compactMap(impliedSourceFile) where !word.hasPrefix("-") {
       guard let (path, bytes) = image.findFile(word) else { continue }
       // A compiled program has no settings to read, and may have many megabytes.
       let text = bytes.prefix(512).contains(0) ? "" : String(decoding: bytes, as: UTF8.self)
@@ -37,11 +37,11 @@ enum TutorialProgramMatcher {
         let persona = library.matchingPersona(named: known)
       {
         return PersonaMatch(
-          persona: adaptPersona(persona, to: text, words, image), behaviour: .program(name, like: known))
+          persona: adaptPersona(persona, toSource: text, commandLine: commandLine, image: image), behaviour: .program(name, like: known))
       }
       // Scripts are recognized by their content only; binaries also by their file name.
       let isScript = ["py", "js", "rb", "php", "sh"].contains { name.hasSuffix(".\($0)") } || text.hasPrefix("#!")
-      for known in isScript ? [] : candidatePersonaNames(of: name) {
+      for known in isScript ? [] : candidatePersonaNames(forFile: name) {
         if let persona = library.matchingPersona(named: known), !persona.services.isEmpty {
           return PersonaMatch(persona: persona, behaviour: .program(name, like: known))
         }
@@ -53,30 +53,30 @@ enum TutorialProgramMatcher {
         continue
       }
       return PersonaMatch(
-        persona: adaptPersona(persona, to: "", words, image), behaviour: .name(like: LocalImage.baseName(persona.name)))
+        persona: adaptPersona(persona, toSource: "", commandLine: commandLine, image: image), behaviour: .name(like: LocalImage.baseName(persona.name)))
     }
     return nil
   }
 
   /// Returns candidate persona names for a file, such as `accountservice` for `accountservice-linux-amd64`.
-  private static func candidatePersonaNames(of name: String) -> [String] {
+  private static func candidatePersonaNames(forFile name: String) -> [String] {
     let stem = (name.split(separator: ".").first.map(String.init) ?? name).lowercased()
     return [stem] + ["-linux", "-jar"].compactMap { stem.firstRange(of: $0).map { String(stem[..<$0.lowerBound]) } }
   }
 
   /// Returns the source file that an argument implies: `app.py` for gunicorn's `app:app`, or flask's or npm's default.
-  private static func impliedSourceFile(_ word: String) -> String? {
-    switch word {
+  private static func impliedSourceFile(of argument: String) -> String? {
+    switch argument {
     case "flask": "app.py"
     case "npm": "server.js"
-    default: word.contains(":") ? word.split(separator: ":").first.map { "\($0).py" } : nil
+    default: argument.contains(":") ? argument.split(separator: ":").first.map { "\($0).py" } : nil
     }
   }
 
   // MARK: Ports and hosts
 
   /// Adapts a persona to the port that the source, command or image specifies, and to a hit counter's page and Redis.
-  private static func adaptPersona(_ persona: Persona, to text: String, _ words: [String], _ image: LocalImage)
+  private static func adaptPersona(_ persona: Persona, toSource text: String, commandLine: [String], image: LocalImage)
     -> Persona
   {
     guard persona.services.count == 1, let old = persona.services[0].port?.number else { return persona }
@@ -91,7 +91,7 @@ enum TutorialProgramMatcher {
     let exposed = image.config.exposedPorts
     let said = pythonKeywordArgument("port=", after: ".run(", in: text).flatMap { UInt16($0) }
     let assumedPort: UInt16? =
-      if exposed.count == 1 { exposed[0].number } else if words.first == "flask" || text.includes(".run(") {
+      if exposed.count == 1 { exposed[0].number } else if commandLine.first == "flask" || text.includes(".run(") {
         5_000
       } else { nil }
     guard let port = said ?? assumedPort, port != old else { return persona }

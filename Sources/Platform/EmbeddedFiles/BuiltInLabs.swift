@@ -12,16 +12,16 @@ package enum BuiltInLabs {
 
   /// The first heading of a lesson.
   package static func title(of name: String) -> String {
-    bytes(of: name).split(separator: 0x0A).first { $0.starts(with: "# ".utf8) }
+    contents(ofFile: name).split(separator: 0x0A).first { $0.starts(with: "# ".utf8) }
       .map { String(decoding: $0.dropFirst(2), as: UTF8.self) } ?? name
   }
 
   /// Resolves a lesson's file name from `101`, `001.ko`, `101-losing-a-quorum` or `labs/101-losing-a-quorum.lab.md`.
-  package static func resolveFileName(of word: String) -> String? {
+  package static func resolveFileName(of lessonReference: String) -> String? {
     names.first { name in
-      guard name.hasSuffix(".lab.md") else { return [name, "labs/" + name].contains(word) }
+      guard name.hasSuffix(".lab.md") else { return [name, "labs/" + name].contains(lessonReference) }
       let number = String(name.prefix(3)) + (name.hasSuffix(".ko.lab.md") ? ".ko" : "")
-      return [name, "labs/" + name, String(name.dropLast(".lab.md".count)), number].contains(word)
+      return [name, "labs/" + name, String(name.dropLast(".lab.md".count)), number].contains(lessonReference)
     }
   }
 
@@ -30,5 +30,5 @@ package enum BuiltInLabs {
     !Files.exists(path) || Files.isFolder(path) ? resolveFileName(of: path) : nil
   }
 
-  package static func bytes(of name: String) -> [UInt8] { Array(EmbeddedFiles.labs[name, default: ""].utf8) }
+  package static func contents(ofFile name: String) -> [UInt8] { Array(EmbeddedFiles.labs[name, default: ""].utf8) }
 }

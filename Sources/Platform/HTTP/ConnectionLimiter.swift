@@ -32,37 +32,37 @@ package final class ConnectionLimiter {
   /// The maximum number of client connections.
   private var maxConnections: Int { fileLimit - endpoints.count - max(32, fileLimit / 8) }
 
-  fileprivate func listenerOpened(_ endpoint: any Channel) {
-    endpoints[ObjectIdentifier(endpoint)] = endpoint
-    if isFull { setAccepting(at: endpoint, false) }
+  fileprivate func listenerDidOpen(_ listener: any Channel) {
+    endpoints[ObjectIdentifier(listener)] = listener
+    if isFull { setAccepting(on: listener, isEnabled: false) }
   }
 
-  fileprivate func listenerClosed(_ endpoint: any Channel) { endpoints[ObjectIdentifier(endpoint)] = nil }
+  fileprivate func listenerDidClose(_ listener: any Channel) { endpoints[ObjectIdentifier(listener)] = nil }
 
-  fileprivate func connectionOpened() {
+  fileprivate func connectionDidOpen() {
     count += 1
     if count >= maxConnections {
-      pauseAccepting("it may have \(fileLimit) files open, and \(count) clients have one each")
+      pauseAccepting(reason: "it may have \(fileLimit) files open, and \(count) clients have one each")
     }
   }
 
-  fileprivate func connectionClosed() {
+  fileprivate func connectionDidClose() {
     count -= 1
     if isFull && count < maxConnections { resumeAccepting() }
   }
 
   /// Handles a failed `accept` by pausing the listener briefly, because an immediate retry would spin the event loop.
-  fileprivate func acceptFailed(_ code: Int32, at endpoint: any Channel) {
-    pauseAccepting(errnoMessage(code))
-    setAccepting(at: endpoint, false)
-    endpoint.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(100)) { [self] in
+  fileprivate func handleAcceptFailure(errorCode code: Int32, on listener: any Channel) {
+    pauseAccepting(reason: errnoMessage(code))
+    setAccepting(on: listener, isEnabled: false)
+    listener.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(100)) { [self] in
       if isFull && count < maxConnections { resumeAccepting() }
-      if endpoints[ObjectIdentifier(endpoint)] == nil || !isFull { setAccepting(at: endpoint, true) }
+      if endpoints[ObjectIdentifier(listener)] == nil || !isFull { setAccepting(on: listener, isEnabled: true) }
     }
   }
 
-  private func pauseAccepting(_ reason: String) {
-    if !isFull { for endpoint in endpoints.values { setAccepting(at: endpoint, false) } }
+  private func pauseAccepting(reason: String) {
+    if !isFull { for endpoint in endpoints.values { setAccepting(on: endpoint, isEnabled: false) } }
     isFull = true
     let now = NIODeadline.now()
     if let toldAt = lastWarningTime, now - toldAt < .minutes(1) { return }
@@ -74,16 +74,16 @@ package final class ConnectionLimiter {
 
   private func resumeAccepting() {
     isFull = false
-    for endpoint in endpoints.values { setAccepting(at: endpoint, true) }
+    for endpoint in endpoints.values { setAccepting(on: endpoint, isEnabled: true) }
   }
 
-  private func setAccepting(at endpoint: any Channel, _ listens: Bool) {
-    _ = endpoint.setOption(.autoRead, value: listens)
+  private func setAccepting(on listener: any Channel, isEnabled: Bool) {
+    _ = listener.setOption(.autoRead, value: isEnabled)
   }
 }
 
 /// A handler on a listening socket that reports accepted connections to the `ConnectionLimiter`.
-package final class AcceptCounter: ChannelInboundHandler {
+package final class AcceptedConnectionCounter: ChannelInboundHandler {
   package typealias InboundIn = any Channel
   private let limiter: ConnectionLimiter
   private let staysOpen: Bool
@@ -95,23 +95,23 @@ package final class AcceptCounter: ChannelInboundHandler {
   }
 
   package func channelActive(context: ChannelHandlerContext) {
-    if !staysOpen { limiter.listenerOpened(context.channel) }
+    if !staysOpen { limiter.listenerDidOpen(context.channel) }
     context.fireChannelActive()
   }
 
   package func channelInactive(context: ChannelHandlerContext) {
-    limiter.listenerClosed(context.channel)
+    limiter.listenerDidClose(context.channel)
     context.fireChannelInactive()
   }
 
   package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    limiter.connectionOpened()
-    unwrapInboundIn(data).closeFuture.assumeIsolated().whenComplete { [limiter] _ in limiter.connectionClosed() }
+    limiter.connectionDidOpen()
+    unwrapInboundIn(data).closeFuture.assumeIsolated().whenComplete { [limiter] _ in limiter.connectionDidClose() }
     context.fireChannelRead(data)
   }
 
   package func errorCaught(context: ChannelHandlerContext, error: any Error) {
     guard let code = (error as? IOError)?.errnoCode else { return context.fireErrorCaught(error) }
-    limiter.acceptFailed(code, at: context.channel)
+    limiter.handleAcceptFailure(errorCode: code, on: context.channel)
   }
 }

@@ -5,7 +5,7 @@ import NIOWebSocket
 
 extension HTTPConnection {
   /// Completes a WebSocket handshake and passes frames to `handler`. Rejects any other request with `message`.
-  package func upgrade(toWebSocket handler: some ChannelInboundHandler, orRefuse message: String) {
+  package func upgradeToWebSocket(handler: some ChannelInboundHandler, rejectionMessage message: String) {
     guard let channel = context?.channel else { return }
     let upgrader = NIOWebSocketServerUpgrader(
       shouldUpgrade: { channel, _ in channel.eventLoop.makeSucceededFuture([:]) },
@@ -17,6 +17,6 @@ extension HTTPConnection {
           [WebSocketFrameEncoder(), decoder, WebSocketProtocolErrorHandler(), handler], position: .after(self))
         beginStreaming(EngineResponse(status: 101, headers: headers.map { HTTPHeader($0.name, $0.value) }))
       }
-      .whenFailure { [self] _ in sendErrorAndClose(400, message) }
+      .whenFailure { [self] _ in sendErrorAndClose(status: 400, message: message) }
   }
 }

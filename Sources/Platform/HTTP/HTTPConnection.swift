@@ -15,7 +15,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   package typealias InboundIn = HTTPServerRequestPart
   package typealias OutboundOut = ByteBuffer
 
-  private enum State {
+  private enum ConnectionPhase {
     case idle
     case receiving
     case waiting
@@ -37,7 +37,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   private let decoder: ByteToMessageHandler<HTTPRequestDecoder>
   private let output: OutputQueue
   private(set) var context: ChannelHandlerContext?
-  private var state = State.idle
+  private var state = ConnectionPhase.idle
   private(set) var head = HTTPRequestHead(version: .http1_1, method: .GET, uri: "/")
   private var body: [UInt8] = []
   private var queued: [HTTPServerRequestPart] = []
@@ -45,7 +45,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   /// Whether the connection has been hijacked and no longer carries HTTP.
   private var isPipe = false
   /// Output that is held back until the client has had time to read the hijack response's headers; otherwise nil.
-  private var held: [UInt8]?
+  private var delayedOutput: [UInt8]?
   private var isBehind = false
   private var isListening = true
   private let isAdmitted: Bool
@@ -58,7 +58,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     self.endpoint = endpoint
     self.service = service
     self.gate = gate
-    isAdmitted = !endpoint.isOwnerOnly || PeerUser.isOwner(channel)
+    isAdmitted = !endpoint.isOwnerOnly || PeerUserLookup.isPeerCurrentUserOrRoot(on: channel)
     output = OutputQueue(channel, folder: endpoint.folder, limit: service.unreadLimit)
     decoder = ByteToMessageHandler(HTTPRequestDecoder(leftOverBytesStrategy: .forwardBytes))
   }
@@ -67,7 +67,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   package static func install(on channel: any Channel, endpoint: ListenerPolicy, service: any HTTPService) throws {
     let gate = HijackInputBuffer()
     let connection = HTTPConnection(channel, endpoint: endpoint, service: service, gate: gate)
-    gate.changed = { [weak connection] in connection?.updateAutoRead() }
+    gate.onFullnessChange = { [weak connection] in connection?.updateAutoRead() }
     let pipeline = channel.pipeline.syncOperations
     try pipeline.addHandlers([gate, connection.decoder, connection, HijackedBytesHandler(of: connection)])
   }
@@ -127,11 +127,11 @@ package final class HTTPConnection: ChannelInboundHandler {
     body = []
     state = .receiving
     if !isAdmitted {
-      sendErrorAndClose(403, PeerUser.isKnowable ? ListenerPolicy.otherUserRefusal : ListenerPolicy.unknownUserRefusal)
+      sendErrorAndClose(status: 403, message: PeerUserLookup.isSupported ? ListenerPolicy.otherUserRefusal : ListenerPolicy.unknownUserRefusal)
     } else if head.version == .http1_1 && !head.headers.contains(name: "Host") {
-      sendErrorAndClose(400, "missing required Host header")
-    } else if let reason = endpoint.pages?.rejectionReason(of: head.headers) {
-      sendErrorAndClose(403, reason)
+      sendErrorAndClose(status: 400, message: "missing required Host header")
+    } else if let reason = endpoint.originGuard?.rejectionReason(for: head.headers) {
+      sendErrorAndClose(status: 403, message: reason)
     } else if head.headers.first(name: "Content-Length").flatMap({ Int($0) }) ?? 0 > bodyLimit {
       refuseLargeBody()
     } else if head.headers[canonicalForm: "Expect"].contains(where: { $0.lowercased() == "100-continue" }) {
@@ -151,18 +151,18 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   private func refuseLargeBody() {
     body = []
-    sendErrorAndClose(413, "request body is larger than a lab's limit of \(bodyLimit >> 20) MiB")
+    sendErrorAndClose(status: 413, message: "request body is larger than a lab's limit of \(bodyLimit >> 20) MiB")
   }
 
   private func dispatchRequest() {
     state = .waiting
     idleTimer.take()?.cancel()
-    if isUpgrade { gate.hold() }
+    if isUpgrade { gate.startBuffering() }
     var request = EngineRequest(head.method.rawValue, head.uri)
     request.headers = head.headers.map { HTTPHeader($0.name, $0.value) }
     request.body = body
     body = []
-    service.received(request, from: self)
+    service.handleRequest(request, from: self)
   }
 
   /// Whether the client requested a protocol upgrade. After such a request the HTTP decoder reads no further requests,
@@ -182,13 +182,13 @@ package final class HTTPConnection: ChannelInboundHandler {
     case .idle, .receiving, .closing:
       // The client may not have read the response yet.
       state = .closing
-      if held == nil { closeAfterFlush() }
+      if delayedOutput == nil { closeAfterFlush() }
     case .waiting: break  // A half-closed client can still read: send the response, then close.
     case .streaming:
       // Like Go's server, treat a half-close during a stream as the client disconnecting.
-      service.clientDisconnected(self)
+      service.clientDidDisconnect(from: self)
       context.close(promise: nil)
-    case .hijacked: service.clientClosedWriting(self)
+    case .hijacked: service.clientDidCloseWriteSide(of: self)
     }
   }
 
@@ -199,8 +199,8 @@ package final class HTTPConnection: ChannelInboundHandler {
       case .idle, .receiving, .closing: false
       }
     state = .closing
-    updateBackpressure(isBehind: false)
-    if wasAnswering { service.clientDisconnected(self) }
+    updateBackpressure(isClientBehind: false)
+    if wasAnswering { service.clientDidDisconnect(from: self) }
   }
 
   package func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -218,9 +218,9 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   package func channelWritabilityChanged(context: ChannelHandlerContext) {
     if context.channel.isWritable && output.isBehind {
-      performWrite { () throws(LabError) in try output.resume() }
+      performWrite { () throws(LabError) in try output.sendBufferedOutput() }
       // Close now if the response ended while output was still queued.
-      if case .closing = state, !output.isBehind, held == nil { closeAfterFlush() }
+      if case .closing = state, !output.isBehind, delayedOutput == nil { closeAfterFlush() }
     }
     context.fireChannelWritabilityChanged()
   }
@@ -240,7 +240,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   package var isWaiting: Bool { if case .waiting = state { true } else { false } }
 
   /// Writes a complete response and moves on to the next request.
-  package func sendResponse(_ response: EngineResponse, _ body: [UInt8]) {
+  package func sendResponse(_ response: EngineResponse, body: [UInt8]) {
     guard case .waiting = state else { return }
     request = nil
     let isLast = isLastAnswer
@@ -249,10 +249,10 @@ package final class HTTPConnection: ChannelInboundHandler {
     if !hasNoBody && headers.value(of: "Content-Length") == nil {
       headers.append(HTTPHeader("Content-Length", String(body.count)))
     }
-    var bytes = encodeResponseHead(response.status, headers, isLast: isLast)
+    var bytes = encodeResponseHead(status: response.status, headers: headers, isLastOnConnection: isLast)
     if head.method != .HEAD && !hasNoBody { bytes.append(contentsOf: body) }
     write(bytes)
-    finishResponse(isLast: isLast)
+    finishResponse(isLastOnConnection: isLast)
   }
 
   /// Writes the head of a streaming response. Status 101 hijacks the connection.
@@ -267,15 +267,15 @@ package final class HTTPConnection: ChannelInboundHandler {
     var headers = response.headers
     if isChunked { headers.append(HTTPHeader("Transfer-Encoding", "chunked")) }
     state = .streaming(isChunked: isChunked)
-    write(encodeResponseHead(response.status, headers, isLast: isLastAnswer || !isChunked))
+    write(encodeResponseHead(status: response.status, headers: headers, isLastOnConnection: isLastAnswer || !isChunked))
   }
 
   /// Writes a chunk of a streaming response.
-  package func send(_ bytes: [UInt8]) {
+  package func sendChunk(_ bytes: [UInt8]) {
     if bytes.isEmpty { return }
     switch state {
     case .hijacked:
-      if held == nil { write(bytes) } else { held?.append(contentsOf: bytes) }
+      if delayedOutput == nil { write(bytes) } else { delayedOutput?.append(contentsOf: bytes) }
     case .streaming(isChunked: false): write(bytes)
     case .streaming(isChunked: true):
       if head.method == .HEAD { return }
@@ -290,10 +290,10 @@ package final class HTTPConnection: ChannelInboundHandler {
     switch state {
     case .hijacked:
       state = .closing
-      if held == nil { closeAfterFlush() }
+      if delayedOutput == nil { closeAfterFlush() }
     case .streaming(let isChunked):
       if isChunked && head.method != .HEAD { write(Array("0\r\n\r\n".utf8)) }
-      finishResponse(isLast: isLastAnswer || !isChunked)
+      finishResponse(isLastOnConnection: isLastAnswer || !isChunked)
     case .idle, .receiving, .waiting, .closing: break
     }
   }
@@ -301,18 +301,18 @@ package final class HTTPConnection: ChannelInboundHandler {
   /// Ends the streaming response after an error. A stream of JSON progress messages gets `message` as its last line.
   package func failStream(_ message: String) {
     let line: JSON = ["errorDetail": ["message": .string(message)], "error": .string(message)]
-    if streamsJSON { send(Array((line.text + "\r\n").utf8)) }
+    if streamsJSON { sendChunk(Array((line.text + "\r\n").utf8)) }
     endStream()
   }
 
   /// Sends an error response in the Engine API's format and closes the connection.
-  package func sendErrorAndClose(_ status: Int, _ message: String) {
+  package func sendErrorAndClose(status: Int, message: String) {
     var writer = JSONWriter()
     writer.object { $0.field("message", message) }
     state = .waiting
     head.headers.replaceOrAdd(name: "Connection", value: "close")
     sendResponse(
-      EngineResponse(status: status, headers: [HTTPHeader("Content-Type", "application/json")]), writer.bytes + [0x0A])
+      EngineResponse(status: status, headers: [HTTPHeader("Content-Type", "application/json")]), body: writer.bytes + [0x0A])
   }
 
   /// Closes the connection immediately, because the simulated node that serves it has gone down.
@@ -324,7 +324,7 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   private var isLastAnswer: Bool { !head.isKeepAlive || isUpgrade || peerClosed }
 
-  private func finishResponse(isLast: Bool) {
+  private func finishResponse(isLastOnConnection isLast: Bool) {
     // The connection may have been closed while the response was being written.
     if case .closing = state { return }
     startIdleTimer()
@@ -340,12 +340,12 @@ package final class HTTPConnection: ChannelInboundHandler {
     for part in parts { handleRequestPart(part) }
   }
 
-  private func encodeResponseHead(_ status: Int, _ headers: [HTTPHeader], isLast: Bool) -> [UInt8] {
+  private func encodeResponseHead(status: Int, headers: [HTTPHeader], isLastOnConnection isLast: Bool) -> [UInt8] {
     var text = "HTTP/1.1 \(status) \(HTTPResponseStatus(statusCode: status).reasonPhrase)\r\n"
     for header in headers where header.name.lowercased() != "connection" {
       text += "\(header.name): \(header.value)\r\n"
     }
-    text += "Date: \(service.date.rfc1123("GMT"))\r\n"
+    text += "Date: \(service.date.rfc1123Text(zone: "GMT"))\r\n"
     if isLast { text += "Connection: close\r\n" }
     text += "\r\n"
     return Array(text.utf8)
@@ -364,14 +364,14 @@ package final class HTTPConnection: ChannelInboundHandler {
     }
     if asked { text += "Connection: Upgrade\r\nUpgrade: \(kind)\r\n" }
     state = .hijacked
-    gate.hold()
+    gate.startBuffering()
     write(Array((text + "\r\n").utf8))
-    held = []
+    delayedOutput = []
     isPipe = true
     let connection = NIOLoopBound(self, eventLoop: context.eventLoop)
     context.eventLoop.scheduleTask(in: HTTPConnection.pauseAfterHijack) { connection.value.flushDelayedOutput() }
     let gate = NIOLoopBound(self.gate, eventLoop: context.eventLoop)
-    context.pipeline.syncOperations.removeHandler(decoder).whenComplete { _ in gate.value.release() }
+    context.pipeline.syncOperations.removeHandler(decoder).whenComplete { _ in gate.value.forwardBufferedInput() }
   }
 
   /// The delay between a hijack response's head and its first bytes. A real engine takes at least as long, and Python
@@ -379,14 +379,14 @@ package final class HTTPConnection: ChannelInboundHandler {
   private static let pauseAfterHijack = TimeAmount.milliseconds(60)
 
   private func flushDelayedOutput() {
-    guard let bytes = held else { return }
-    held = nil
+    guard let bytes = delayedOutput else { return }
+    delayedOutput = nil
     if !bytes.isEmpty { write(bytes) }
     if case .closing = state { closeAfterFlush() }
   }
 
   func handleHijackedBytes(_ bytes: [UInt8]) {
-    if case .hijacked = state { service.received(bytes, from: self) }
+    if case .hijacked = state { service.handleHijackedBytes(bytes, from: self) }
   }
 
   private func write(_ bytes: [UInt8]) {
@@ -394,10 +394,10 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   /// Runs a write. If it fails, logs the reason and closes the connection.
-  private func performWrite(_ sending: () throws(LabError) -> Void) {
+  private func performWrite(_ writeOperation: () throws(LabError) -> Void) {
     do throws(LabError) {
-      try sending()
-      updateBackpressure(isBehind: output.isBehind)
+      try writeOperation()
+      updateBackpressure(isClientBehind: output.isBehind)
       updateAutoRead()
     } catch {
       service.log("a client was disconnected during \(head.method) \(head.uri): \(error)")
@@ -405,10 +405,10 @@ package final class HTTPConnection: ChannelInboundHandler {
     }
   }
 
-  private func updateBackpressure(isBehind: Bool) {
+  private func updateBackpressure(isClientBehind isBehind: Bool) {
     if isBehind == self.isBehind { return }
     self.isBehind = isBehind
-    service.backpressureChanged(self, isBehind)
+    service.backpressureDidChange(on: self, isClientBehind: isBehind)
   }
 
   /// Closes the connection after all queued output has been sent.

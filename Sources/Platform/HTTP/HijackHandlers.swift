@@ -17,19 +17,19 @@ final class HijackInputBuffer: ChannelInboundHandler {
   /// Whether the buffer is full, so that reading should pause.
   var isFull: Bool { heldCount > HijackInputBuffer.limit }
   /// Called when `isFull` may have changed.
-  var changed: () -> Void = {}
+  var onFullnessChange: () -> Void = {}
   private static let limit = 1 << 20
 
-  func hold() { isHolding = true }
+  func startBuffering() { isHolding = true }
 
-  func release() {
+  func forwardBufferedInput() {
     isHolding = false
     guard let context else { return }
     for buffer in held { context.fireChannelRead(NIOAny(buffer)) }
     if !held.isEmpty { context.fireChannelReadComplete() }
     held = []
     heldCount = 0
-    changed()
+    onFullnessChange()
     if sawClose { context.fireUserInboundEventTriggered(ChannelEvent.inputClosed) }
     sawClose = false
   }
@@ -39,7 +39,7 @@ final class HijackInputBuffer: ChannelInboundHandler {
     let buffer = unwrapInboundIn(data)
     held.append(buffer)
     heldCount += buffer.readableBytes
-    changed()
+    onFullnessChange()
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {

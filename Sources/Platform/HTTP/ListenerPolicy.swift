@@ -5,7 +5,7 @@ package struct ListenerPolicy: Sendable {
   /// The number of the node that the listener serves; nil for the control socket.
   package let node: Int?
   /// Blocks requests from web pages. Nil for a node's Unix socket: browsers cannot reach it, and `Host` is arbitrary.
-  package let pages: OriginGuard?
+  package let originGuard: OriginGuard?
   /// The directory in which output for slow clients is buffered.
   package let folder: String
   /// Whether connections of other users of this machine are refused.
@@ -16,7 +16,7 @@ package struct ListenerPolicy: Sendable {
 
   package init(node: Int?, pages: OriginGuard?, folder: String, isOwnerOnly: Bool = false) {
     self.node = node
-    self.pages = pages
+    self.originGuard = pages
     self.folder = folder
     self.isOwnerOnly = isOwnerOnly
   }
@@ -30,24 +30,24 @@ package struct ListenerPolicy: Sendable {
 /// The settings shared by a lab's listeners, from which each listener's policy is derived.
 package struct ListenerPolicies: Sendable {
   /// Blocks requests from web pages.
-  package let pages: OriginGuard
+  package let originGuard: OriginGuard
   /// The directory in which output for slow clients is buffered.
   package let folder: String
   /// Whether other users of this machine may connect to TCP ports, as set by `--allow-other-users`.
   package var allowsOtherUsers: Bool = false
 
   package init(pages: OriginGuard, folder: String, allowsOtherUsers: Bool = false) {
-    self.pages = pages
+    self.originGuard = pages
     self.folder = folder
     self.allowsOtherUsers = allowsOtherUsers
   }
 
   /// The policy of the control socket, which `swarmlab` commands use.
-  package var control: ListenerPolicy { ListenerPolicy(node: nil, pages: pages, folder: folder) }
+  package var control: ListenerPolicy { ListenerPolicy(node: nil, pages: originGuard, folder: folder) }
   /// Returns the policy of a node's Unix socket.
-  package func socketPolicy(of node: Int) -> ListenerPolicy { ListenerPolicy(node: node, pages: nil, folder: folder) }
+  package func unixSocketPolicy(forNode node: Int) -> ListenerPolicy { ListenerPolicy(node: node, pages: nil, folder: folder) }
   /// Returns the policy of a node's TCP port.
-  package func portPolicy(of node: Int) -> ListenerPolicy {
-    ListenerPolicy(node: node, pages: pages, folder: folder, isOwnerOnly: !allowsOtherUsers)
+  package func tcpPortPolicy(forNode node: Int) -> ListenerPolicy {
+    ListenerPolicy(node: node, pages: originGuard, folder: folder, isOwnerOnly: !allowsOtherUsers)
   }
 }

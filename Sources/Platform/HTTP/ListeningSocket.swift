@@ -17,7 +17,7 @@ package struct ListeningSocket {
   package static let backlog: Int32 = 4_096
 
   /// Binds to an address and port; port 0 picks a free one. Throws the system's error.
-  package init(on address: String, _ number: UInt16, isUDP: Bool) throws(IOError) {
+  package init(on address: String, port number: UInt16, isUDP: Bool) throws(IOError) {
     #if canImport(Darwin)
       let type = isUDP ? SOCK_DGRAM : SOCK_STREAM
     #else

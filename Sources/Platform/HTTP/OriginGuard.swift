@@ -23,8 +23,8 @@ package struct OriginGuard: Sendable {
   package init(nodes: [String]) { self.nodes = Set(nodes.map { $0.lowercased() }) }
 
   /// Returns the reason for rejecting a request; nil if it is allowed.
-  func rejectionReason(of headers: HTTPHeaders) -> String? {
-    if let host = headers["Host"].first(where: { !isLocalName($0) && !OriginGuard.isAddress($0) }) {
+  func rejectionReason(for headers: HTTPHeaders) -> String? {
+    if let host = headers["Host"].first(where: { !isLocalName($0) && !OriginGuard.isIPAddressOrEmpty(authority: $0) }) {
       return
         "the name \(host) does not lead to this lab: a web page may have been given it to get in. Use localhost, or the "
         + "address that `swarmlab ports` shows"
@@ -45,12 +45,12 @@ package struct OriginGuard: Sendable {
   /// Returns whether a host or origin names this machine or one of the lab's nodes.
   private func isLocalName(_ authority: String) -> Bool {
     let name = OriginGuard.hostname(in: authority)
-    return name.hasPrefix("127.") && OriginGuard.isAddress(name) || name == "[::1]" || name.hasSuffix(".localhost")
+    return name.hasPrefix("127.") && OriginGuard.isIPAddressOrEmpty(authority: name) || name == "[::1]" || name.hasSuffix(".localhost")
       || OriginGuard.names.contains(name) || nodes.contains(name)
   }
 
   /// Returns whether the host is an IP address or empty. Browsers treat any string of digits and dots as an address.
-  private static func isAddress(_ authority: String) -> Bool {
+  private static func isIPAddressOrEmpty(authority: String) -> Bool {
     let name = hostname(in: authority)
     return name.hasPrefix("[") && name.hasSuffix("]") || name.allSatisfy { $0.isASCII && $0.isNumber || $0 == "." }
   }

@@ -54,9 +54,9 @@ package final class OutputQueue {
   }
 
   /// Sends buffered output while the channel is writable.
-  package func resume() throws(LabError) {
+  package func sendBufferedOutput() throws(LabError) {
     while let waiting, channel.isWritable {
-      send(try waiting.dequeue(OutputQueue.chunkBytes))
+      send(try waiting.dequeue(maxBytes: OutputQueue.chunkBytes))
       if waiting.count == 0 { self.waiting = nil }
     }
   }

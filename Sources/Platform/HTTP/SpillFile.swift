@@ -53,8 +53,8 @@ final class SpillFile {
   }
 
   /// Removes and returns up to `maxBytes` bytes from the front of the queue.
-  func dequeue(_ most: Int) throws(LabError) -> ByteBuffer {
-    let wanted = min(most, count, limit - start)
+  func dequeue(maxBytes: Int) throws(LabError) -> ByteBuffer {
+    let wanted = min(maxBytes, count, limit - start)
     var buffer = ByteBuffer()
     var read = 0
     repeat {

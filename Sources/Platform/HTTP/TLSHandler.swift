@@ -36,7 +36,7 @@ package final class TLSHandler: ChannelDuplexHandler {
   }
 
   package func handlerAdded(context: ChannelHandlerContext) {
-    if isClient, case .success(let session) = session { processSession(session, context) }
+    if isClient, case .success(let session) = session { forwardPlaintextAndSendRecords(of: session, context: context) }
   }
 
   package func handlerRemoved(context: ChannelHandlerContext) { handshake.take()?.fail(TLSError(reason: "EOF")) }
@@ -53,21 +53,21 @@ package final class TLSHandler: ChannelDuplexHandler {
       bytes = start
       beginning = nil
       if case .failure(let failure) = session {
-        return sendPlainHTTPError("501 Not Implemented", failure.reason, context)
+        return sendPlainHTTPError(status: "501 Not Implemented", message: failure.reason, context: context)
       }
       if TLSHandler.httpBeginnings.contains(String(buffer: start.getSlice(at: start.readerIndex, length: 5) ?? start)) {
-        return sendPlainHTTPError("400 Bad Request", "Client sent an HTTP request to an HTTPS server.", context)
+        return sendPlainHTTPError(status: "400 Bad Request", message: "Client sent an HTTP request to an HTTPS server.", context: context)
       }
     }
     guard case .success(let session) = session else { return }
     bytes.withUnsafeReadableBytes { session.receive($0) }
-    processSession(session, context)
+    forwardPlaintextAndSendRecords(of: session, context: context)
   }
 
   private static let httpBeginnings: Set<String> = ["GET /", "HEAD ", "POST ", "PUT /", "OPTIO"]
 
   /// Forwards decrypted input to the next handler and sends the session's pending TLS records.
-  private func processSession(_ session: TLSSession, _ context: ChannelHandlerContext) {
+  private func forwardPlaintextAndSendRecords(of session: TLSSession, context: ChannelHandlerContext) {
     while !isDiscardingInput {
       var plain = context.channel.allocator.buffer(capacity: TLSHandler.maxRecordBytes)
       plain.writeWithUnsafeMutableBytes(minimumWritableBytes: TLSHandler.maxRecordBytes) { session.read(into: $0) }
@@ -75,7 +75,7 @@ package final class TLSHandler: ChannelDuplexHandler {
       context.fireChannelRead(wrapInboundOut(plain))
     }
     if session.outgoingCount > 0 {
-      context.writeAndFlush(wrapOutboundOut(takeEncryptedOutput(session, context)), promise: nil)
+      context.writeAndFlush(wrapOutboundOut(takeEncryptedOutput(from: session, context: context)), promise: nil)
     }
     if let failure = session.failure {
       handshake.take()?.fail(failure)
@@ -115,28 +115,28 @@ package final class TLSHandler: ChannelDuplexHandler {
       return context.write(wrapOutboundOut(context.channel.allocator.buffer(capacity: 0)), promise: promise)
     }
     plain.withUnsafeReadableBytes { session.write($0) }
-    context.write(wrapOutboundOut(takeEncryptedOutput(session, context)), promise: promise)
+    context.write(wrapOutboundOut(takeEncryptedOutput(from: session, context: context)), promise: promise)
   }
 
   package func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
     if mode != .input, case .success(let session) = session {
-      session.finish()
+      session.sendCloseNotify()
       if session.outgoingCount > 0 {
-        context.writeAndFlush(wrapOutboundOut(takeEncryptedOutput(session, context)), promise: nil)
+        context.writeAndFlush(wrapOutboundOut(takeEncryptedOutput(from: session, context: context)), promise: nil)
       }
     }
     context.close(mode: mode, promise: promise)
   }
 
-  private func takeEncryptedOutput(_ session: TLSSession, _ context: ChannelHandlerContext) -> ByteBuffer {
+  private func takeEncryptedOutput(from session: TLSSession, context: ChannelHandlerContext) -> ByteBuffer {
     let count = session.outgoingCount
     var sealed = context.channel.allocator.buffer(capacity: count)
-    sealed.writeWithUnsafeMutableBytes(minimumWritableBytes: count) { session.takeOutgoing(into: $0) }
+    sealed.writeWithUnsafeMutableBytes(minimumWritableBytes: count) { session.takeEncryptedOutput(into: $0) }
     return sealed
   }
 
-  private func sendPlainHTTPError(_ status: String, _ words: String, _ context: ChannelHandlerContext) {
-    let answer = "HTTP/1.0 \(status)\r\n\r\n\(words)\n"
+  private func sendPlainHTTPError(status: String, message: String, context: ChannelHandlerContext) {
+    let answer = "HTTP/1.0 \(status)\r\n\r\n\(message)\n"
     context.writeAndFlush(wrapOutboundOut(context.channel.allocator.buffer(string: answer)), promise: nil)
     discardInputAndClose(context)
   }

@@ -19,10 +19,10 @@ package struct TLSListener: Sendable {
   }
 
   /// Adds TLS to a server bootstrap that was configured for plain HTTP.
-  package func bootstrap<Service: HTTPService>(
-    _ plain: ServerBootstrap, endpoint: ListenerPolicy, service: NIOLoopBound<Service>
+  package func addingTLS<Service: HTTPService>(
+    to plainBootstrap: ServerBootstrap, policy endpoint: ListenerPolicy, service: NIOLoopBound<Service>
   ) -> ServerBootstrap {
-    plain.childChannelInitializer { channel in
+    plainBootstrap.childChannelInitializer { channel in
       channel.eventLoop.makeCompletedFuture {
         try channel.pipeline.syncOperations.addHandler(makeTLSHandler(log: service.value.log))
         try HTTPConnection.install(on: channel, endpoint: endpoint, service: service.value)
@@ -32,7 +32,7 @@ package struct TLSListener: Sendable {
 
   /// Creates the TLS handler for the front of a new connection's pipeline.
   private func makeTLSHandler(log: (String) -> Void) -> TLSHandler {
-    let shared = context.value ?? Result { () throws(TLSError) in try TLSContext(.server, credentials()) }
+    let shared = context.value ?? Result { () throws(TLSError) in try TLSContext(role: .server, credentials: credentials()) }
     if context.value == nil, case .failure(let failure) = shared {
       log("port 2376 is not available: \(failure.reason)")
     }

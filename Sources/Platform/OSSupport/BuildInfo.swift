@@ -33,7 +33,7 @@ public enum CurrentProcess {
   package static var coreCount: Int { max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))) }
 
   /// Returns an environment variable; nil if it is unset or empty.
-  package static func environment(_ name: String) -> String? {
+  package static func environmentVariable(named name: String) -> String? {
     getenv(name).flatMap { $0.pointee == 0 ? nil : String(cString: $0) }
   }
 

@@ -16,7 +16,7 @@ public enum ChildProcess {
   ///
   /// The child inherits only the environment and the given file descriptors, renumbered from 0; nil means `/dev/null`.
   /// `commandLine` is its `argv`, including `argv[0]`.
-  public static func start(_ program: String, _ words: [String], files given: [Int32?]) throws(LabError) -> pid_t {
+  public static func spawn(_ program: String, commandLine: [String], fileDescriptors given: [Int32?]) throws(LabError) -> pid_t {
     #if canImport(Darwin)
       var files: posix_spawn_file_actions_t?
       var attributes: posix_spawnattr_t?
@@ -46,10 +46,10 @@ public enum ChildProcess {
         posix_spawn_file_actions_addopen(&files, Int32(own), "/dev/null", O_RDWR, 0)
       }
     }
-    for file in Files.allNames(in: "/dev/fd").compactMap({ Int32($0) }) where file > 2 {
+    for file in Files.allEntryNames(in: "/dev/fd").compactMap({ Int32($0) }) where file > 2 {
       _ = fcntl(file, F_SETFD, FD_CLOEXEC)
     }
-    var arguments: [UnsafeMutablePointer<CChar>?] = words.map { strdup($0) } + [nil]
+    var arguments: [UnsafeMutablePointer<CChar>?] = commandLine.map { strdup($0) } + [nil]
     defer { for argument in arguments { free(argument) } }
     var child: pid_t = 0
     let failure = posix_spawn(&child, program, &files, &attributes, &arguments, environ)
@@ -59,7 +59,7 @@ public enum ChildProcess {
 
   /// Starts a program from the PATH with its standard input and output connected to the returned socket. `errors` is a
   /// non-blocking pipe from its standard error.
-  package static func start(connectedTo words: [String]) throws(LabError) -> (
+  package static func spawnConnectedToSocket(commandLine: [String]) throws(LabError) -> (
     socket: Int32, errors: Int32, child: pid_t
   ) {
     #if canImport(Darwin)
@@ -74,7 +74,7 @@ public enum ChildProcess {
     _ = fcntl(errors.reading, F_SETFL, O_NONBLOCK)
     do {
       return (
-        ends[0], errors.reading, try start("/usr/bin/env", ["env"] + words, files: [ends[1], ends[1], errors.writing])
+        ends[0], errors.reading, try spawn("/usr/bin/env", commandLine: ["env"] + commandLine, fileDescriptors: [ends[1], ends[1], errors.writing])
       )
     } catch {
       for file in [ends[0], errors.reading] { close(file) }
@@ -83,9 +83,9 @@ public enum ChildProcess {
   }
 
   /// Runs a `sh` command in a folder, with this process's standard error. Returns whether it exited with 0 in time.
-  package static func runShell(_ line: String, in folder: String, limit: Duration) -> Bool {
-    let words = ["sh", "-c", #"cd -- "$1" && eval "$2""#, "sh", folder, line]
-    guard let child = try? start("/bin/sh", words, files: [nil, nil, STDERR_FILENO]) else { return false }
+  package static func runShellCommand(_ command: String, in folder: String, timeout limit: Duration) -> Bool {
+    let words = ["sh", "-c", #"cd -- "$1" && eval "$2""#, "sh", folder, command]
+    guard let child = try? spawn("/bin/sh", commandLine: words, fileDescriptors: [nil, nil, STDERR_FILENO]) else { return false }
     var status = Int32(-1)
     var waited = Duration.zero
     while waitpid(child, &status, WNOHANG) == 0 {

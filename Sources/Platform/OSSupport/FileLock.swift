@@ -19,7 +19,7 @@ public final class FileLock: Sendable {
     // thread has since opened.
     while flock(descriptor, LOCK_EX) != 0 {
       if errno != EINTR { throw .system(doing: "lock", path, errno) }
-      if Interrupt.isRaised { throw .interrupted("interrupted while another command had \(path)") }
+      if InterruptHandler.isRaised { throw .interrupted("interrupted while another command had \(path)") }
     }
   }
 
@@ -32,7 +32,7 @@ public final class FileLock: Sendable {
   deinit { close(descriptor) }
 
   /// Returns whether a process holds the lock. It probes with a shared lock, so concurrent probes do not conflict.
-  package static func isHeld(_ path: String) -> Bool {
+  package static func isHeld(atPath path: String) -> Bool {
     let file = open(path, O_RDONLY | O_CLOEXEC)
     if file < 0 { return false }
     defer { close(file) }
@@ -40,7 +40,7 @@ public final class FileLock: Sendable {
   }
 
   /// Whether the locked file is the one at this path.
-  package func refersTo(_ path: String) -> Bool { FileIdentity(of: descriptor) == FileIdentity(at: path) }
+  package func refersToFile(atPath path: String) -> Bool { FileIdentity(of: descriptor) == FileIdentity(at: path) }
 
   /// Whether the locked file has been removed.
   package var isRemoved: Bool {
@@ -50,7 +50,7 @@ public final class FileLock: Sendable {
 
   /// Replaces the locked file's contents with a line; returns false on failure. A concurrent reader of the first line
   /// sees either the old line or the new one.
-  package func replaceContents(_ line: String) -> Bool {
+  package func replaceContents(with line: String) -> Bool {
     let text = line + "\n"
     return pwrite(descriptor, text, text.utf8.count, 0) == text.utf8.count
       && ftruncate(descriptor, off_t(text.utf8.count)) == 0

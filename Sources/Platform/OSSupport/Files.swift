@@ -10,18 +10,18 @@ import SystemPackage
 public enum Files {
   /// Reads a whole file.
   public static func read(_ path: String) throws(LabError) -> [UInt8] {
-    try withPathInErrors("read", path) {
+    try withPathInErrors(action: "read", path: path) {
       let file = try FileDescriptor.open(FilePath(path), .readOnly, options: .closeOnExec)
       return try file.closeAfter {
         var bytes: [UInt8] = []
-        while case let more = try readSome(file.rawValue), !more.isEmpty { bytes += more }
+        while case let more = try readChunk(fromDescriptor: file.rawValue), !more.isEmpty { bytes += more }
         return bytes
       }
     }
   }
 
   /// Blocks until the file descriptor has data and returns one chunk; empty at end of file.
-  package static func readSome(_ file: Int32, retryOnInterrupt: Bool = true) throws -> [UInt8] {
+  package static func readChunk(fromDescriptor file: Int32, retryOnInterrupt: Bool = true) throws -> [UInt8] {
     try [UInt8](unsafeUninitializedCapacity: 1 << 16) { buffer, count in
       count = try FileDescriptor(rawValue: file)
         .read(into: UnsafeMutableRawBufferPointer(buffer), retryOnInterrupt: retryOnInterrupt)
@@ -70,7 +70,7 @@ public enum Files {
   private static func writeAndRename(
     _ bytes: [UInt8], from draft: String, to path: String, synced: Bool, openDraft: () throws -> FileDescriptor
   ) throws(LabError) {
-    try withPathInErrors("write", path) {
+    try withPathInErrors(action: "write", path: path) {
       var isRenamed = false
       defer { if !isRenamed { unlink(draft) } }
       let file = try openDraft()
@@ -86,7 +86,7 @@ public enum Files {
   }
 
   /// Runs `body` and converts a system error into a `LabError` that names the file.
-  private static func withPathInErrors<Result>(_ action: String, _ path: String, _ body: () throws -> Result)
+  private static func withPathInErrors<Result>(action: String, path: String, _ body: () throws -> Result)
     throws(LabError)
     -> Result
   {
@@ -112,14 +112,14 @@ public enum Files {
 
   /// Waits until the file's bytes are on the disk.
   package static func sync(_ path: String) throws(LabError) {
-    try withPathInErrors("sync", path) {
+    try withPathInErrors(action: "sync", path: path) {
       let file = try FileDescriptor.open(FilePath(path), .readOnly, options: .closeOnExec)
       try file.closeAfter { if fsync(file.rawValue) != 0 { throw Errno(rawValue: errno) } }
     }
   }
 
   /// Writes all the bytes to a file descriptor. On failure, sets `errno` and returns false.
-  package static func writeAll(_ file: Int32, _ bytes: [UInt8]) -> Bool {
+  package static func writeAll(toDescriptor file: Int32, bytes: [UInt8]) -> Bool {
     do { try FileDescriptor(rawValue: file).writeAll(bytes) } catch {
       errno = (error as? Errno)?.rawValue ?? EIO
       return false
@@ -142,8 +142,8 @@ public enum Files {
   }
 
   /// Lists a folder's entries, sorted and without dot files; empty if the folder does not exist.
-  public static func names(in folder: String) -> [String] {
-    allNames(in: folder).filter { !$0.hasPrefix(".") }.sorted()
+  public static func visibleEntryNames(in folder: String) -> [String] {
+    allEntryNames(in: folder).filter { !$0.hasPrefix(".") }.sorted()
   }
 
   /// Throws if a folder exists but is unreadable, which would otherwise make it look empty.
@@ -175,7 +175,7 @@ public enum Files {
   }
 
   /// Returns whether the path is a folder owned by this user and not a symbolic link.
-  package static func isOwnFolder(_ path: String) -> Bool {
+  package static func isFolderOwnedByCurrentUser(_ path: String) -> Bool {
     var facts = stat()
     return lstat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR && facts.st_uid == getuid()
   }
@@ -195,7 +195,7 @@ public enum Files {
   package static func removeEmptyFolder(_ folder: String) throws(LabError) -> LeftoverFolder? {
     if rmdir(folder) == 0 || errno == ENOENT { return nil }
     let failure = errno
-    let names = allNames(in: folder).sorted()
+    let names = allEntryNames(in: folder).sorted()
     if !names.isEmpty { return LeftoverFolder(folder: folder, names: names) }
     if failure == ENOTDIR && unlink(folder) == 0 { return nil }
     throw .system(doing: "remove", folder, failure)
@@ -210,7 +210,7 @@ public enum Files {
 
   /// Returns the size in bytes of a file, or of all files in a folder.
   package static func totalSize(of path: String) -> Int {
-    isFolder(path) ? allNames(in: path).reduce(0) { $0 + totalSize(of: path + "/" + $1) } : max(0, size(of: path))
+    isFolder(path) ? allEntryNames(in: path).reduce(0) { $0 + totalSize(of: path + "/" + $1) } : max(0, size(of: path))
   }
 
   /// Removes a file, or a folder recursively. Does nothing if the path does not exist.
@@ -218,7 +218,7 @@ public enum Files {
     var facts = stat()
     if lstat(path, &facts) != 0 { return }
     if facts.st_mode & S_IFMT == S_IFDIR {
-      for name in allNames(in: path) { try remove(path + "/" + name) }
+      for name in allEntryNames(in: path) { try remove(path + "/" + name) }
       if rmdir(path) != 0 && errno != ENOENT { throw .system(doing: "remove", path, errno) }
     } else if unlink(path) != 0 && errno != ENOENT {
       throw .system(doing: "remove", path, errno)
@@ -226,7 +226,7 @@ public enum Files {
   }
 
   /// Lists a folder's entries, unsorted and including dot files.
-  public static func allNames(in folder: String) -> [String] {
+  public static func allEntryNames(in folder: String) -> [String] {
     guard let handle = opendir(folder) else { return [] }
     defer { closedir(handle) }
     var names: [String] = []

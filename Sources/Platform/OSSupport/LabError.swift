@@ -33,7 +33,7 @@ public enum LabError: Error, Sendable, Equatable {
   /// A file was written in a newer format than this build supports.
   case laterFormat(String, Int)
   /// The server exited before it was ready; `lastOutput` is the last text that it printed.
-  case serverEnded(lab: String, words: String)
+  case serverEnded(lab: String, lastOutput: String)
   /// The server was stopped from outside before it was ready.
   case endedWhileStarting(String)
   /// The user pressed ^C; the message describes the resulting state.
@@ -67,24 +67,24 @@ extension LabError: CustomStringConvertible {
     switch self {
     case .unknownLab(let name, let known):
       let others = known.isEmpty ? "" : "; --name picks one of those that there are: \(abbreviatedList(known))"
-      return "no lab is called \(name). `swarmlab up\(nameOption(name))` makes it\(others)."
+      return "no lab is called \(name). `swarmlab up\(nameFlagSuffix(forLab: name))` makes it\(others)."
     case .unknownNode(let name, let lab, let known):
       return
         "lab \(lab) has no node \(name). It has \(known.isEmpty ? "only those that its laptop makes" : abbreviatedList(known))."
     case .notRunning(let name):
-      return "lab \(name) is not running. `swarmlab up\(nameOption(name))` starts it again, "
-        + "`swarmlab down\(nameOption(name))` clears it away."
+      return "lab \(name) is not running. `swarmlab up\(nameFlagSuffix(forLab: name))` starts it again, "
+        + "`swarmlab down\(nameFlagSuffix(forLab: name))` clears it away."
     case .stillStarting(let name):
       return
-        "lab \(name) is still starting: its nodes answer once it is up. `swarmlab status\(nameOption(name))` shows "
-        + "it, `swarmlab down\(nameOption(name))` ends it."
+        "lab \(name) is still starting: its nodes answer once it is up. `swarmlab status\(nameFlagSuffix(forLab: name))` shows "
+        + "it, `swarmlab down\(nameFlagSuffix(forLab: name))` ends it."
     case .alreadyRunning(let name, let pid):
       let process = pid.map { " (process \($0))" } ?? ""
-      return "lab \(name) is running already\(process). `swarmlab status\(nameOption(name))` shows it, "
-        + "`swarmlab down\(nameOption(name))` ends it, `swarmlab up --name OTHER` makes another."
+      return "lab \(name) is running already\(process). `swarmlab status\(nameFlagSuffix(forLab: name))` shows it, "
+        + "`swarmlab down\(nameFlagSuffix(forLab: name))` ends it, `swarmlab up --name OTHER` makes another."
     case .madeDifferently(let name, let what):
-      return "lab \(name) was made with \(what). `swarmlab up\(nameOption(name))` without options resumes it, "
-        + "`swarmlab down\(nameOption(name))` clears it away."
+      return "lab \(name) was made with \(what). `swarmlab up\(nameFlagSuffix(forLab: name))` without options resumes it, "
+        + "`swarmlab down\(nameFlagSuffix(forLab: name))` clears it away."
     case .pathTooLong(let path):
       return "the socket path \(path) is \(path.utf8.count) bytes long, and clients take 100 at most. "
         + "Choose a shorter --name, or set XDG_RUNTIME_DIR to a shorter folder."
@@ -93,7 +93,7 @@ extension LabError: CustomStringConvertible {
     case .cannotListen(let address, let reason):
       return "cannot listen on \(address): \(reason)."
     case .system(let doing, let what, let code):
-      return "cannot \(doing) \(displayPath(what)): \(errnoMessage(code)).\(advice(code))"
+      return "cannot \(doing) \(displayPath(what)): \(errnoMessage(code)).\(adviceMessage(forErrno: code))"
     case .damaged(let path, let why):
       return
         "\(displayPath(path)) is not a valid lab file: \(why). Put it back from a copy, if there is one; `swarmlab down` would "
@@ -106,7 +106,7 @@ extension LabError: CustomStringConvertible {
       return words.isEmpty
         ? "the server of lab \(lab) ended before it was ready; `swarmlab up --foreground` shows why." : words
     case .endedWhileStarting(let name):
-      return "lab \(name) was ended from outside while it was starting. `swarmlab up\(nameOption(name))` starts it."
+      return "lab \(name) was ended from outside while it was starting. `swarmlab up\(nameFlagSuffix(forLab: name))` starts it."
     case .refused(let words), .malformed(let words), .undecided(let words), .interrupted(let words):
       return words
     }
@@ -116,7 +116,7 @@ extension LabError: CustomStringConvertible {
   private func displayPath(_ path: String) -> String { path.hasPrefix("./") ? Files.absolutePath(path) : path }
 
   /// Returns advice for a file system error.
-  private func advice(_ code: Int32) -> String {
+  private func adviceMessage(forErrno code: Int32) -> String {
     switch code {
     case ENOSPC, EDQUOT, EFBIG: " Free some space and try again: the existing data is unchanged."
     case EACCES, EPERM: " `ls -ld` shows who may use it: change its permissions, or name another path."
@@ -126,7 +126,7 @@ extension LabError: CustomStringConvertible {
     }
   }
 
-  private func nameOption(_ name: String) -> String { name == LabName.standard ? "" : " --name \(name)" }
+  private func nameFlagSuffix(forLab name: String) -> String { name == LabNameRules.standard ? "" : " --name \(name)" }
 
   private func abbreviatedList(_ names: [String]) -> String {
     names.count <= 12

@@ -15,15 +15,15 @@ package func startThread(_ body: @escaping () -> Void) {
   pthread_attr_init(&attributes)
   pthread_attr_setstacksize(&attributes, 4 << 20)
   pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
-  let box = Unmanaged.passRetained(ThreadBody(body: body)).toOpaque()
+  let box = Unmanaged.passRetained(ThreadClosureBox(body: body)).toOpaque()
   let failure = pthread_create(
     &thread, &attributes,
     { argument in
       #if canImport(Darwin)
-        let start = Unmanaged<ThreadBody>.fromOpaque(argument).takeRetainedValue()
+        let start = Unmanaged<ThreadClosureBox>.fromOpaque(argument).takeRetainedValue()
       #else
         guard let argument else { return nil }
-        let start = Unmanaged<ThreadBody>.fromOpaque(argument).takeRetainedValue()
+        let start = Unmanaged<ThreadClosureBox>.fromOpaque(argument).takeRetainedValue()
       #endif
       // A second stack, on which a signal handler can report an overflow of the first.
       var spare = stack_t()
@@ -41,7 +41,7 @@ package func startThread(_ body: @escaping () -> Void) {
 }
 
 /// Boxes a thread's closure so that it can be passed to `pthread_create`.
-private final class ThreadBody {
+private final class ThreadClosureBox {
   let body: () -> Void
   init(body: @escaping () -> Void) { self.body = body }
 }

@@ -24,12 +24,12 @@ public struct WallClock: Sendable {
       #if canImport(Darwin)
         read(CLOCK_UPTIME_RAW)
       #else
-        read(CLOCK_MONOTONIC)
+        readNanoseconds(from: CLOCK_MONOTONIC)
       #endif
     },
-    date: { Timestamp(unixNanoseconds: read(CLOCK_REALTIME)) })
+    date: { Timestamp(unixNanoseconds: readNanoseconds(from: CLOCK_REALTIME)) })
 
-  private static func read(_ clock: clockid_t) -> Int64 {
+  private static func readNanoseconds(from clock: clockid_t) -> Int64 {
     var time = timespec()
     clock_gettime(clock, &time)
     return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)

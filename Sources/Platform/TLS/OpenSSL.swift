@@ -81,10 +81,10 @@ struct OpenSSL: Sendable {
   /// Returns the library, loading it on first use. Throws if OpenSSL is not installed.
   static func load() throws(TLSError) -> OpenSSL { try shared.get() }
 
-  private static let shared = Result { () throws(TLSError) in try OpenSSL(anyOf: places) }
+  private static let shared = Result { () throws(TLSError) in try OpenSSL(firstExistingOf: libraryPaths) }
 
   /// The library paths to try. macOS needs full paths, because its own `libssl` aborts any program that loads it.
-  private static let places: [String] = {
+  private static let libraryPaths: [String] = {
     #if canImport(Darwin)
       return ["3", "1.1"].flatMap { version in
         ["/opt/homebrew", "/usr/local"].map { "\($0)/opt/openssl@\(version)/lib/libssl.\(version).dylib" }
@@ -95,64 +95,64 @@ struct OpenSSL: Sendable {
   }()
 
   /// Loads the first library in the list that exists.
-  init(anyOf places: [String]) throws(TLSError) {
-    guard let library = places.lazy.compactMap({ dlopen($0, RTLD_NOW) }).first else { throw .noLibrary }
+  init(firstExistingOf paths: [String]) throws(TLSError) {
+    guard let library = paths.lazy.compactMap({ dlopen($0, RTLD_NOW) }).first else { throw .noLibrary }
     // `dlsym` also searches the library's dependencies, so this finds libcrypto's functions too.
-    func find<Function>(_ names: String...) throws(TLSError) -> Function {
+    func loadSymbol<Function>(namedAnyOf names: String...) throws(TLSError) -> Function {
       guard let found = names.lazy.compactMap({ dlsym(library, $0) }).first else { throw .noLibrary }
       return unsafeBitCast(found, to: Function.self)
     }
-    anyMethod = try find("TLS_method")
-    newContext = try find("SSL_CTX_new")
-    freeContext = try find("SSL_CTX_free")
-    controlContext = try find("SSL_CTX_ctrl")
-    setOptions = try find("SSL_CTX_set_options")
-    setTickets = try find("SSL_CTX_set_num_tickets")
-    useCertificate = try find("SSL_CTX_use_certificate")
-    useKey = try find("SSL_CTX_use_PrivateKey")
-    addClientAuthority = try find("SSL_CTX_add_client_CA")
-    trustSystem = try find("SSL_CTX_set_default_verify_paths")
-    store = try find("SSL_CTX_get_cert_store")
-    addToStore = try find("X509_STORE_add_cert")
-    setVerify = try find("SSL_CTX_set_verify")
-    newConnection = try find("SSL_new")
-    freeConnection = try find("SSL_free")
-    controlConnection = try find("SSL_ctrl")
-    setPipes = try find("SSL_set_bio")
-    accept = try find("SSL_set_accept_state")
-    connect = try find("SSL_set_connect_state")
-    handshake = try find("SSL_do_handshake")
-    read = try find("SSL_read")
-    write = try find("SSL_write")
-    shutDown = try find("SSL_shutdown")
-    errorCode = try find("SSL_get_error")
-    verifyResult = try find("SSL_get_verify_result")
-    peerCertificate = try find("SSL_get1_peer_certificate", "SSL_get_peer_certificate")
-    memory = try find("BIO_s_mem")
-    newPipe = try find("BIO_new")
-    freePipe = try find("BIO_free")
-    readPipe = try find("BIO_read")
-    writePipe = try find("BIO_write")
-    pendingBytes = try find("BIO_ctrl_pending")
-    nextError = try find("ERR_get_error")
-    clearErrors = try find("ERR_clear_error")
-    errorText = try find("ERR_reason_error_string")
-    readCertificate = try find("PEM_read_bio_X509")
-    readKey = try find("PEM_read_bio_PrivateKey")
-    freeCertificate = try find("X509_free")
-    freeKey = try find("EVP_PKEY_free")
-    encodeCertificate = try find("i2d_X509")
-    checkAddress = try find("X509_check_ip_asc")
-    checkName = try find("X509_check_host")
-    verifyErrorText = try find("X509_verify_cert_error_string")
-    deriveKey = try find("PKCS5_PBKDF2_HMAC_SHA1")
-    aes256CBC = try find("EVP_aes_256_cbc")
-    newCipher = try find("EVP_CIPHER_CTX_new")
-    freeCipher = try find("EVP_CIPHER_CTX_free")
-    startEncryption = try find("EVP_EncryptInit_ex")
-    encrypt = try find("EVP_EncryptUpdate")
-    finishEncryption = try find("EVP_EncryptFinal_ex")
-    let begin: @Sendable @convention(c) (UInt64, UnsafeMutableRawPointer?) -> Int32 = try find("OPENSSL_init_ssl")
+    anyMethod = try loadSymbol(namedAnyOf: "TLS_method")
+    newContext = try loadSymbol(namedAnyOf: "SSL_CTX_new")
+    freeContext = try loadSymbol(namedAnyOf: "SSL_CTX_free")
+    controlContext = try loadSymbol(namedAnyOf: "SSL_CTX_ctrl")
+    setOptions = try loadSymbol(namedAnyOf: "SSL_CTX_set_options")
+    setTickets = try loadSymbol(namedAnyOf: "SSL_CTX_set_num_tickets")
+    useCertificate = try loadSymbol(namedAnyOf: "SSL_CTX_use_certificate")
+    useKey = try loadSymbol(namedAnyOf: "SSL_CTX_use_PrivateKey")
+    addClientAuthority = try loadSymbol(namedAnyOf: "SSL_CTX_add_client_CA")
+    trustSystem = try loadSymbol(namedAnyOf: "SSL_CTX_set_default_verify_paths")
+    store = try loadSymbol(namedAnyOf: "SSL_CTX_get_cert_store")
+    addToStore = try loadSymbol(namedAnyOf: "X509_STORE_add_cert")
+    setVerify = try loadSymbol(namedAnyOf: "SSL_CTX_set_verify")
+    newConnection = try loadSymbol(namedAnyOf: "SSL_new")
+    freeConnection = try loadSymbol(namedAnyOf: "SSL_free")
+    controlConnection = try loadSymbol(namedAnyOf: "SSL_ctrl")
+    setPipes = try loadSymbol(namedAnyOf: "SSL_set_bio")
+    accept = try loadSymbol(namedAnyOf: "SSL_set_accept_state")
+    connect = try loadSymbol(namedAnyOf: "SSL_set_connect_state")
+    handshake = try loadSymbol(namedAnyOf: "SSL_do_handshake")
+    read = try loadSymbol(namedAnyOf: "SSL_read")
+    write = try loadSymbol(namedAnyOf: "SSL_write")
+    shutDown = try loadSymbol(namedAnyOf: "SSL_shutdown")
+    errorCode = try loadSymbol(namedAnyOf: "SSL_get_error")
+    verifyResult = try loadSymbol(namedAnyOf: "SSL_get_verify_result")
+    peerCertificate = try loadSymbol(namedAnyOf: "SSL_get1_peer_certificate", "SSL_get_peer_certificate")
+    memory = try loadSymbol(namedAnyOf: "BIO_s_mem")
+    newPipe = try loadSymbol(namedAnyOf: "BIO_new")
+    freePipe = try loadSymbol(namedAnyOf: "BIO_free")
+    readPipe = try loadSymbol(namedAnyOf: "BIO_read")
+    writePipe = try loadSymbol(namedAnyOf: "BIO_write")
+    pendingBytes = try loadSymbol(namedAnyOf: "BIO_ctrl_pending")
+    nextError = try loadSymbol(namedAnyOf: "ERR_get_error")
+    clearErrors = try loadSymbol(namedAnyOf: "ERR_clear_error")
+    errorText = try loadSymbol(namedAnyOf: "ERR_reason_error_string")
+    readCertificate = try loadSymbol(namedAnyOf: "PEM_read_bio_X509")
+    readKey = try loadSymbol(namedAnyOf: "PEM_read_bio_PrivateKey")
+    freeCertificate = try loadSymbol(namedAnyOf: "X509_free")
+    freeKey = try loadSymbol(namedAnyOf: "EVP_PKEY_free")
+    encodeCertificate = try loadSymbol(namedAnyOf: "i2d_X509")
+    checkAddress = try loadSymbol(namedAnyOf: "X509_check_ip_asc")
+    checkName = try loadSymbol(namedAnyOf: "X509_check_host")
+    verifyErrorText = try loadSymbol(namedAnyOf: "X509_verify_cert_error_string")
+    deriveKey = try loadSymbol(namedAnyOf: "PKCS5_PBKDF2_HMAC_SHA1")
+    aes256CBC = try loadSymbol(namedAnyOf: "EVP_aes_256_cbc")
+    newCipher = try loadSymbol(namedAnyOf: "EVP_CIPHER_CTX_new")
+    freeCipher = try loadSymbol(namedAnyOf: "EVP_CIPHER_CTX_free")
+    startEncryption = try loadSymbol(namedAnyOf: "EVP_EncryptInit_ex")
+    encrypt = try loadSymbol(namedAnyOf: "EVP_EncryptUpdate")
+    finishEncryption = try loadSymbol(namedAnyOf: "EVP_EncryptFinal_ex")
+    let begin: @Sendable @convention(c) (UInt64, UnsafeMutableRawPointer?) -> Int32 = try loadSymbol(namedAnyOf: "OPENSSL_init_ssl")
     // OPENSSL_INIT_NO_LOAD_CONFIG: ignore openssl.cnf, so that listeners behave the same on every machine.
     _ = begin(0x80, nil)
   }

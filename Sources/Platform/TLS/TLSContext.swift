@@ -17,7 +17,7 @@ package final class TLSContext {
   let handle: OpenSSL.Handle
 
   /// Loads the credentials. Throws Docker's error messages for invalid certificates and keys.
-  package init(_ role: Role, _ credentials: DockerCredentials) throws(TLSError) {
+  package init(role: Role, credentials: DockerCredentials) throws(TLSError) {
     library = try OpenSSL.load()
     self.role = role
     guard let handle = library.newContext(library.anyMethod()) else {
@@ -31,7 +31,7 @@ package final class TLSContext {
     _ = library.setTickets(handle, 0)
     _ = library.controlContext(handle, 44, 0, nil)  // SSL_CTRL_SET_SESS_CACHE_MODE: none
     try loadCertificate(credentials)
-    try loadTrustedAuthorities(credentials.authority)
+    try loadTrustedAuthorities(fromPEM: credentials.authority)
     switch role {
     case .server: library.setVerify(handle, 3, nil)  // SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT
     case .webServer: library.setVerify(handle, 0, nil)
@@ -43,13 +43,13 @@ package final class TLSContext {
 
   private func loadCertificate(_ credentials: DockerCredentials) throws(TLSError) {
     if credentials.certificate.isEmpty { return }
-    var chain = parseCertificates(credentials.certificate)[...]
+    var chain = parseCertificates(fromPEM: credentials.certificate)[...]
     defer { for certificate in chain { library.freeCertificate(certificate) } }
     guard let own = chain.popFirst() else {
       throw TLSError(credentials: "tls: failed to find any PEM data in certificate input")
     }
     defer { library.freeCertificate(own) }
-    let keys = readPEMObjects(credentials.privateKey, library.readKey)
+    let keys = readPEMObjects(from: credentials.privateKey, using: library.readKey)
     defer { for key in keys { library.freeKey(key) } }
     guard let key = keys.first else { throw TLSError(reason: "no valid private key found") }
     guard library.useCertificate(handle, own) == 1, library.useKey(handle, key) == 1 else {
@@ -60,12 +60,12 @@ package final class TLSContext {
     while let next = chain.popFirst() { _ = library.controlContext(handle, 14, 0, UnsafeMutableRawPointer(next)) }
   }
 
-  private func loadTrustedAuthorities(_ authority: String) throws(TLSError) {
+  private func loadTrustedAuthorities(fromPEM authority: String) throws(TLSError) {
     if authority.isEmpty {
       _ = library.trustSystem(handle)
       return
     }
-    let authorities = parseCertificates(authority)
+    let authorities = parseCertificates(fromPEM: authority)
     if authorities.isEmpty { throw TLSError(credentials: "ca.pem seems invalid") }
     for one in authorities {
       _ = library.addToStore(library.store(handle), one)
@@ -75,10 +75,10 @@ package final class TLSContext {
     }
   }
 
-  private func parseCertificates(_ text: String) -> [OpenSSL.Handle] { readPEMObjects(text, library.readCertificate) }
+  private func parseCertificates(fromPEM text: String) -> [OpenSSL.Handle] { readPEMObjects(from: text, using: library.readCertificate) }
 
   /// Reads all objects of one type from a PEM text.
-  private func readPEMObjects(_ text: String, _ reader: OpenSSL.PEMReader) -> [OpenSSL.Handle] {
+  private func readPEMObjects(from text: String, using reader: OpenSSL.PEMReader) -> [OpenSSL.Handle] {
     let pipe = library.newPipe(library.memory())
     defer {
       _ = library.freePipe(pipe)

@@ -27,9 +27,9 @@ package struct TLSError: Error, Equatable {
   /// Returns the error for a host name mismatch, listing the names or addresses that the certificate is valid for.
   ///
   /// Source: Go `crypto/x509/verify.go` (`HostnameError`).
-  static func hostnameMismatch(_ peer: String, certificate: [UInt8]) -> TLSError {
+  static func hostnameMismatch(expectedHost peer: String, certificate: [UInt8]) -> TLSError {
     let isAddress = IPv4Address(peer) != nil
-    let valid = subjectAlternativeNames(in: certificate, addresses: isAddress)
+    let valid = subjectAlternativeNames(in: certificate, wantsIPAddresses: isAddress)
     let what =
       if valid.isEmpty {
         isAddress
@@ -41,7 +41,7 @@ package struct TLSError: Error, Equatable {
     return TLSError(reason: "tls: failed to verify certificate: x509: \(what)")
   }
 
-  private static func subjectAlternativeNames(in certificate: [UInt8], addresses: Bool) -> [String] {
+  private static func subjectAlternativeNames(in certificate: [UInt8], wantsIPAddresses addresses: Bool) -> [String] {
     let fields = DERValue(certificate)?.parts.first?.parts ?? []
     let extensions = fields.last { $0.tag == 0xA3 }?.parts.first?.parts ?? []
     let names = extensions.first { $0.parts.first.map { Array($0.encoding) } == DER.subjectAlternativeName }

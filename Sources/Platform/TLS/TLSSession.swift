@@ -64,26 +64,26 @@ package final class TLSSession {
   package var outgoingCount: Int { library.pendingBytes(outgoing) }
 
   /// Moves pending encrypted bytes into the buffer and returns their count.
-  package func takeOutgoing(into room: UnsafeMutableRawBufferPointer) -> Int {
-    max(0, Int(library.readPipe(outgoing, room.baseAddress, Int32(room.count))))
+  package func takeEncryptedOutput(into buffer: UnsafeMutableRawBufferPointer) -> Int {
+    max(0, Int(library.readPipe(outgoing, buffer.baseAddress, Int32(buffer.count))))
   }
 
   /// Removes and returns all pending encrypted bytes.
-  package func takeOutgoing() -> [UInt8] {
+  package func takeEncryptedOutput() -> [UInt8] {
     [UInt8](unsafeUninitializedCapacity: outgoingCount) { room, count in
-      count = takeOutgoing(into: UnsafeMutableRawBufferPointer(room))
+      count = takeEncryptedOutput(into: UnsafeMutableRawBufferPointer(room))
     }
   }
 
   // MARK: Plaintext
 
   /// Reads decrypted bytes into the buffer and returns their count; 0 if none are available.
-  package func read(into room: UnsafeMutableRawBufferPointer) -> Int {
+  package func read(into buffer: UnsafeMutableRawBufferPointer) -> Int {
     guard isOpen, failure == nil, !peerHasFinished else { return 0 }
     library.clearErrors()
-    let count = library.read(handle, room.baseAddress, Int32(room.count))
+    let count = library.read(handle, buffer.baseAddress, Int32(buffer.count))
     if count > 0 { return Int(count) }
-    handleResult(count)
+    handleOpenSSLFailure(returnCode: count)
     return 0
   }
 
@@ -93,11 +93,11 @@ package final class TLSSession {
     if bytes.isEmpty || failure != nil { return }
     library.clearErrors()
     let count = library.write(handle, bytes.baseAddress, Int32(bytes.count))
-    if count <= 0 { handleResult(count) }
+    if count <= 0 { handleOpenSSLFailure(returnCode: count) }
   }
 
   /// Closes the write direction by sending `close_notify`.
-  package func finish() {
+  package func sendCloseNotify() {
     if isOpen && failure == nil { _ = library.shutDown(handle) }
   }
 
@@ -105,13 +105,13 @@ package final class TLSSession {
     if failure != nil { return }
     library.clearErrors()
     let result = library.handshake(handle)
-    if result != 1 { return handleResult(result) }
+    if result != 1 { return handleOpenSSLFailure(returnCode: result) }
     isOpen = true
     if context.role == .client(verifies: true) { failure = hostnameError }
   }
 
   /// Interprets an OpenSSL call that made no progress: more input is needed, the peer closed, or the session failed.
-  private func handleResult(_ result: Int32) {
+  private func handleOpenSSLFailure(returnCode result: Int32) {
     switch library.errorCode(handle, result) {
     case 2, 3: break  // SSL_ERROR_WANT_READ, SSL_ERROR_WANT_WRITE
     case 6: peerHasFinished = true  // SSL_ERROR_ZERO_RETURN
@@ -160,6 +160,6 @@ package final class TLSSession {
       var place = room.baseAddress
       _ = library.encodeCertificate(certificate, &place)
     }
-    return .hostnameMismatch(peer, certificate: der)
+    return .hostnameMismatch(expectedHost: peer, certificate: der)
   }
 }

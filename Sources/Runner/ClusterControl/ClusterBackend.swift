@@ -22,15 +22,15 @@ package protocol ClusterBackend: SchedulerClock {
   var failure: LabError? { get }
 
   /// Starts an Engine API request to the Docker engine of a node or of the simulated client machine.
-  func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineHTTPExchange
+  func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError) -> any EngineHTTPExchange
   /// Performs a control command, and returns its result.
   func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply
   /// Returns whether a command line is a network tool, such as `ping`, that runs inside the simulated network.
-  func runsInCluster(_ words: [String]) -> Bool
+  func isInClusterCommand(_ arguments: [String]) -> Bool
 
   /// Returns a node's files, or nil if the backend cannot access them.
   func files(of node: String) -> FileTree?
-  func apply(_ changes: FileChanges, to node: String) throws(LabError)
+  func applyFileChanges(_ changes: FileChanges, toNode node: String) throws(LabError)
 
   /// Runs `body`. After `delay` of wall time, a clock that follows wall time skips ahead whenever `body` waits.
   func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result
@@ -42,14 +42,14 @@ extension ClusterBackend {
   package var nodeNames: [String] { nodes.map(\.name) }
   package var failure: LabError? { nil }
 
-  package func runsInCluster(_ words: [String]) -> Bool {
-    let name = words.first ?? ""
+  package func isInClusterCommand(_ arguments: [String]) -> Bool {
+    let name = arguments.first ?? ""
     return NetTool.names.contains(name)
-      && !(name == "curl" && CurlCommandLine.targetsDockerEngine(Array(words.dropFirst())))
+      && !(name == "curl" && CurlCommandLine.targetsDockerEngine(Array(arguments.dropFirst())))
   }
 
   package func files(of node: String) -> FileTree? { nil }
-  package func apply(_ changes: FileChanges, to node: String) {}
+  package func applyFileChanges(_ changes: FileChanges, toNode node: String) {}
   package func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result { body() }
   package func close() {}
 }
@@ -103,7 +103,7 @@ package enum ControlCommand: Equatable {
   case clock(ClockOperation)
   case wait(Duration)
   /// Runs a network tool such as `curl`, `ping` or `load`, which writes to the calling program's streams.
-  case tool([String], at: LabLocation)
+  case tool([String], at: CommandMachine)
   /// Runs an experiment on separate swarms, reading the calling program's files.
   case experiment([String])
   /// Runs `swarmlab chaos storm` on separate swarms.
@@ -136,7 +136,7 @@ package enum ControlCommand: Equatable {
 extension CLIHost {
   /// Writes a tool's output file. On failure, prints the reason to standard error and returns false.
   package func saveOutputFile(_ bytes: [UInt8], to path: String) -> Bool {
-    do { try writeFile(path, bytes) } catch {
+    do { try writeFile(path, contents: bytes) } catch {
       write(Array("cannot write \(path): \(error.reason)\n".utf8), to: .error)
       return false
     }

@@ -106,7 +106,7 @@ extension FaultOutcome {
   /// Parses the control API's reply to a fault.
   package init(reply: JSON) {
     if let reason = reply["reason"].string {
-      self = reply["moot"].bool == true ? .moot(reason) : .needless(reason)
+      self = reply["moot"].bool == true ? .ineffective(reason) : .nothingToHeal(reason)
     } else {
       self = .effective
     }

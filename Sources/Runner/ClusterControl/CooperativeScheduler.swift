@@ -11,7 +11,7 @@ package protocol SchedulerClock: AnyObject {
 
   /// Called when no task can run. Lets time pass until something may have changed, but not beyond `alarm` on the
   /// cluster's clock or `timeout` on the timeout clock.
-  func idle(until alarm: Instant?, or timeout: Instant?)
+  func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?)
 }
 
 /// Runs blocking code as cooperative tasks. Only one task runs at a time, and it runs until it waits.
@@ -86,7 +86,7 @@ package final class CooperativeScheduler {
         task.alarm.map { $0 <= now } == true || task.timeout.map { $0 <= elapsed } == true || task.condition()
       }
       if let ready { return queue.remove(at: ready).resume }
-      clock.idle(until: alarm, or: timeout)
+      clock.idle(untilAlarm: alarm, orTimeout: timeout)
     }
   }
 }

@@ -28,8 +28,8 @@ package struct ExperimentRunOptions: ParsableArguments {
 
   package func validate() throws {
     do {
-      _ = try ExperimentOptions.validateRange(seeds, "--seeds", in: ExperimentSpec.seedCounts)
-      _ = try ExperimentOptions.validateRange(jobs, "--jobs", in: 1...1_024)
+      _ = try ExperimentOptions.validateRange(of: seeds, flag: "--seeds", in: ExperimentSpec.seedCounts)
+      _ = try ExperimentOptions.validateRange(of: jobs, flag: "--jobs", in: 1...1_024)
     } catch { throw ValidationError(error.reason) }
   }
 
@@ -37,24 +37,24 @@ package struct ExperimentRunOptions: ParsableArguments {
   ///
   /// `openCommand` maps a scenario's title and a seed to the command that opens that run as a lab, or to "" for none.
   package func runAndReport(
-    in host: any CLIHost, reading input: ExperimentInputReader, isReal: Bool = false,
-    opening: (String, UInt64) -> String,
+    in host: any CLIHost, reading input: ExperimentInputReader, usesRealEngines isReal: Bool = false,
+    openCommand: (String, UInt64) -> String,
     run: ([ExperimentPlan], _ seeds: [UInt64]) throws -> [SeedResult]
   ) throws -> Int32 {
     let files = [(junit, \ExperimentReport.junit), (csv, \.csv), (html, \.html)].compactMap { path, text in
       path.map { ($0, text) }
     }
-    for (path, _) in files where host.isFolder(host.absolute(path)) || !host.isFolder(parentFolder(host.absolute(path)))
+    for (path, _) in files where host.isFolder(host.absolutePath(path)) || !host.isFolder(parentFolder(host.absolutePath(path)))
     {
       throw ExperimentError.badInput("\(path) cannot be written: name a file in a folder that exists.")
     }
-    let plans = try options.makePlans(input, isReal: isReal)
+    let plans = try options.makePlans(reading: input, usesRealEngines: isReal)
     let count = seeds ?? plans[0].design.seeds ?? (isReal ? 1 : 10)
     let report = ExperimentReport(
-      plans: plans, results: try run(plans, (0..<count).map { UInt64(seed) + UInt64($0) }), command: opening)
+      plans: plans, results: try run(plans, (0..<count).map { UInt64(seed) + UInt64($0) }), command: openCommand)
     host.write(Array((json ? report.json.text + "\n" : report.text).utf8), to: .output)
     for (path, text) in files {
-      do { try host.writeFile(host.absolute(path), Array(report[keyPath: text].utf8)) } catch {
+      do { try host.writeFile(host.absolutePath(path), contents: Array(report[keyPath: text].utf8)) } catch {
         throw ExperimentError.cannotTell("cannot write \(path): \(error.reason).")
       }
     }

@@ -4,13 +4,13 @@ import OSSupport
 
 extension ChaosStormOptions {
   /// Runs `swarmlab chaos storm` from a lab's simulated shell, on separate swarms, without advancing the lab's clock.
-  package static func runStormCommand(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int {
+  package static func runStormCommand(_ arguments: [String], in host: any CLIHost) throws(LabError) -> Int {
     do {
-      let command = try parse(words)
+      let command = try parse(arguments)
       if command.count > 10 {
         throw ValidationError("at a lab's prompt, 10 storms at most; type it in your own terminal.")
       }
-      return Int(try command.runStorms(say: { host.write(Array(($0 + "\n").utf8), to: .output) }, keep: { _ in }))
+      return Int(try command.runStorms(printLine: { host.write(Array(($0 + "\n").utf8), to: .output) }, saveReport: { _ in }))
     } catch { throw .malformed(message(for: error)) }
   }
 }

@@ -47,7 +47,7 @@ package struct ChaosStormOptions: ParsableArguments {
   }
 
   /// Runs the storms, and returns the exit code. `saveReport` receives the minimised report of each storm that fails.
-  package func runStorms(say: (String) -> Void, keep: (StormReport) throws -> Void) throws -> Int32 {
+  package func runStorms(printLine: (String) -> Void, saveReport: (StormReport) throws -> Void) throws -> Int32 {
     var failed = 0
     var idle = 0
     for number in seed..<(seed + count) {
@@ -56,21 +56,21 @@ package struct ChaosStormOptions: ParsableArguments {
       plan.workers = workers
       plan.only = steps
       if let breadth { plan.isWide = breadth == .wide }
-      say("\(plan)")
+      printLine("\(plan)")
       var report = try runStorm(plan)
-      if verbose || !report.isClean { report.log.forEach(say) }
-      report.findings.forEach(say)
-      say(report.summary)
+      if verbose || !report.isClean { report.log.forEach(printLine) }
+      report.findings.forEach(printLine)
+      printLine(report.summary)
       if !report.isClean {
         failed += 1
         if shrink && only == nil, let smaller = try shrinkFailingPlan(plan) {
-          say("smaller: \(smaller.command)")
+          printLine("smaller: \(smaller.command)")
           report = try runStorm(smaller)
         }
-        try keep(report)
+        try saveReport(report)
       } else if !report.hadEffect {
         idle += 1
-        say("inconclusive: no fault was injected, or nothing was written")
+        printLine("inconclusive: no fault was injected, or nothing was written")
       }
     }
     if failed > 0 { return 1 }

@@ -21,11 +21,11 @@ extension InProcessBackend {
       return .faultTable([FaultParser.listingHeader] + FaultParser.activeFaultRows(of: simulation.world))
     case .clock(let change): return .clock(try applyClockOperation(change, for: program))
     case .wait(let duration):
-      if isPaused { throw .refused(ClockLimits.waitWhilePaused) }
+      if isPaused { throw .refused(ClockCommandLimits.waitWhilePaused) }
       program.sleep(try validateAdvanceDuration(duration))
       return .done
-    case .experiment(let words): return .exitCode(try ParallelSeedRunner.runExperimentCommand(words, atPrompt: program))
-    case .storm(let words): return .exitCode(try ChaosStormOptions.runStormCommand(words, atPrompt: program))
+    case .experiment(let words): return .exitCode(try ParallelSeedRunner.runExperimentCommand(words, in: program))
+    case .storm(let words): return .exitCode(try ChaosStormOptions.runStormCommand(words, in: program))
     case .explain(let name):
       do { return .explanation(ExplanationReply(try Explanation(of: name, in: simulation).json)) } catch {
         throw .refused(error.message)
@@ -34,12 +34,12 @@ extension InProcessBackend {
     }
   }
 
-  private func applyClockOperation(_ change: ControlCommand.ClockOperation, for program: any BlockingWaiter)
+  private func applyClockOperation(_ operation: ControlCommand.ClockOperation, for program: any BlockingWaiter)
     throws(LabError) -> ClockStatus
   {
-    switch change {
+    switch operation {
     case .status: break
-    case .pause, .resume: isPaused = change == .pause
+    case .pause, .resume: isPaused = operation == .pause
     case .speed(let factor): speed = factor
     case .advance(let duration):
       if jumpTarget != nil { throw .refused("the clock is advancing already") }
@@ -50,26 +50,26 @@ extension InProcessBackend {
       throw .refused("only a running lab keeps a history to rewind: make one with `swarmlab up --lab FILE`.")
     case .step(let events):
       isPaused = true
-      simulation.step(events: Int(events))
+      simulation.handleNextEvents(count: Int(events))
     }
     return ClockStatus(now: now.description, date: date.rfc3339, speed: speed, isPaused: isPaused)
   }
 
   private func validateAdvanceDuration(_ duration: Duration) throws(LabError) -> Duration {
-    if now + duration > .zero + InputLimits.virtualTime { throw .malformed(ClockLimits.tooFar) }
+    if now + duration > .zero + InputLimits.virtualTime { throw .malformed(ClockCommandLimits.tooFar) }
     return duration
   }
 
-  private func runNetworkTool(_ words: [String], at place: LabLocation, for program: any CLIHost & BlockingWaiter)
+  private func runNetworkTool(_ arguments: [String], at location: CommandMachine, for program: any CLIHost & BlockingWaiter)
     -> Int32
   {
-    let host = place == .laptop ? nil : simulation.world.host(named: place.name)
-    let id = simulation.startCommand(words, at: host.map(Origin.node) ?? .outside)
+    let host = location == .laptop ? nil : simulation.world.host(named: location.name)
+    let id = simulation.startCommand(arguments, at: host.map(TrafficOrigin.node) ?? .outside)
     defer { simulation.closeRequest(id) }
     while program.wait(until: { [self] in simulation.hasEnded(id) || !simulation[response: id].report.output.isEmpty })
     {
       let hasEnded = simulation.hasEnded(id)
-      let report = exchange(&simulation[response: id].report, with: CommandReport())
+      let report = exchange(&simulation[response: id].report, with: NetworkCommandResult())
       for (stream, bytes) in report.output { program.write(bytes, to: stream == .output ? .output : .error) }
       for (path, bytes) in report.saved where !program.saveOutputFile(bytes, to: path) { return 1 }
       if hasEnded { return report.status ?? 1 }

@@ -19,7 +19,7 @@ extension InProcessBackend: ExperimentBackend {
       recorder: recorder)
   }
 
-  package var faultContext: any FaultContext { simulation.world }
+  package var faultContext: any FaultTargetCluster { simulation.world }
   package var samplingInterval: Duration { .milliseconds(200) }
 
   package var unmodelled: [String] { simulation.world.unmodelled }
@@ -30,11 +30,11 @@ extension InProcessBackend: ExperimentBackend {
 
   package var haveFaultsHadEffect: Bool {
     simulation.world.effectiveFaults > 0
-      || simulation.world.faults.active.contains { simulation.world.effect(of: $0).isAny }
+      || simulation.world.faults.active.contains { simulation.world.describeEffect(of: $0).isAny }
   }
 
-  package func injectFault(_ order: FaultParser.TimedFault) {
-    simulation.accept(.fault(order.fault, for: order.duration, selectors: order.selectors))
+  package func injectFault(_ timedFault: FaultParser.TimedFault) {
+    simulation.acceptInput(.fault(timedFault.fault, for: timedFault.duration, selectors: timedFault.selectors))
   }
 
   package func makeRestorePoint() -> (() -> Void)? { { [self, simulation] in reset(to: simulation) } }
@@ -43,13 +43,13 @@ extension InProcessBackend: ExperimentBackend {
     simulation.world.countReplicas(of: services, from: observer)
   }
 
-  package func startProbe(_ probe: AvailabilityProbe, at entry: HostID) -> any RunningProbe {
+  package func startProbe(_ probe: AvailabilityProbe, at entryNode: HostID) -> any RunningProbe {
     let url =
-      "\(probe.onlyConnects == true ? "tcp" : "http")://\(simulation.world.plan.nodes[entry.index].ip):\(probe.port)\(probe.path)"
+      "\(probe.onlyConnects == true ? "tcp" : "http")://\(simulation.world.plan.nodes[entryNode.index].ip):\(probe.port)\(probe.path)"
     let words =
       [
         "load", url, "--list-losses", "--rate=\(probe.rate)", "--timeout=\(probe.timeout)",
-        "--for=\(LoadPlan.maxRequests / Int64(probe.rate))s",
+        "--for=\(LoadTestOptions.maxRequests / Int64(probe.rate))s",
       ] + (probe.needsSuccess ? ["--needs-success"] : [])
     return SimulatedProbe(
       simulation.startCommand(words + (probe.hostHeader.map { ["--host=\($0)"] } ?? []), at: .outside), on: self)
@@ -65,12 +65,12 @@ private final class SimulatedProbe: RunningProbe {
     self.backend = backend
   }
 
-  func takeLosses() -> [(number: Int, outcome: ProbeOutcome)] {
+  func takeLosses() -> [(number: Int, outcome: ProbeFailure)] {
     if backend.simulation[response: id].report.output.isEmpty { return [] }
     return exchange(&backend.simulation[response: id].report.output, with: []).compactMap { _, line in
       let digits = line.prefix { $0 != UInt8(ascii: " ") }
       let text = String(decoding: line.dropFirst(digits.count + 1).dropLast(), as: UTF8.self)
-      return Int(String(decoding: digits, as: UTF8.self)).map { ($0, ProbeOutcome(parsing: text)) }
+      return Int(String(decoding: digits, as: UTF8.self)).map { ($0, ProbeFailure(parsing: text)) }
     }
   }
 
@@ -79,11 +79,11 @@ private final class SimulatedProbe: RunningProbe {
 
 extension World {
   fileprivate func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts {
-    func works(_ host: HostID, for other: HostID) -> Bool {
-      self[host].isUp && !isFrozen(host) && canReach(other, host)
+    func isResponsive(_ host: HostID, from observerHost: HostID) -> Bool {
+      self[host].isUp && !isFrozen(host) && canReach(from: observerHost, to: host)
     }
     var census = ReplicaCounts(services: services.count)
-    for host in hosts where works(host, for: observer) {
+    for host in hosts where isResponsive(host, from: observer) {
       self[host].engine.forEachRunningTask { service, readiness in
         guard let index = services.firstIndex(of: service) else { return }
         switch readiness {
@@ -94,8 +94,8 @@ extension World {
       }
     }
     census.leader = leaders.first { leader in
-      hosts.count { self[$0].isManager && works($0, for: leader) } > self[leader].raftMemberCount / 2
-        && works(leader, for: observer)
+      hosts.count { self[$0].isManager && isResponsive($0, from: leader) } > self[leader].raftMemberCount / 2
+        && isResponsive(leader, from: observer)
     }
     guard let store = census.leader.flatMap({ self[$0].store }) else { return census }
     for (index, name) in services.enumerated() {

@@ -63,10 +63,10 @@ package final class InProcessBackend: ClusterBackend {
   package var elapsed: Instant { now + timeInPauses }
   package var date: Timestamp { Epoch.fixed.date(now) }
 
-  package func idle(until alarm: Instant?, or timeout: Instant?) {
+  package func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?) {
     let limit = [alarm, timeout.map { $0 - timeInPauses }].compactMap { $0 }.min() ?? .distantFuture
     if !isPaused || jumpTarget != nil || simulation.world.nextEventAt == now {
-      simulation.advance(toOutputOr: isPaused ? min(limit, jumpTarget ?? now) : limit)
+      simulation.advanceUntilOutput(deadline: isPaused ? min(limit, jumpTarget ?? now) : limit)
     } else if let timeout {
       timeInPauses += timeout - elapsed
     }
@@ -85,11 +85,11 @@ package final class InProcessBackend: ClusterBackend {
     return summary
   }
 
-  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
+  package func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError)
     -> any EngineHTTPExchange
   {
-    guard let host = place == .laptop ? simulation.world.laptop : simulation.world.host(named: place.name) else {
-      throw EngineUnreachableError(reason: "there is no node \(place.name)")
+    guard let host = location == .laptop ? simulation.world.laptop : simulation.world.host(named: location.name) else {
+      throw EngineUnreachableError(reason: "there is no node \(location.name)")
     }
     return SimulatedExchange(
       simulation.openRequest(RequestDateRewriter.rewrite(request, with: .fixed), at: host), on: self)
@@ -100,8 +100,8 @@ package final class InProcessBackend: ClusterBackend {
     return simulation.world.files(of: host)
   }
 
-  package func apply(_ changes: FileChanges, to node: String) {
-    if let host = simulation.world.host(named: node) { simulation.accept(.files(host, changes)) }
+  package func applyFileChanges(_ changes: FileChanges, toNode node: String) {
+    if let host = simulation.world.host(named: node) { simulation.acceptInput(.files(host, changes)) }
   }
 }
 
@@ -109,30 +109,30 @@ private final class SimulatedExchange: EngineHTTPExchange {
   private let id: RequestID
   private let backend: InProcessBackend
   /// A copy of the response, saved when the exchange was closed.
-  private var last: ResponseBuffer?
+  private var finalResponse: ResponseBuffer?
 
   init(_ id: RequestID, on backend: InProcessBackend) {
     self.id = id
     self.backend = backend
   }
 
-  private var response: ResponseBuffer { last ?? backend.simulation[response: id] }
+  private var response: ResponseBuffer { finalResponse ?? backend.simulation[response: id] }
 
   var head: EngineResponse? { response.head }
-  var hasBytes: Bool { last == nil && !response.body.isEmpty }
+  var hasBytes: Bool { finalResponse == nil && !response.body.isEmpty }
   var isCongested: Bool { false }
 
   var end: Result<Void, EngineUnreachableError>? {
-    if !response.isEnded { return last == nil ? nil : .failure(EngineUnreachableError(reason: "context canceled")) }
+    if !response.isEnded { return finalResponse == nil ? nil : .failure(EngineUnreachableError(reason: "context canceled")) }
     return response.wasCut ? .failure(EngineUnreachableError(reason: "connection reset by peer")) : .success(())
   }
 
   func takeBytes() -> [UInt8] { backend.simulation[response: id].takeBody() }
-  func write(_ bytes: [UInt8]) { if last == nil { backend.simulation.write(bytes, to: id) } }
-  func closeWriting() { if last == nil { backend.simulation.closeWriting(id) } }
+  func write(_ bytes: [UInt8]) { if finalResponse == nil { backend.simulation.write(bytes, to: id) } }
+  func closeWriting() { if finalResponse == nil { backend.simulation.closeWriting(id) } }
 
   func close() {
-    last = response
+    finalResponse = response
     backend.simulation.closeRequest(id)
   }
 }

@@ -13,31 +13,31 @@ package enum ParallelSeedRunner {
     _ plans: [ExperimentPlan], seeds: [UInt64], jobs: Int?, progress: @escaping @Sendable () -> Void = {}
   ) -> [SeedResult] {
     let state = NIOLockedValueBox((unclaimed: seeds[...], results: [UInt64: SeedResult]()))
-    func work() {
+    func simulateRemainingSeeds() {
       while let seed = state.withLockedValue({ $0.unclaimed.popFirst() }) {
-        let result = simulate(plans, seed: seed, progress)
+        let result = simulate(plans, seed: seed, progress: progress)
         state.withLockedValue { $0.results[seed] = result }
       }
     }
     let helpers = (1..<max(1, min(jobs ?? CurrentProcess.coreCount, seeds.count))).map { _ in
       let ended = BinarySemaphore()
       startThread {
-        work()
+        simulateRemainingSeeds()
         ended.signal()
       }
       return ended
     }
-    work()
+    simulateRemainingSeeds()
     for helper in helpers { helper.wait() }
     return state.withLockedValue { state in seeds.compactMap { state.results[$0] } }
   }
 
-  private static func simulate(_ plans: [ExperimentPlan], seed: UInt64, _ progress: () -> Void) -> SeedResult {
+  private static func simulate(_ plans: [ExperimentPlan], seed: UInt64, progress: () -> Void) -> SeedResult {
     var result = SeedResult()
     for plan in plans {
       do {
         result.runs += try plan.runAllScenarios(
-          seed: seed, prepare: { try InProcessBackend(plan, seed: seed) }, done: progress)
+          seed: seed, makeBackend: { try InProcessBackend(plan, seed: seed) }, afterScenario: progress)
       } catch {
         result.runs += plan.scenarios.map { _ in
           ScenarioResult(seed: seed, undecided: "the swarm could not be formed: \(error)")
@@ -49,10 +49,10 @@ package enum ParallelSeedRunner {
 
   /// Runs `swarmlab experiment` from a lab's simulated shell, reading that shell's files. The experiment uses separate
   /// swarms and does not advance the lab's clock.
-  package static func runExperimentCommand(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int {
+  package static func runExperimentCommand(_ arguments: [String], in host: any CLIHost) throws(LabError) -> Int {
     do {
-      let command = try PromptExperimentCommand.parse(words).command
-      let code = try command.runAndReport(in: host, reading: ExperimentInputReader(host), opening: { _, _ in "" }) {
+      let command = try PromptExperimentCommand.parse(arguments).command
+      let code = try command.runAndReport(in: host, reading: ExperimentInputReader(host), openCommand: { _, _ in "" }) {
         plans, seeds in
         if seeds.count * plans.flatMap(\.scenarios).count > 1_000 {
           throw ExperimentError.badInput(

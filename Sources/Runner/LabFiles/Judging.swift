@@ -3,12 +3,12 @@ import SimBase
 
 extension OutputMatcher {
   /// Compares a command's output with the lab file's expected output. A nil `status` means that the command timed out.
-  mutating func compare(_ command: LabCommand, of file: String, printing output: [UInt8], status: Int?)
+  mutating func compareOutput(of command: LabCommand, inFile file: String, output: [UInt8], status: Int?)
     -> LabCommandResult
   {
     var step = LabCommandResult(
-      file: file, line: command.line, place: command.place, script: substitutingBoundIDs(command.script),
-      expected: command.expected.map(substitutingBoundIDs), actual: Self.splitOutputLines(output, status),
+      file: file, line: command.line, machine: command.machine, script: substitutingBoundIDs(command.script),
+      expected: command.expected.map(substitutingBoundIDs), actual: Self.splitOutputLines(output, exitStatus: status),
       status: status, verdict: .failed)
     let actual = command.expected.contains(where: Self.isOptionalLine) ? step.actual : step.actualWithoutOptionalLines
     // The output of a `swarmlab` command is compared only if the lab file shows some.
@@ -20,7 +20,7 @@ extension OutputMatcher {
   }
 
   /// Splits output into lines, and appends `[exit N]` for a nonzero status. A timeout gives only `[no answer]`.
-  private static func splitOutputLines(_ output: [UInt8], _ status: Int?) -> [String] {
+  private static func splitOutputLines(_ output: [UInt8], exitStatus status: Int?) -> [String] {
     guard let status else { return ["[no answer]"] }
     var lines = output.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
       // A progress line ends with an extra carriage return: `\r\r\n`.

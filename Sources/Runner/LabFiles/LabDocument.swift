@@ -65,7 +65,7 @@ public enum LabNodes: Sendable, Equatable {
   /// The names and addresses of all nodes, with default addresses where the file gives none.
   public var all: [(name: String, address: String)] {
     switch self {
-    case .bare(let nodes): return nodes.enumerated().map { ($1.name, $1.address ?? LabNode.defaultAddress($0)) }
+    case .bare(let nodes): return nodes.enumerated().map { ($1.name, $1.address ?? LabNode.defaultAddress(forNodeAt: $0)) }
     case .formed(let managers, let workers):
       let names = (0..<managers).map { "manager\($0 + 1)" } + (0..<workers).map { "worker\($0 + 1)" }
       return names.enumerated().map {
@@ -76,7 +76,7 @@ public enum LabNodes: Sendable, Equatable {
 
   /// Returns `count` nodes without a swarm, named `node1`, `node2`, …, at 10.99.0.11 and up.
   public static func numberedNodes(_ count: Int) -> LabNodes {
-    .bare((0..<count).map { LabNode(name: "node\($0 + 1)", address: LabNode.defaultAddress($0)) })
+    .bare((0..<count).map { LabNode(name: "node\($0 + 1)", address: LabNode.defaultAddress(forNodeAt: $0)) })
   }
 }
 
@@ -93,7 +93,7 @@ public struct LabNode: Sendable, Equatable {
   }
 
   /// Returns the default address of the node at a 0-based index, in a lab that starts without a swarm.
-  package static func defaultAddress(_ place: Int) -> String { "10.99.0.\(11 + place)" }
+  package static func defaultAddress(forNodeAt index: Int) -> String { "10.99.0.\(11 + index)" }
 }
 
 /// An executable element of a lab file: a command, a file to write, a check, or a check's solution.
@@ -115,7 +115,7 @@ public struct LabCommand: Sendable, Equatable {
   /// The 1-based line on which the command begins.
   public var line: Int
   /// The machine on which the command runs.
-  public var place: LabLocation
+  public var machine: CommandMachine
   /// The command's text for the shell, without prompts and continuation markers.
   public var script: String
   /// The expected output lines, including a status line such as `[exit 1]`.
@@ -143,7 +143,7 @@ public struct LabFileBlock: Sendable, Equatable {
   /// The 1-based line of the opening fence.
   public var line: Int
   /// The machine on which the file is written.
-  public var place: LabLocation
+  public var machine: CommandMachine
   /// The file's path, relative to the working directory of that machine's shell.
   public var path: String
   /// The file's contents.

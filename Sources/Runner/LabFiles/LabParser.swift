@@ -12,7 +12,7 @@ struct LabParser {
   private let lines: [String]
   private var at = 0
   private var document: LabDocument
-  private var prompts: [(prefix: String, place: LabLocation)] = []
+  private var prompts: [(prefix: String, place: CommandMachine)] = []
 
   static func parse(_ text: DecodedTextFile) throws(LabFileError) -> LabDocument {
     var parser = LabParser(text)
@@ -118,7 +118,7 @@ struct LabParser {
       case "personas": document.personas = removingQuotes(value)
       case "dockerd":
         for (name, flags) in inner {
-          do { document.daemons[name] = try DaemonFlags(DaemonFlags.splitArguments(flags)) } catch {
+          do { document.daemons[name] = try DaemonFlags(arguments: DaemonFlags.splitArguments(flags)) } catch {
             throw LabFileError(line: number, "dockerd of \(name): \(error.text)")
           }
         }
@@ -207,7 +207,7 @@ struct LabParser {
     let first = at
     at += 1
     let start = at
-    while at < lines.count, !isClosingFence(lines[at], fence) { at += 1 }
+    while at < lines.count, !isClosingFence(lines[at], for: fence) { at += 1 }
     guard at < lines.count else { throw LabFileError(line: first + 1, "the fence is never closed") }
     let range = start..<at
     at += 1
@@ -218,11 +218,11 @@ struct LabParser {
     case "note": document.notes.append(PresenterNote(line: first + 1, lines: inside))
     case "file":
       if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a file block needs a path: ```file PATH") }
-      document.items.append(.file(parseFileBlock(fence.argument, inside, line: first + 1)))
+      document.items.append(.file(parseFileBlock(argument: fence.argument, contents: inside, line: first + 1)))
     case "check", "solution", "wrong":
       if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a \(fence.kind) block needs a name") }
       if fence.kind == "check" {
-        document.items.append(.check(try parseCheck(fence.argument, range, line: first + 1)))
+        document.items.append(.check(try parseCheck(named: fence.argument, in: range, line: first + 1)))
         break
       }
       let script = LabSolution(line: first + 1, name: fence.argument, commands: parseCommands(in: range))
@@ -234,24 +234,24 @@ struct LabParser {
     }
   }
 
-  private func isClosingFence(_ line: String, _ fence: CodeFence) -> Bool {
+  private func isClosingFence(_ line: String, for fence: CodeFence) -> Bool {
     line.hasPrefix(fence.marks) && line.allSatisfy { $0 == "`" || $0 == " " }
   }
 
-  private func parseFileBlock(_ argument: String, _ inside: [String], line: Int) -> LabFileBlock {
-    var place = LabLocation.laptop
+  private func parseFileBlock(argument: String, contents: [String], line: Int) -> LabFileBlock {
+    var place = CommandMachine.laptop
     var path = argument
     if let colon = argument.firstIndex(of: ":") {
       place = .node(String(argument[..<colon]))
       path = String(argument[argument.index(after: colon)...])
     }
-    return LabFileBlock(line: line, place: place, path: path, text: inside.map { $0 + "\n" }.joined())
+    return LabFileBlock(line: line, machine: place, path: path, text: contents.map { $0 + "\n" }.joined())
   }
 
   // MARK: Checks and console blocks
 
   /// Parses a check: commands with their expected output, each followed by an `else:` line with a hint for the student.
-  private func parseCheck(_ name: String, _ range: Range<Int>, line: Int) throws(LabFileError) -> LabCheck {
+  private func parseCheck(named name: String, in range: Range<Int>, line: Int) throws(LabFileError) -> LabCheck {
     var goals: [LabCheckGoal] = []
     var start = range.lowerBound
     for index in range where lines[index].hasPrefix("else:") {
@@ -277,7 +277,7 @@ struct LabParser {
     var found: [LabCommand] = []
     var place = range.lowerBound
     while place < range.upperBound {
-      guard let prompt = PromptLine(lines[place], prompts) else {
+      guard let prompt = PromptLine(lines[place], knownPrompts: prompts) else {
         place += 1
         continue
       }
@@ -289,11 +289,11 @@ struct LabParser {
         place += 1
       }
       let output = place
-      while place < range.upperBound, PromptLine(lines[place], prompts) == nil { place += 1 }
+      while place < range.upperBound, PromptLine(lines[place], knownPrompts: prompts) == nil { place += 1 }
       let remark = PromptLine.trailingComment(script)
       found.append(
         LabCommand(
-          line: first + 1, place: prompt.place, script: script, expected: Array(lines[output..<place]),
+          line: first + 1, machine: prompt.place, script: script, expected: Array(lines[output..<place]),
           expectedLines: output + 1..<place + 1, isUnordered: remark.includes("any order"),
           isRequired: remark.includes("always")))
     }
@@ -303,11 +303,11 @@ struct LabParser {
 
 /// A prompt at the beginning of a line, and the command after it.
 struct PromptLine: Equatable {
-  var place: LabLocation
+  var place: CommandMachine
   var command: String
 
   /// Parses a line. Returns nil if the line does not begin with a prompt.
-  init?(_ line: String, _ prompts: [(prefix: String, place: LabLocation)] = []) {
+  init?(_ line: String, knownPrompts prompts: [(prefix: String, place: CommandMachine)] = []) {
     for (prefix, place) in prompts where line.hasPrefix(prefix) {
       self.init(place: place, command: line.dropFirst(prefix.count).trimmed())
       return
@@ -321,7 +321,7 @@ struct PromptLine: Equatable {
     }
   }
 
-  private init(place: LabLocation, command: String) {
+  private init(place: CommandMachine, command: String) {
     self.place = place
     self.command = command
   }
@@ -361,9 +361,9 @@ struct PromptLine: Equatable {
     return PromptLine(place: .laptop, command: isDirectory ? words.dropFirst().joined(separator: " ") : rest)
   }
 
-  private static func isKnownCommand(_ word: String) -> Bool {
-    ["docker", "docker-machine", "docker-compose", "curl", "swarmlab", "git", "go", "ssh"].contains(word)
-      || ShellLanguage.ownCommands.contains(word)
+  private static func isKnownCommand(_ name: String) -> Bool {
+    ["docker", "docker-machine", "docker-compose", "curl", "swarmlab", "git", "go", "ssh"].contains(name)
+      || ShellLanguage.ownCommands.contains(name)
   }
 
   /// Parses the short prompts `$ docker ps`, `$docker ps` and `> docker ps`.

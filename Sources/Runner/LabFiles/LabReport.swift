@@ -18,7 +18,7 @@ public struct LabCommandResult: Sendable, Equatable {
   /// The line on which the command begins.
   public var line: Int
   /// The machine on which the command ran.
-  public var place: LabLocation
+  public var machine: CommandMachine
   /// The command as it ran, with the lab file's IDs and tokens replaced by this run's.
   public var script: String
   /// The expected output, with the lab file's IDs and tokens replaced by this run's.
@@ -39,10 +39,10 @@ public struct LabCommandResult: Sendable, Equatable {
 
   /// The step as text for a report: its location, its command, and a diff if it failed.
   public var text: String {
-    let head = "\(file):\(line): \(place.prompt) \(script)"
+    let head = "\(file):\(line): \(machine.prompt) \(script)"
     if verdict == .passed { return head }
     if case .skipped(let reason) = verdict { return "\(head)\n  skipped: \(reason)" }
-    let lines = LineDiff.diffLines(OutputMatcher.normalize(expected), OutputMatcher.normalize(actual))
+    let lines = LineDiff.diffLines(expected: OutputMatcher.normalize(expected), actual: OutputMatcher.normalize(actual))
     return ([head] + lines.map { "  " + $0 }).joined(separator: "\n")
   }
 }
@@ -69,12 +69,12 @@ public struct LabReport: Sendable, Equatable {
   public var text: String {
     let lines =
       steps.filter { $0.verdict != .passed }.map(\.text) + summary.violations.map { "invariant broken: \($0)" }
-    return (lines + [Self.formatTotals(passed, failed, skips.count)] + traceLine).joined(separator: "\n") + "\n"
+    return (lines + [Self.formatTotals(passed: passed, failed: failed, skipped: skips.count)] + traceLine).joined(separator: "\n") + "\n"
   }
 
   var traceLine: [String] { summary.traceHash.map { ["trace \($0) seed \(summary.seed)"] } ?? [] }
 
-  static func formatTotals(_ passed: Int, _ failed: Int, _ skipped: Int) -> String {
+  static func formatTotals(passed: Int, failed: Int, skipped: Int) -> String {
     "\(passed) passed, \(failed) failed" + (skipped > 0 ? ", \(skipped) skipped" : "")
   }
 }
@@ -82,7 +82,7 @@ public struct LabReport: Sendable, Equatable {
 /// Computes a line diff of expected and actual output.
 enum LineDiff {
   /// Returns the diff, with `-` before missing lines, `+` before unexpected lines, and a space before common lines.
-  static func diffLines(_ expected: [String], _ actual: [String]) -> [String] {
+  static func diffLines(expected: [String], actual: [String]) -> [String] {
     // Lines that differ only in generated IDs are shown as common.
     let wanted = expected.map(maskingIDs)
     let found = actual.map(maskingIDs)

@@ -4,11 +4,11 @@ import Shell
 import SimBase
 
 /// Stores how far a lab file has been run on a running lab, so that the progress outlives the `LabRunner`.
-package protocol ProgressStore: AnyObject {
+package protocol LessonProgressStore: AnyObject {
   /// Returns a matcher that maps the IDs and tokens written in the lab file, including any in `text`, to the lab's own.
   func makeOutputMatcher(for text: String) -> OutputMatcher
   /// Records that a lab file's command was run or its file was written. `step` is nil for a file.
-  func recordItemRun(_ item: LabItem, _ step: LabCommandResult?)
+  func recordItemRun(_ item: LabItem, result step: LabCommandResult?)
 }
 
 /// Runs a lab file's commands in order on a backend, and compares their output with the expected output.
@@ -25,12 +25,12 @@ package final class LabRunner {
   }
 
   package let document: LabDocument
-  package let prompts: PromptSessions
+  package let prompts: LabShellSessionPool
   package let options: Options
   /// A message for each check that was skipped because the backend does not support one of its commands.
   private(set) var skippedChecks: [String] = []
   private let file: String
-  private weak var progress: (any ProgressStore)?
+  private weak var progress: (any LessonProgressStore)?
   private var unifier: OutputMatcher = OutputMatcher()
   private var next: Int = 0
   private var steps: [LabCommandResult] = []
@@ -42,12 +42,12 @@ package final class LabRunner {
   package convenience init(
     _ document: LabDocument, file: String, on backend: any ClusterBackend, options: Options = Options()
   ) {
-    self.init(document, file: file, at: PromptSessions(on: backend), progress: nil, options: options)
+    self.init(document, file: file, at: LabShellSessionPool(on: backend), progress: nil, options: options)
     ownsPrompts = true
   }
 
   package init(
-    _ document: LabDocument, file: String, at prompts: PromptSessions, progress: (any ProgressStore)?,
+    _ document: LabDocument, file: String, at prompts: LabShellSessionPool, progress: (any LessonProgressStore)?,
     options: Options = Options()
   ) {
     self.document = document
@@ -70,8 +70,8 @@ package final class LabRunner {
   }
 
   /// Runs the whole lab and closes the runner. `afterCommand` is called with the result of every command.
-  package func runToEnd(each: (LabCommandResult) -> Void = { _ in }) -> LabReport {
-    while let step = runNextCommand() { each(step) }
+  package func runToEnd(afterCommand: (LabCommandResult) -> Void = { _ in }) -> LabReport {
+    while let step = runNextCommand() { afterCommand(step) }
     close()
     return report
   }
@@ -109,26 +109,26 @@ package final class LabRunner {
 
   /// Runs a command on its machine and compares its output, regardless of the runner's position in the lab.
   package func runCommand(_ command: LabCommand) -> LabCommandResult {
-    runCommand(command, limit: options.commandTimeout)
+    runCommand(command, timeout: options.commandTimeout)
   }
 
   /// Runs a command with the given time limit. `typed` is the command's text as the user typed it, if the user did.
-  package func runCommand(_ command: LabCommand, as typed: String? = nil, limit: Duration?) -> LabCommandResult {
+  package func runCommand(_ command: LabCommand, typedAs typed: String? = nil, timeout limit: Duration?) -> LabCommandResult {
     var bound = currentMatcher(for: command.script)
-    let step = runCommand(command, as: typed, at: prompts.session(at: command.place), limit: limit, binding: &bound)
+    let step = runCommand(command, typedAs: typed, in: prompts.session(at: command.machine), timeout: limit, matcher: &bound)
     unifier = bound
-    progress?.recordItemRun(.command(command), step)
+    progress?.recordItemRun(.command(command), result: step)
     return step
   }
 
   private func runCommand(
-    _ command: LabCommand, as typed: String? = nil, at session: PromptSession, limit: Duration?,
-    binding unifier: inout OutputMatcher
+    _ command: LabCommand, typedAs typed: String? = nil, in session: LabShellSession, timeout limit: Duration?,
+    matcher unifier: inout OutputMatcher
   ) -> LabCommandResult {
     let earlier = backend.summary.skips
-    if !command.isSwarmlabCommand { prompts.scheduler.wait(atMost: PromptSessions.startTime) }
-    let (output, status) = session.run(typed ?? unifier.substitutingBoundIDs(command.script), limit: limit)
-    var step = unifier.compare(command, of: file, printing: output, status: status)
+    if !command.isSwarmlabCommand { prompts.scheduler.wait(atMost: LabShellSessionPool.startTime) }
+    let (output, status) = session.runScript(typed ?? unifier.substitutingBoundIDs(command.script), timeout: limit)
+    var step = unifier.compareOutput(of: command, inFile: file, output: output, status: status)
     if let skip = backend.summary.skips.dropFirst(earlier.count).first {
       step.verdict = .skipped(skip.reason)
     } else if step.verdict == .failed, let cause = earlier.first(where: \.changesCluster) {
@@ -140,11 +140,11 @@ package final class LabRunner {
   /// Writes a file on its machine, regardless of the runner's position. Returns an error message on failure.
   @discardableResult
   package func writeFile(_ file: LabFileBlock) -> String? {
-    let session = prompts.session(at: file.place)
+    let session = prompts.session(at: file.machine)
     let path = FileTree.absolutePath(file.path, from: session.directory)
     let text = currentMatcher(for: file.text).substitutingBoundIDs(file.text)
     if let error = session.files.write(Array(text.utf8), to: path) { return "\(file.path): \(error)" }
-    progress?.recordItemRun(.file(file), nil)
+    progress?.recordItemRun(.file(file), result: nil)
     return nil
   }
 
@@ -153,18 +153,18 @@ package final class LabRunner {
   // MARK: Checks
 
   /// Runs a check's commands, and returns the unmet goals. After `delay` of wall time, waits are fast-forwarded.
-  package func evaluateCheck(_ check: LabCheck, hurryingAfter delay: Duration = .seconds(1)) -> CheckResult {
+  package func evaluateCheck(_ check: LabCheck, fastForwardingAfter delay: Duration = .seconds(1)) -> CheckResult {
     // A check runs on copies of the shells and bindings: repeating it must give the same result, and a student may be
     // using the real shell.
     var unifier = currentMatcher(for: check.goals.map(\.command.script).joined(separator: "\n"))
-    var copies: [LabLocation: PromptSession] = [:]
+    var copies: [CommandMachine: LabShellSession] = [:]
     var finding = CheckResult(name: check.name, line: check.line, goals: check.goals.count, failures: [])
     for goal in check.goals where backend.failure == nil || finding.isPassed {
-      let place = goal.command.place
+      let place = goal.command.machine
       let session = copies[place] ?? prompts.session(at: place).copyForCheck()
       copies[place] = session
       let step = backend.fastForwarding(after: delay) {
-        runCommand(goal.command, at: session, limit: options.commandTimeout, binding: &unifier)
+        runCommand(goal.command, in: session, timeout: options.commandTimeout, matcher: &unifier)
       }
       if step.verdict == .failed { finding.failures.append(CheckResult.Failure(message: goal.message, step: step)) }
       if case .skipped(let reason) = step.verdict { finding.skipReason = finding.skipReason ?? reason }
@@ -177,7 +177,7 @@ package final class LabRunner {
   }
 
   /// Runs a solution's commands, ignoring their output.
-  func runSolution(_ script: LabSolution) {
-    for command in script.commands where backend.failure == nil { _ = runCommand(command) }
+  func runSolution(_ solution: LabSolution) {
+    for command in solution.commands where backend.failure == nil { _ = runCommand(command) }
   }
 }

@@ -20,7 +20,7 @@ public struct UnknownStepError: Error, Sendable, Equatable {
 extension LabDocument {
   /// Resolves a STEP argument, ignoring case. It tries in order: a 1-based section number, an exercise's name, `end`,
   /// a whole heading, and a substring that only one heading contains.
-  public func findSection(_ step: String) throws(UnknownStepError) -> LabSection {
+  public func findSection(matching step: String) throws(UnknownStepError) -> LabSection {
     let wanted = step.trimmed().lowercased()
     if let number = Int(wanted), number >= 1, number <= sections.count { return sections[number - 1] }
     for case (let index, .check(let check)) in items.enumerated() where check.name.lowercased() == wanted {

@@ -5,8 +5,8 @@ extension LabTestResult {
   ///
   /// Students skip exercises and run checks at any time. So no check may pass on a fresh lab, each solution must work
   /// alone, and the transcript must match without any solution. This takes several runs, so it uses only one seed.
-  static func independenceProblems(of document: LabDocument, fresh: () throws -> LabRunner) rethrows -> [String] {
-    let untouched = try fresh()
+  static func independenceProblems(of document: LabDocument, makeRunner: () throws -> LabRunner) rethrows -> [String] {
+    let untouched = try makeRunner()
     let file = untouched.report.file
     let seed = untouched.report.summary.seed
     var problems = document.checks.filter { untouched.evaluateCheck($0).isPassed }
@@ -14,13 +14,13 @@ extension LabTestResult {
     untouched.close()
     for case (let index, .check(let check)) in document.items.enumerated() where check != document.checks.first {
       guard let solution = document.solution(of: check) else { continue }
-      let alone = try fresh()
+      let alone = try makeRunner()
       alone.advance(toItem: index)
       alone.runSolution(solution)
-      problems += unmetGoalMessages(check, on: alone, "without the earlier exercises")
+      problems += unmetGoalMessages(for: check, on: alone, phaseDescription: "without the earlier exercises")
       alone.close()
     }
-    for step in try fresh().runToEnd().failures {
+    for step in try makeRunner().runToEnd().failures {
       problems.append("\(file):\(step.line): differs without the exercises (seed \(seed))\n\(step.text)")
     }
     return problems

@@ -85,20 +85,20 @@ public struct LabTestResult: Sendable, Equatable {
     var skipped = [String]()
     var warnings: [String] = []
     for seed in seeds {
-      func fresh() throws -> LabRunner { LabRunner(document, file: file, on: try makeBackend(seed), options: options) }
+      func makeFreshRunner() throws -> LabRunner { LabRunner(document, file: file, on: try makeBackend(seed), options: options) }
       let asksIndependence = document.hasIndependentExercises && transcript == nil
-      let runner = try fresh()
-      problems += verifyChecks(runner, "\(file):", "seed \(seed)")
+      let runner = try makeFreshRunner()
+      problems += verifyChecks(on: runner, file: "\(file):", seedDescription: "seed \(seed)")
       let report = runner.report
       if asksIndependence {
-        for check in document.checks { problems += unmetGoalMessages(check, on: runner, "at the end of the lab") }
+        for check in document.checks { problems += unmetGoalMessages(for: check, on: runner, phaseDescription: "at the end of the lab") }
       }
       runner.close()
       skipped += runner.skippedChecks
       problems += report.summary.violations.map { "\(file): seed \(seed): invariant broken: \($0)" }
       for case (let index, .check(let check)) in document.items.enumerated() {
         for wrong in document.wrongSolutions(of: check) {
-          let other = try fresh()
+          let other = try makeFreshRunner()
           defer { other.close() }
           runWithSolutions(document, before: index, on: other)
           other.runSolution(wrong)
@@ -113,7 +113,7 @@ public struct LabTestResult: Sendable, Equatable {
           }
         }
       }
-      if asksIndependence { problems += try independenceProblems(of: document, fresh: fresh) }
+      if asksIndependence { problems += try independenceProblems(of: document, makeRunner: makeFreshRunner) }
       for (index, step) in report.steps.enumerated() {
         agreements[index].runs += 1
         if step.verdict != .failed { continue }
@@ -130,7 +130,7 @@ public struct LabTestResult: Sendable, Equatable {
   }
 
   /// Runs the whole lab, solving each exercise in turn. Returns a message for each defect of a check.
-  private static func verifyChecks(_ runner: LabRunner, _ file: String, _ seed: String) -> [String] {
+  private static func verifyChecks(on runner: LabRunner, file: String, seedDescription seed: String) -> [String] {
     var problems: [String] = []
     for case (let index, .check(let check)) in runner.document.items.enumerated() {
       runner.advance(toItem: index)
@@ -141,18 +141,18 @@ public struct LabTestResult: Sendable, Equatable {
         continue
       }
       runner.runSolution(solution)
-      problems += unmetGoalMessages(check, on: runner, "after its solution")
+      problems += unmetGoalMessages(for: check, on: runner, phaseDescription: "after its solution")
     }
     runner.advance(toItem: runner.document.items.count)
     return problems
   }
 
   /// Evaluates a check, and returns a message for each goal that is not met.
-  static func unmetGoalMessages(_ check: LabCheck, on runner: LabRunner, _ when: String) -> [String] {
+  static func unmetGoalMessages(for check: LabCheck, on runner: LabRunner, phaseDescription: String) -> [String] {
     let file = runner.report.file
     let seed = runner.report.summary.seed
     return runner.evaluateCheck(check).failures.map {
-      "\(file):\(check.line): check \(check.name) fails \(when) (seed \(seed)): \($0.message)\n\($0.step.text)"
+      "\(file):\(check.line): check \(check.name) fails \(phaseDescription) (seed \(seed)): \($0.message)\n\($0.step.text)"
     }
   }
 
@@ -182,7 +182,7 @@ public struct LabTestResult: Sendable, Equatable {
       $0.verdict == .passed && $1.command.isRequired && !$1.differing.isEmpty
     }
     let counts = LabReport.formatTotals(
-      transcript.passed - unsteady, transcript.failed + unsteady, transcript.skips.count + skippedChecks.count)
+      passed: transcript.passed - unsteady, failed: transcript.failed + unsteady, skipped: transcript.skips.count + skippedChecks.count)
     lines += ["\(counts); \(problems.count) faults in checks"] + transcript.traceLine
     return lines.joined(separator: "\n") + "\n"
   }

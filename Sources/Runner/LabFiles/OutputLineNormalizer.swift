@@ -1,7 +1,7 @@
 import SimBase
 
 /// A piece of an output line: plain text, or a randomly generated ID or token.
-enum LinePiece: Equatable, Sendable {
+enum OutputLineSegment: Equatable, Sendable {
   case text(String)
   case variable(String)
 }
@@ -9,13 +9,13 @@ enum LinePiece: Equatable, Sendable {
 /// Finds the randomly generated values in Docker output: join tokens, unlock keys, digests, and long and short IDs.
 enum GeneratedIDScanner {
   /// Splits a line into plain text and generated values, from left to right.
-  static func splitIntoPieces(of line: String) -> [LinePiece] {
+  static func splitIntoPieces(of line: String) -> [OutputLineSegment] {
     let scalars = Array(line.unicodeScalars)
-    var pieces: [LinePiece] = []
+    var pieces: [OutputLineSegment] = []
     var plain = 0
     var at = 0
     while at < scalars.count {
-      guard let length = generatedIDLength(scalars, at) else {
+      guard let length = generatedIDLength(in: scalars, at: at) else {
         at += 1
         continue
       }
@@ -35,21 +35,21 @@ enum GeneratedIDScanner {
   }
 
   /// Returns the length of the generated value that begins at the given index, or nil if none begins there.
-  private static func generatedIDLength(_ scalars: [UnicodeScalar], _ at: Int) -> Int? {
-    if scalars[at] == "S" { return tokenLength(scalars, at) }
+  private static func generatedIDLength(in scalars: [UnicodeScalar], at: Int) -> Int? {
+    if scalars[at] == "S" { return tokenLength(in: scalars, at: at) }
     guard isLowerOrDigit(scalars[at]) else { return nil }
     // A digest may begin anywhere, even within a longer word.
-    if hasCharacterRun(scalars, at, 64, isHexadecimal) { return 64 }
+    if hasCharacterRun(in: scalars, at: at, count: 64, matching: isHexadecimal) { return 64 }
     let before = at > 0 ? scalars[at - 1] : nil
-    func isFree(after end: Int, _ others: [UnicodeScalar]) -> Bool {
+    func isWordBoundary(at end: Int, extraWordCharacters others: [UnicodeScalar]) -> Bool {
       end >= scalars.count || !(isWordCharacter(scalars[end]) || others.contains(scalars[end]))
     }
-    if hasCharacterRun(scalars, at, 25, isLowerOrDigit), isFree(after: at + 25, ["-"]),
+    if hasCharacterRun(in: scalars, at: at, count: 25, matching: isLowerOrDigit), isWordBoundary(at: at + 25, extraWordCharacters: ["-"]),
       before.map({ $0 == "." || !(isWordCharacter($0) || $0 == "-") }) ?? true
     {
       return 25
     }
-    guard hasCharacterRun(scalars, at, 12, isLowerOrDigit) else { return nil }
+    guard hasCharacterRun(in: scalars, at: at, count: 12, matching: isLowerOrDigit) else { return nil }
     let end = at + 12
     let next = end < scalars.count ? scalars[end] : nil
     // A task's suffix in a log line: `web.1.d906vtyizxy9@node3`.
@@ -57,33 +57,33 @@ enum GeneratedIDScanner {
     // A short ID in a table's first column.
     if before == nil || before == "\n", next == " ", end + 1 < scalars.count, scalars[end + 1] == " " { return 12 }
     guard before.map({ !(isWordCharacter($0) || "./:-".unicodeScalars.contains($0)) }) ?? true,
-      isFree(after: end, [".", "-"]),
+      isWordBoundary(at: end, extraWordCharacters: [".", "-"]),
       scalars[at..<end].contains(where: isDigit)
     else { return nil }
     return 12
   }
 
-  private static func tokenLength(_ scalars: [UnicodeScalar], _ at: Int) -> Int? {
-    if matchesText(scalars, at, "SWMTKN-1-"), hasCharacterRun(scalars, at + 9, 50, isLowerOrDigit),
+  private static func tokenLength(in scalars: [UnicodeScalar], at: Int) -> Int? {
+    if matchesText(in: scalars, at: at, text: "SWMTKN-1-"), hasCharacterRun(in: scalars, at: at + 9, count: 50, matching: isLowerOrDigit),
       at + 59 < scalars.count,
-      scalars[at + 59] == "-", hasCharacterRun(scalars, at + 60, 25, isLowerOrDigit)
+      scalars[at + 59] == "-", hasCharacterRun(in: scalars, at: at + 60, count: 25, matching: isLowerOrDigit)
     {
       return 85
     }
     let isKeyScalar: (UnicodeScalar) -> Bool = {
       isLowerOrDigit($0) || ("A"..."Z").contains($0) || $0 == "+" || $0 == "/"
     }
-    return matchesText(scalars, at, "SWMKEY-1-") && hasCharacterRun(scalars, at + 9, 43, isKeyScalar) ? 52 : nil
+    return matchesText(in: scalars, at: at, text: "SWMKEY-1-") && hasCharacterRun(in: scalars, at: at + 9, count: 43, matching: isKeyScalar) ? 52 : nil
   }
 
-  static func matchesText(_ scalars: [UnicodeScalar], _ at: Int, _ text: String) -> Bool {
+  static func matchesText(in scalars: [UnicodeScalar], at: Int, text: String) -> Bool {
     scalars[at...].starts(with: text.unicodeScalars)
   }
 
   private static func hasCharacterRun(
-    _ scalars: [UnicodeScalar], _ at: Int, _ count: Int, _ fits: (UnicodeScalar) -> Bool
+    in scalars: [UnicodeScalar], at: Int, count: Int, matching predicate: (UnicodeScalar) -> Bool
   ) -> Bool {
-    at + count <= scalars.count && scalars[at..<at + count].allSatisfy(fits)
+    at + count <= scalars.count && scalars[at..<at + count].allSatisfy(predicate)
   }
 
   private static func isLowerOrDigit(_ scalar: UnicodeScalar) -> Bool {
@@ -120,21 +120,21 @@ enum OutputLineNormalizer {
     let first = scalars.prefix(while: GeneratedIDScanner.isDigit).count
     guard first > 0, first < scalars.count, scalars[first] == "/" else { return false }
     let second = scalars[(first + 1)...].prefix(while: GeneratedIDScanner.isDigit).count
-    return second > 0 && GeneratedIDScanner.matchesText(scalars, first + 1 + second, ": ")
+    return second > 0 && GeneratedIDScanner.matchesText(in: scalars, at: first + 1 + second, text: ": ")
   }
 
   /// Returns whether a line is a task's or layer's progress, such as `w9jbv1owdt78: preparing`, and not its error.
   private static func isTaskProgressLine(_ scalars: [UnicodeScalar]) -> Bool {
     let name = scalars.prefix { ("a"..."z").contains($0) || GeneratedIDScanner.isDigit($0) }.count
-    return (10...25).contains(name) && GeneratedIDScanner.matchesText(scalars, name, ": ")
-      && !GeneratedIDScanner.matchesText(scalars, name, ": error")
+    return (10...25).contains(name) && GeneratedIDScanner.matchesText(in: scalars, at: name, text: ": ")
+      && !GeneratedIDScanner.matchesText(in: scalars, at: name, text: ": error")
   }
 
   /// Replaces ages and timestamps in a line with placeholders, and collapses runs of whitespace.
   static func normalize(_ line: String) -> String {
     var scalars = Array(line.replacing(packageMark, with: "").unicodeScalars)
-    scalars = replacingMatches(scalars, "<age>", ageLength)
-    scalars = replacingMatches(scalars, "<time>", timestampLength)
+    scalars = replacingMatches(in: scalars, with: "<age>", matchLength: ageLength)
+    scalars = replacingMatches(in: scalars, with: "<time>", matchLength: timestampLength)
     var view = String.UnicodeScalarView()
     var gap: [UnicodeScalar] = []
     for scalar in scalars {
@@ -150,13 +150,13 @@ enum OutputLineNormalizer {
   }
 
   private static func replacingMatches(
-    _ scalars: [UnicodeScalar], _ mark: String, _ length: ([UnicodeScalar], Int) -> Int?
+    in scalars: [UnicodeScalar], with placeholder: String, matchLength: ([UnicodeScalar], Int) -> Int?
   ) -> [UnicodeScalar] {
     var result: [UnicodeScalar] = []
     var at = 0
     while at < scalars.count {
-      if let taken = length(scalars, at) {
-        result += Array(mark.unicodeScalars)
+      if let taken = matchLength(scalars, at) {
+        result += Array(placeholder.unicodeScalars)
         at += taken
       } else {
         result.append(scalars[at])
@@ -170,8 +170,8 @@ enum OutputLineNormalizer {
   private static let units = ["second", "minute", "hour", "day", "week", "month", "year"]
 
   /// Returns the length of an age at the given index, such as `5 seconds ago` or `About a minute`, ignoring case.
-  private static func ageLength(_ scalars: [UnicodeScalar], _ at: Int) -> Int? {
-    func starts(_ text: String, _ index: Int) -> Bool {
+  private static func ageLength(in scalars: [UnicodeScalar], at: Int) -> Int? {
+    func hasTextIgnoringCase(_ text: String, at index: Int) -> Bool {
       // Fast path: most positions already differ in the first letter.
       if index < scalars.count, let first = text.utf8.first, scalars[index].value | 32 != UInt32(first | 32) {
         return false
@@ -183,24 +183,24 @@ enum OutputLineNormalizer {
       }
     }
     var end: Int?
-    if let words = wordyAges.first(where: { starts($0, at) }) {
+    if let words = wordyAges.first(where: { hasTextIgnoringCase($0, at: at) }) {
       end = at + words.count
     } else {
       let digits = scalars[at...].prefix(while: GeneratedIDScanner.isDigit).count
       if digits > 0, at + digits < scalars.count, scalars[at + digits] == " ",
-        let unit = units.first(where: { starts($0, at + digits + 1) })
+        let unit = units.first(where: { hasTextIgnoringCase($0, at: at + digits + 1) })
       {
         let stop = at + digits + 1 + unit.count
-        end = starts("s", stop) ? stop + 1 : stop
+        end = hasTextIgnoringCase("s", at: stop) ? stop + 1 : stop
       }
     }
-    return end.map { starts(" ago", $0) ? $0 + 4 - at : $0 - at }
+    return end.map { hasTextIgnoringCase(" ago", at: $0) ? $0 + 4 - at : $0 - at }
   }
 
   /// Returns the length of a timestamp at the given index, such as `2026-11-21T03:40:53.726339361Z` or
   /// `2026-11-21 03:40:53 +0000 UTC`.
-  private static func timestampLength(_ scalars: [UnicodeScalar], _ at: Int) -> Int? {
-    func fits(_ pattern: String, _ index: Int) -> Int? {
+  private static func timestampLength(in scalars: [UnicodeScalar], at: Int) -> Int? {
+    func endIndex(ofPattern pattern: String, startingAt index: Int) -> Int? {
       var index = index
       for mark in pattern.unicodeScalars {
         guard index < scalars.count else { return nil }
@@ -217,15 +217,15 @@ enum OutputLineNormalizer {
       }
       return index
     }
-    guard var end = fits("0000-00-00T00:00:00", at) else { return nil }
+    guard var end = endIndex(ofPattern: "0000-00-00T00:00:00", startingAt: at) else { return nil }
     if end < scalars.count, scalars[end] == "." {
       let digits = scalars[(end + 1)...].prefix(while: GeneratedIDScanner.isDigit).count
       if digits > 0 { end += 1 + digits }
     }
     if end < scalars.count, scalars[end] == "Z" { return end + 1 - at }
     for zone in ["±00:00", "±0000", " ±00:00", " ±0000"] {
-      guard let stop = fits(zone, end) else { continue }
-      return (GeneratedIDScanner.matchesText(scalars, min(stop, scalars.count), " UTC") ? stop + 4 : stop) - at
+      guard let stop = endIndex(ofPattern: zone, startingAt: end) else { continue }
+      return (GeneratedIDScanner.matchesText(in: scalars, at: min(stop, scalars.count), text: " UTC") ? stop + 4 : stop) - at
     }
     return end - at
   }

@@ -31,40 +31,40 @@ public struct OutputMatcher: Sendable {
   public mutating func matches(expected: [String], actual: [String], isUnordered: Bool = false) -> Bool {
     let wanted = OutputMatcher.normalize(expected)
     let found = OutputMatcher.normalize(actual)
-    return isUnordered ? matchLinesInAnyOrder(wanted, found) : matchLinesInOrder(wanted[...], found[...])
+    return isUnordered ? matchLinesInAnyOrder(expected: wanted, actual: found) : matchLinesInOrder(expected: wanted[...], actual: found[...])
   }
 
-  private mutating func matchLinesInOrder(_ wanted: ArraySlice<String>, _ found: ArraySlice<String>) -> Bool {
-    let head = wanted.prefix { $0 != "..." }
+  private mutating func matchLinesInOrder(expected: ArraySlice<String>, actual: ArraySlice<String>) -> Bool {
+    let head = expected.prefix { $0 != "..." }
     // Cheap test first: without a `...` line, the line counts must be equal.
-    if head.count > found.count || head.count == wanted.count && head.count != found.count { return false }
-    for (line, other) in zip(head, found) where !matchLine(line, other) { return false }
-    if head.count == wanted.count { return true }
-    let rest = wanted.dropFirst(head.count).drop { $0 == "..." }
-    for count in head.count...found.count {
+    if head.count > actual.count || head.count == expected.count && head.count != actual.count { return false }
+    for (line, other) in zip(head, actual) where !matchLine(expected: line, actual: other) { return false }
+    if head.count == expected.count { return true }
+    let rest = expected.dropFirst(head.count).drop { $0 == "..." }
+    for count in head.count...actual.count {
       let saved = self
-      if matchLinesInOrder(rest, found.dropFirst(count)) { return true }
+      if matchLinesInOrder(expected: rest, actual: actual.dropFirst(count)) { return true }
       self = saved
     }
     return false
   }
 
-  private mutating func matchLinesInAnyOrder(_ wanted: [String], _ found: [String]) -> Bool {
-    var rest = found
-    for line in wanted where line != "..." {
-      guard let hit = rest.firstIndex(where: { matchLine(line, $0) }) else { return false }
+  private mutating func matchLinesInAnyOrder(expected: [String], actual: [String]) -> Bool {
+    var rest = actual
+    for line in expected where line != "..." {
+      guard let hit = rest.firstIndex(where: { matchLine(expected: line, actual: $0) }) else { return false }
       rest.remove(at: hit)
     }
-    return rest.isEmpty || wanted.contains("...")
+    return rest.isEmpty || expected.contains("...")
   }
 
   // MARK: Lines
 
   /// Returns whether two normalised lines match. If they do, binds each expected ID in the line to its actual ID.
-  private mutating func matchLine(_ wanted: String, _ found: String) -> Bool {
+  private mutating func matchLine(expected: String, actual: String) -> Bool {
     let saved = self
-    if matchPieces(
-      GeneratedIDScanner.splitIntoPieces(of: wanted)[...], GeneratedIDScanner.splitIntoPieces(of: found)[...])
+    if matchSegments(
+      expected: GeneratedIDScanner.splitIntoPieces(of: expected)[...], actual: GeneratedIDScanner.splitIntoPieces(of: actual)[...])
     {
       return true
     }
@@ -72,19 +72,19 @@ public struct OutputMatcher: Sendable {
     return false
   }
 
-  private mutating func matchPieces(_ wanted: ArraySlice<LinePiece>, _ found: ArraySlice<LinePiece>) -> Bool {
+  private mutating func matchSegments(expected wanted: ArraySlice<OutputLineSegment>, actual found: ArraySlice<OutputLineSegment>) -> Bool {
     guard let first = wanted.first else { return found.isEmpty }
     switch first {
     case .variable(let name):
-      guard case .variable(let other)? = found.first, bindID(name, other) else { return false }
-      return matchPieces(wanted.dropFirst(), found.dropFirst())
+      guard case .variable(let other)? = found.first, bindID(expected: name, actual: other) else { return false }
+      return matchSegments(expected: wanted.dropFirst(), actual: found.dropFirst())
     case .text(let text):
       guard let dots = text.firstRange(of: "...") else {
         guard case .text(let other)? = found.first, other.hasPrefix(text) else { return false }
         let rest = other.dropFirst(text.count)
         // The rest of the actual text must match the rest of the expected line.
-        return matchPieces(
-          wanted.dropFirst(), rest.isEmpty ? found.dropFirst() : [.text(String(rest))] + found.dropFirst())
+        return matchSegments(
+          expected: wanted.dropFirst(), actual: rest.isEmpty ? found.dropFirst() : [.text(String(rest))] + found.dropFirst())
       }
       let before = String(text[..<dots.lowerBound])
       let after = String(text[dots.upperBound...])
@@ -94,16 +94,16 @@ public struct OutputMatcher: Sendable {
         let left = String(other.dropFirst(before.count))
         rest = (left.isEmpty ? [] : [.text(left)]) + found.dropFirst()
       }
-      return matchAfterWildcard((after.isEmpty ? [] : [.text(after)]) + wanted.dropFirst(), rest)
+      return matchAfterWildcard(expected: (after.isEmpty ? [] : [.text(after)]) + wanted.dropFirst(), actual: rest)
     }
   }
 
   /// Returns whether the segments after a `...` wildcard match from some position in the rest of the actual line.
-  private mutating func matchAfterWildcard(_ wanted: ArraySlice<LinePiece>, _ found: ArraySlice<LinePiece>) -> Bool {
+  private mutating func matchAfterWildcard(expected wanted: ArraySlice<OutputLineSegment>, actual found: ArraySlice<OutputLineSegment>) -> Bool {
     var rest = found
     while true {
       let saved = self
-      if matchPieces(wanted, rest) { return true }
+      if matchSegments(expected: wanted, actual: rest) { return true }
       self = saved
       guard let first = rest.popFirst() else { return false }
       if case .text(let text) = first, text.count > 1 { rest = [.text(String(text.dropFirst()))] + rest }
@@ -115,22 +115,22 @@ public struct OutputMatcher: Sendable {
   private func boundValue(of expected: String) -> String? {
     if let name = names[expected] { return name }
     guard expected.utf8.count == 12 else { return nil }
-    for (long, name) in names.from(expected) {
+    for (long, name) in names.entries(from: expected) {
       guard long.hasPrefix(expected) else { break }
       if long.utf8.count > 12 { return String(name.prefix(12)) }
     }
     return nil
   }
 
-  private mutating func bindID(_ expected: String, _ found: String) -> Bool {
-    if expected.utf8.count != found.utf8.count { return false }
-    if let known = boundValue(of: expected) { return known == found }
-    if let other = expectedNames[found], other != expected { return false }
-    if expected.utf8.count > 12, let short = names[String(expected.prefix(12))], !found.hasPrefix(short) {
+  private mutating func bindID(expected: String, actual: String) -> Bool {
+    if expected.utf8.count != actual.utf8.count { return false }
+    if let known = boundValue(of: expected) { return known == actual }
+    if let other = expectedNames[actual], other != expected { return false }
+    if expected.utf8.count > 12, let short = names[String(expected.prefix(12))], !actual.hasPrefix(short) {
       return false
     }
-    names[expected] = found
-    expectedNames[found] = expected
+    names[expected] = actual
+    expectedNames[actual] = expected
     return true
   }
 

@@ -11,7 +11,7 @@ extension ControlClient {
   /// Performs a control command on a running lab.
   package func perform(_ command: ControlCommand, for host: any CLIHost) throws(LabError) -> ControlReply {
     switch command {
-    case .fault(let words): return .fault(FaultOutcome(reply: try post("/chaos", ["words": .strings(words)])))
+    case .fault(let words): return .fault(FaultOutcome(reply: try post("/chaos", ["words": .stringArray(words)])))
     case .listFaults: return .faultTable((try get("/chaos")["rows"].array ?? []).map(\.strings))
     case .clock(.status): return .clock(ClockStatus(try get("/clock")))
     case .clock(.pause): return .clock(ClockStatus(try post("/clock/pause")))
@@ -24,8 +24,8 @@ extension ControlClient {
     case .wait(let duration):
       _ = try post("/wait", ["for": .string("\(duration.nanoseconds)ns")])
       return .done
-    case .experiment(let words): return .exitCode(try ParallelSeedRunner.runExperimentCommand(words, atPrompt: host))
-    case .storm(let words): return .exitCode(try ChaosStormOptions.runStormCommand(words, atPrompt: host))
+    case .experiment(let words): return .exitCode(try ParallelSeedRunner.runExperimentCommand(words, in: host))
+    case .storm(let words): return .exitCode(try ChaosStormOptions.runStormCommand(words, in: host))
     case .tool(let words, let place): return .exitCode(try runNetworkTool(words, at: place, for: host))
     }
   }
@@ -45,11 +45,11 @@ extension ControlClient {
     try post("/clock/advance", ["for": .string("\(duration.nanoseconds)ns")])
   }
 
-  private func runNetworkTool(_ words: [String], at place: LabLocation, for host: any CLIHost) throws(LabError) -> Int {
+  private func runNetworkTool(_ arguments: [String], at location: CommandMachine, for host: any CLIHost) throws(LabError) -> Int {
     var code = Int64?.none
     var isSaved = true
-    let node: JSON = place == .laptop ? .null : .string(place.name)
-    try postStreaming("/run", ["words": .strings(words), "node": node, "follow": true]) { piece in
+    let node: JSON = location == .laptop ? .null : .string(location.name)
+    try postStreaming("/run", body: ["words": .stringArray(arguments), "node": node, "follow": true]) { piece in
       if let text = piece["output"].string, !text.isEmpty { host.write(Array(text.utf8), to: .output) }
       if let text = piece["errors"].string, !text.isEmpty { host.write(Array(text.utf8), to: .error) }
       if let path = piece["save"].string {
@@ -58,7 +58,7 @@ extension ControlClient {
       code = piece["code"].int ?? code
     }
     guard let code else {
-      throw .refused("\(words.first ?? "the command") was interrupted: the lab has stopped answering.")
+      throw .refused("\(arguments.first ?? "the command") was interrupted: the lab has stopped answering.")
     }
     return isSaved ? Int(code) : 1
   }

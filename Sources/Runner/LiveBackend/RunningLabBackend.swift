@@ -32,7 +32,7 @@ package final class RunningLabBackend: ClusterBackend {
   private var clockChanges: Int = 0
 
   package init(_ folder: LabFolder) throws(LabError) {
-    self.folder = try folder.folders.existingLab(folder.name)
+    self.folder = try folder.folders.existingLab(named: folder.name)
     control = try ControlClient(folder)
     plan = try folder.readPlan()
     firstNodeNames = plan.nodes.map(\.name)
@@ -50,24 +50,24 @@ package final class RunningLabBackend: ClusterBackend {
 
   // MARK: Requests
 
-  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
+  package func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError)
     -> any EngineHTTPExchange
   {
     // Check the node's name first, so that an unknown name never becomes a socket path.
-    if place.unknownNodeMessage(among: knownNodes.map(\.name)) != nil,
-      let lack = place.unknownNodeMessage(among: nodeNames)
+    if location.unknownNodeMessage(among: knownNodes.map(\.name)) != nil,
+      let lack = location.unknownNodeMessage(among: nodeNames)
     {
       throw EngineUnreachableError(reason: lack)
     }
-    let name = place == .laptop ? LabSockets.laptopName(besides: plan.nodes.map(\.name)) : place.name
-    return try open(request.markedAsUntrusted(), socket: folder.sockets.nodeSocketPath(name))
+    let name = location == .laptop ? LabSockets.clientMachineName(avoiding: plan.nodes.map(\.name)) : location.name
+    return try startEngineRequest(request.markedAsUntrusted(), socket: folder.sockets.nodeSocketPath(forNode: name))
   }
 
-  private func open(_ request: EngineRequest, socket: String) throws(EngineUnreachableError) -> any EngineHTTPExchange {
+  private func startEngineRequest(_ request: EngineRequest, socket: String) throws(EngineUnreachableError) -> any EngineHTTPExchange {
     if plan.isConfined, !folder.sockets.belong(to: folder) {
       throw EngineUnreachableError(reason: "the lab does not run")
     }
-    let exchange = try SocketEndpoint(.unix(socket)).open(request, waking: scheduler.wakeup)
+    let exchange = try EngineSocketConnector(.unix(socket)).startExchange(request, signalling: scheduler.wakeup)
     exchanges = exchanges.filter { $0.end == nil } + [exchange]
     return exchange
   }
@@ -85,8 +85,8 @@ package final class RunningLabBackend: ClusterBackend {
       clockChanges = clockChanges - changesClock
       clock.readAt = .zero
     }
-    let client = BlockingClient(program) { [self] request throws(EngineUnreachableError) in
-      try open(request, socket: folder.sockets.control)
+    let client = BlockingEngineClient(program) { [self] request throws(EngineUnreachableError) in
+      try startEngineRequest(request, socket: folder.sockets.control)
     }
     return try ControlClient(folder, by: client).perform(command, for: program)
   }
@@ -109,7 +109,7 @@ package final class RunningLabBackend: ClusterBackend {
     return knownFiles[node]?.tree
   }
 
-  package func apply(_ changes: FileChanges, to node: String) throws(LabError) {
+  package func applyFileChanges(_ changes: FileChanges, toNode node: String) throws(LabError) {
     _ = try control.send(
       EngineRequest("POST", "/files", headers: [HTTPHeader("Swarmlab-Node", node)], body: changes.archived()))
   }
@@ -151,7 +151,7 @@ package final class RunningLabBackend: ClusterBackend {
     return body()
   }
 
-  package func idle(until alarm: Instant?, or timeout: Instant?) {
+  package func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?) {
     var pause = timeout.map { $0 - elapsed } ?? .seconds(60)
     if let hurry = fastForward, wall >= hurry.from || isPaused {
       if !scheduler.wakeup.wait(atMost: min(pause, .milliseconds(4))) {

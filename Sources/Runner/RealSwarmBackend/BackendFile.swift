@@ -39,10 +39,10 @@ package struct BackendFile {
     var common: [FaultVerb: FaultCommands] = [:]
     for (key, value) in try documents.first?.pairs() ?? [] {
       switch key {
-      case "nodes": for (name, field) in try value.pairs() { nodes.append(try parseNode(name, field)) }
+      case "nodes": for (name, field) in try value.pairs() { nodes.append(try parseNode(named: name, from: field)) }
       case "faults": common = try Self.parseFaultCommands(value)
       case "host-access": allowsHostAccess = value.isNull ? false : try value.boolValue()
-      default: throw value.unknownKeyError(["nodes", "faults", "host-access"])
+      default: throw value.unknownKeyError(validKeys: ["nodes", "faults", "host-access"])
       }
     }
     if nodes.isEmpty {
@@ -51,7 +51,7 @@ package struct BackendFile {
     for index in nodes.indices { nodes[index].faults.merge(common) { own, _ in own } }
   }
 
-  private func parseNode(_ name: String, _ field: YAMLField) throws(YAMLFileError) -> Node {
+  private func parseNode(named name: String, from field: YAMLField) throws(YAMLFileError) -> Node {
     // Names and addresses are substituted into shell commands, so they must be restricted.
     guard name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_.-]*/) != nil else {
       throw field.validationError("a node's name has letters, digits, '_', '.' and '-'.")
@@ -60,15 +60,15 @@ package struct BackendFile {
     let pairs = field.isText && !field.isNull ? [(key: "host", value: field)] : try field.pairs()
     let ways = pairs.filter { ["host", "context", "command"].contains($0.key) && !$0.value.isNull }
     let keys = ["host", "context", "command", "tls", "address", "faults"]
-    for (key, value) in pairs where !keys.contains(key) { throw value.unknownKeyError(keys) }
+    for (key, value) in pairs where !keys.contains(key) { throw value.unknownKeyError(validKeys: keys) }
     guard ways.count == 1 else { throw field.validationError("give one of `host`, `context` and `command`.") }
-    var node = try Self.parseNode(name, reachedBy: ways[0].key, ways[0].value)
+    var node = try Self.parseNode(named: name, connectionKey: ways[0].key, from: ways[0].value)
     for (key, value) in pairs where !value.isNull {
       switch key {
       case "tls":
         guard case .tcp = node.engine else { throw value.validationError("only a tcp:// host speaks TLS.") }
-        let named = try value.stringValue().replacing(/^~(?=\/)/, with: CurrentProcess.environment("HOME") ?? "~")
-        node.credentials = try Self.loadTLSCredentials(in: named.hasPrefix("/") ? named : folder + "/" + named, value)
+        let named = try value.stringValue().replacing(/^~(?=\/)/, with: CurrentProcess.environmentVariable(named: "HOME") ?? "~")
+        node.credentials = try Self.loadTLSCredentials(in: named.hasPrefix("/") ? named : folder + "/" + named, from: value)
       case "address":
         node.address = IPv4Address(try value.stringValue())?.description
         if node.address == nil { throw value.validationError("write an IPv4 address, such as 192.168.1.10.") }
@@ -79,7 +79,7 @@ package struct BackendFile {
     return node
   }
 
-  private static func parseNode(_ name: String, reachedBy key: String, _ field: YAMLField) throws(YAMLFileError) -> Node
+  private static func parseNode(named name: String, connectionKey key: String, from field: YAMLField) throws(YAMLFileError) -> Node
   {
     if key == "command" {
       let words = try field.commandArguments()
@@ -98,11 +98,11 @@ package struct BackendFile {
         "'\(context?.host ?? text)' is not a Docker host; write unix:///PATH, tcp://HOST:PORT or ssh://USER@HOST.")
     }
     var node = Node(name: name, engine: engine, verifiesTLS: context?.verifiesTLS ?? true)
-    if let folder = context?.tlsFolder { node.credentials = try loadTLSCredentials(in: folder, field) }
+    if let folder = context?.tlsFolder { node.credentials = try loadTLSCredentials(in: folder, from: field) }
     return node
   }
 
-  private static func loadTLSCredentials(in folder: String, _ field: YAMLField) throws(YAMLFileError)
+  private static func loadTLSCredentials(in folder: String, from field: YAMLField) throws(YAMLFileError)
     -> DockerCredentials
   {
     var texts: [String] = []
@@ -119,12 +119,12 @@ package struct BackendFile {
     var faults: [FaultVerb: FaultCommands] = [:]
     for (word, value) in try field.pairs() {
       guard let verb = FaultVerb(rawValue: word), let placeholders = verb.backendPlaceholders else {
-        throw value.unknownKeyError(FaultVerb.allCases.filter { $0.backendPlaceholders != nil }.map(\.word).sorted())
+        throw value.unknownKeyError(validKeys: FaultVerb.allCases.filter { $0.backendPlaceholders != nil }.map(\.word).sorted())
       }
       let known = ["node", "address"] + placeholders
       var lines: [String: String] = [:]
       for (key, line) in try value.pairs() where !line.isNull {
-        if key != "inject", key != "undo" { throw line.unknownKeyError(["inject", "undo"]) }
+        if key != "inject", key != "undo" { throw line.unknownKeyError(validKeys: ["inject", "undo"]) }
         let text = try line.stringValue()
         // Ignore `${name}`, which is a shell variable, and `{{name}}`, which is a Go template.
         for match in text.matches(of: /([${]?)\{([a-z-]+)\}/) where match.1.isEmpty && !known.contains(String(match.2))

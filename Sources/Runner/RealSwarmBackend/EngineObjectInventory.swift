@@ -5,37 +5,37 @@ import EngineTypes
 /// A snapshot of an engine's objects, including those of its swarm if it is a manager.
 struct EngineObjectInventory {
   /// The object types, named as in API paths, and listed in an order in which they can be removed.
-  enum Kind: String, CaseIterable {
+  enum ObjectType: String, CaseIterable {
     case services, containers, secrets, configs, networks, volumes, images, nodes
 
     var noun: String { String(rawValue.dropLast()) }
   }
 
-  struct Entry {
+  struct ObjectRecord {
     let id: String
     let names: [String]
     let json: JSON
   }
 
-  private var entries: [Kind: [Entry]] = [:]
+  private var entries: [ObjectType: [ObjectRecord]] = [:]
 
   init(of engine: RemoteEngine) throws(EngineUnreachableError) {
-    for kind in engine.wasManager ? Kind.allCases : [.containers, .networks, .volumes, .images] {
+    for kind in engine.wasManager ? ObjectType.allCases : [.containers, .networks, .volumes, .images] {
       let listing = kind == .containers || kind == .images ? "/json?all=1" : ""
-      let answer = try engine.sendJSONRequest("GET", "/\(kind)\(listing)")
+      let answer = try engine.sendJSONRequest(method: "GET", path: "/\(kind)\(listing)")
       entries[kind] = (answer.array ?? answer["Volumes"].array ?? []).map { json in
         let names = [json["Name"], json["Spec"]["Name"], json["Description"]["Hostname"]].compactMap(\.string)
-        return Entry(
+        return ObjectRecord(
           id: json.field("ID").string ?? json["Name"].string ?? "",
           names: names + json["RepoTags"].strings + json["Names"].strings.map { String($0.dropFirst()) }, json: json)
       }
     }
   }
 
-  subscript(kind: Kind) -> [Entry] { entries[kind] ?? [] }
+  subscript(kind: ObjectType) -> [ObjectRecord] { entries[kind] ?? [] }
 
   /// Finds an object by name or ID prefix, as the engine would.
-  func find(_ kind: Kind, _ reference: String) -> Entry? {
+  func findObject(ofType kind: ObjectType, nameOrID reference: String) -> ObjectRecord? {
     let name = kind == .images ? reference.replacing(/^((index\.)?docker\.io\/)?(library\/)?/, with: "") : reference
     return self[kind].first { $0.names.contains(name) || kind == .images && $0.names.contains(name + ":latest") }
       ?? self[kind].first {

@@ -7,7 +7,7 @@ import SimBase
 final class EngineObjectTracker {
   private struct CreatedObject {
     let engine: RemoteEngine
-    let kind: EngineObjectInventory.Kind
+    let kind: EngineObjectInventory.ObjectType
     /// The object's name; nil if it comes from the response.
     var name: String?
     var exchange: NameTranslatingExchange?
@@ -36,81 +36,81 @@ final class EngineObjectTracker {
   }
 
   /// Returns the objects that existed in the engines' swarms before the run.
-  func preexistingSwarmObjects(_ kind: EngineObjectInventory.Kind) -> [EngineObjectInventory.Entry] {
+  func preexistingSwarmObjects(_ kind: EngineObjectInventory.ObjectType) -> [EngineObjectInventory.ObjectRecord] {
     let all = engines.filter(\.wasManager).flatMap { before[$0.name]?[kind] ?? [] }
     return SortedMap(all.map { ($0.id, $0) }).values
   }
 
   /// Returns whether a node of a pre-existing swarm is one of the backend file's engines.
-  func isListedInBackendFile(_ node: EngineObjectInventory.Entry) -> Bool {
+  func isListedInBackendFile(_ node: EngineObjectInventory.ObjectRecord) -> Bool {
     engines.contains { $0.firstInfo["Swarm"]["NodeID"].string == node.id }
   }
 
   /// Finds a pre-existing object by name or ID, on the engine itself or in a swarm that it may have joined since.
-  private func findPreexistingObject(_ kind: EngineObjectInventory.Kind, _ reference: String, at engine: RemoteEngine)
-    -> EngineObjectInventory.Entry?
+  private func findPreexistingObject(ofType kind: EngineObjectInventory.ObjectType, nameOrID reference: String, at engine: RemoteEngine)
+    -> EngineObjectInventory.ObjectRecord?
   {
     let others = [.containers, .volumes, .images].contains(kind) ? [] : engines.filter(\.wasManager)
-    return before[engine.name]?.find(kind, reference)
-      ?? others.compactMap { before[$0.name]?.find(kind, reference) }.first { $0.json["Scope"] != "local" }
+    return before[engine.name]?.findObject(ofType: kind, nameOrID: reference)
+      ?? others.compactMap { before[$0.name]?.findObject(ofType: kind, nameOrID: reference) }.first { $0.json["Scope"] != "local" }
   }
 
   // MARK: Before a request
 
   /// Returns the reason why a request must not be sent, or nil if it is allowed.
-  func rejectionReason(to call: ParsedRequest, at engine: RemoteEngine) -> String? {
-    if call.isReadOnly { return nil }
-    if call.body == nil { return "the request's body is not JSON" }
-    if !allowsHostAccess, let access = call.hostAccess {
+  func rejectionReason(for parsedRequest: ParsedEngineRequest, at engine: RemoteEngine) -> String? {
+    if parsedRequest.isReadOnly { return nil }
+    if parsedRequest.body == nil { return "the request's body is not JSON" }
+    if !allowsHostAccess, let access = parsedRequest.hostAccess {
       return
         "\(access) gives the lab access to the machine of \(engine.name); `host-access: true` in the backend file allows it"
     }
-    if call.path.first == "swarm" {
+    if parsedRequest.path.first == "swarm" {
       // A plain init or join is refused by the engine itself.
       let isHarmless =
-        call.action == "join" || call.action == "init" && !call.bodyValues(of: "forcenewcluster").contains(true)
-      let isTheirs = engine.wasInSwarm || call.action != "leave" && engines.contains(where: \.wasInSwarm)
+        parsedRequest.action == "join" || parsedRequest.action == "init" && !parsedRequest.bodyValues(of: "forcenewcluster").contains(true)
+      let isTheirs = engine.wasInSwarm || parsedRequest.action != "leave" && engines.contains(where: \.wasInSwarm)
       return isTheirs && !isHarmless ? "the swarm was there before the run" : nil
     }
-    for tag in call.newTags where findPreexistingObject(.images, tag, at: engine) != nil {
+    for tag in parsedRequest.newTags where findPreexistingObject(ofType: .images, nameOrID: tag, at: engine) != nil {
       return "image \(tag) was there before the run"
     }
-    guard let kind = call.kind else {
-      return call.path == ["build", "prune"] ? "the build cache is not the run's own" : nil
+    guard let kind = parsedRequest.kind else {
+      return parsedRequest.path == ["build", "prune"] ? "the build cache is not the run's own" : nil
     }
-    if call.action == "prune" {
+    if parsedRequest.action == "prune" {
       let own = ["bridge", "host", "none", "ingress", "docker_gwbridge"]
       let isEmpty = before[engine.name]?[kind].allSatisfy { kind == .networks && $0.names.allSatisfy(own.contains) }
       return isEmpty == true ? nil : "\(engine.name) has \(kind) from before the run"
     }
-    let isOnlyUse = kind == .images && call.method != "DELETE" || kind == .networks && call.action == "connect"
-    guard !isOnlyUse, let entry = findPreexistingObject(kind, call.reference, at: engine) else { return nil }
-    if kind == .nodes, call.action == "update" {
+    let isOnlyUse = kind == .images && parsedRequest.method != "DELETE" || kind == .networks && parsedRequest.action == "connect"
+    guard !isOnlyUse, let entry = findPreexistingObject(ofType: kind, nameOrID: parsedRequest.reference, at: engine) else { return nil }
+    if kind == .nodes, parsedRequest.action == "update" {
       return isListedInBackendFile(entry) ? nil : "the backend file does not name this node"
     }
-    return "\(kind.noun) \(entry.names.first ?? call.reference) was there before the run"
+    return "\(kind.noun) \(entry.names.first ?? parsedRequest.reference) was there before the run"
   }
 
   /// Returns whether cleanup needs the request's outcome, because it creates an object or changes swarm membership.
-  static func needsResponseForCleanup(_ call: ParsedRequest) -> Bool {
-    call.method == "POST"
-      && (call.action == "create" && call.kind != .images || call.path.first == "swarm" && call.action != "leave")
+  static func needsResponseForCleanup(_ request: ParsedEngineRequest) -> Bool {
+    request.method == "POST"
+      && (request.action == "create" && request.kind != .images || request.path.first == "swarm" && request.action != "leave")
   }
 
-  func recordRequest(_ call: ParsedRequest, at engine: RemoteEngine, _ exchange: NameTranslatingExchange) {
-    if call.isReadOnly { return }
-    creations += call.newTags.map { CreatedObject(engine: engine, kind: .images, name: $0) }
+  func recordRequest(_ request: ParsedEngineRequest, at engine: RemoteEngine, exchange: NameTranslatingExchange) {
+    if request.isReadOnly { return }
+    creations += request.newTags.map { CreatedObject(engine: engine, kind: .images, name: $0) }
     // A service creates its volumes on every node that runs one of its tasks.
-    for holder in call.kind == .services ? engines : [engine] {
-      for name in call.mountSources where !name.isEmpty && !name.contains("/") {
+    for holder in request.kind == .services ? engines : [engine] {
+      for name in request.mountSources where !name.isEmpty && !name.contains("/") {
         creations.append(CreatedObject(engine: holder, kind: .volumes, name: name))
       }
     }
-    if call.kind == .nodes, let node = findPreexistingObject(.nodes, call.reference, at: engine) {
+    if request.kind == .nodes, let node = findPreexistingObject(ofType: .nodes, nameOrID: request.reference, at: engine) {
       updatedNodes.insert(node.id)
     }
-    guard Self.needsResponseForCleanup(call) else { return }
-    if let kind = call.kind { return creations.append(CreatedObject(engine: engine, kind: kind, exchange: exchange)) }
+    guard Self.needsResponseForCleanup(request) else { return }
+    if let kind = request.kind { return creations.append(CreatedObject(engine: engine, kind: kind, exchange: exchange)) }
     joined.insert(engine.name)
     joins.append(exchange)
   }
@@ -128,7 +128,7 @@ final class EngineObjectTracker {
     for node in preexistingSwarmObjects(.nodes) where updatedNodes.contains(node.id) {
       let what = "the changes to node \(node.names.last ?? node.id)"
       steps.append(
-        (what, { () throws(EngineUnreachableError) in try self.updateNodeSpec(node.id) { _ in node.json["Spec"] } }))
+        (what, { () throws(EngineUnreachableError) in try self.updateNodeSpec(id: node.id) { _ in node.json["Spec"] } }))
     }
     for engine in engines.reversed() where !engine.wasInSwarm && joined.contains(engine.name) {
       steps.append(
@@ -169,23 +169,23 @@ final class EngineObjectTracker {
     return left
   }
 
-  private func removalSteps(of kinds: [EngineObjectInventory.Kind]) -> [CleanupStep] {
+  private func removalSteps(of kinds: [EngineObjectInventory.ObjectType]) -> [CleanupStep] {
     kinds.flatMap { kind in creations.reversed().filter { $0.kind == kind } }.compactMap { creation -> CleanupStep? in
       let engine = creation.engine
       let kind = creation.kind
       let answer = creation.exchange?.answer ?? .null
       guard let name = creation.name ?? answer.field("ID").string ?? answer["Name"].string,
-        findPreexistingObject(kind, name, at: engine) == nil
+        findPreexistingObject(ofType: kind, nameOrID: name, at: engine) == nil
       else { return nil }
       return (
         "\(kind.noun) \(name) on \(engine.name)",
-        { () throws(EngineUnreachableError) in try self.removeObject(kind, name, from: engine) }
+        { () throws(EngineUnreachableError) in try self.removeObject(ofType: kind, named: name, from: engine) }
       )
     }
   }
 
   private static func requireNoTasks(of services: [String], on engine: RemoteEngine) throws(EngineUnreachableError) {
-    let owners = try engine.sendJSONRequest("GET", "/containers/json?all=1").array?.compactMap {
+    let owners = try engine.sendJSONRequest(method: "GET", path: "/containers/json?all=1").array?.compactMap {
       $0["Labels"]["com.docker.swarm.service.id"].string
     }
     if owners?.contains(where: services.contains) == true {
@@ -193,46 +193,46 @@ final class EngineObjectTracker {
     }
   }
 
-  private func removeObject(_ kind: EngineObjectInventory.Kind, _ name: String, from engine: RemoteEngine)
+  private func removeObject(ofType kind: EngineObjectInventory.ObjectType, named name: String, from engine: RemoteEngine)
     throws(EngineUnreachableError)
   {
     let path = "/\(kind)/" + PercentEncoding.encode(name) + (kind == .containers ? "?force=1&v=1" : "")
     // The objects of a swarm that the run created disappear with that swarm.
     let isOfSwarm = [.services, .secrets, .configs].contains(kind) || kind == .networks && name.count == 25
-    for holder in isOfSwarm ? engines.filter(\.wasManager) : [engine] { try holder.sendJSONRequest("DELETE", path) }
+    for holder in isOfSwarm ? engines.filter(\.wasManager) : [engine] { try holder.sendJSONRequest(method: "DELETE", path: path) }
   }
 
   private func removeFromSwarm(_ engine: RemoteEngine) throws(EngineUnreachableError) {
-    let swarm = try engine.sendJSONRequest("GET", "/info")["Swarm"]
+    let swarm = try engine.sendJSONRequest(method: "GET", path: "/info")["Swarm"]
     if swarm["LocalNodeState"].string == "inactive" {
       if let id = departed[engine.name] {
-        try findManager(knowing: id)?.sendJSONRequest("DELETE", "/nodes/\(id)?force=true")
+        try findManager(ofSwarmContaining: id)?.sendJSONRequest(method: "DELETE", path: "/nodes/\(id)?force=true")
       }
       return
     }
-    guard let id = swarm["NodeID"].string, !id.isEmpty, let manager = findManager(knowing: id) else {
+    guard let id = swarm["NodeID"].string, !id.isEmpty, let manager = findManager(ofSwarmContaining: id) else {
       try engine.leaveSwarm()
       return
     }
     // A pre-existing swarm must not be left with a dead manager in its quorum, or a dead node in its list.
     if swarm["ControlAvailable"].bool == true {
-      try updateNodeSpec(id) { ["Role": "worker", "Availability": $0["Availability"]] }
+      try updateNodeSpec(id: id) { ["Role": "worker", "Availability": $0["Availability"]] }
       throw EngineUnreachableError(reason: "it is still a manager")
     }
     try engine.leaveSwarm()
     departed[engine.name] = id
-    try manager.sendJSONRequest("DELETE", "/nodes/\(id)?force=true")
+    try manager.sendJSONRequest(method: "DELETE", path: "/nodes/\(id)?force=true")
   }
 
   /// Returns a pre-existing manager whose swarm contains the node.
-  private func findManager(knowing node: String) -> RemoteEngine? {
-    engines.first { $0.wasManager && (try? $0.sendJSONRequest("GET", "/nodes/\(node)"))?.isNull == false }
+  private func findManager(ofSwarmContaining node: String) -> RemoteEngine? {
+    engines.first { $0.wasManager && (try? $0.sendJSONRequest(method: "GET", path: "/nodes/\(node)"))?.isNull == false }
   }
 
-  private func updateNodeSpec(_ id: String, to spec: (JSON) -> JSON) throws(EngineUnreachableError) {
-    guard let manager = findManager(knowing: id) else { throw EngineUnreachableError(reason: "no manager answers") }
-    let node = try manager.sendJSONRequest("GET", "/nodes/\(id)")
+  private func updateNodeSpec(id: String, transform spec: (JSON) -> JSON) throws(EngineUnreachableError) {
+    guard let manager = findManager(ofSwarmContaining: id) else { throw EngineUnreachableError(reason: "no manager answers") }
+    let node = try manager.sendJSONRequest(method: "GET", path: "/nodes/\(id)")
     try manager.sendJSONRequest(
-      "POST", "/nodes/\(id)/update?version=\(node["Version"]["Index"].int ?? 0)", spec(node["Spec"]))
+      method: "POST", path: "/nodes/\(id)/update?version=\(node["Version"]["Index"].int ?? 0)", body: spec(node["Spec"]))
   }
 }

@@ -36,7 +36,7 @@ package final class ExperimentShardJob {
 
   /// How many of the swarm's nodes can take a shard.
   package var nodeCount: Int {
-    (try? engine.sendJSONRequest("GET", "/nodes"))?.array?.count {
+    (try? engine.sendJSONRequest(method: "GET", path: "/nodes"))?.array?.count {
       $0["Status"]["State"] == "ready" && $0["Spec"]["Availability"] == "active"
     } ?? 1
   }
@@ -51,15 +51,15 @@ package final class ExperimentShardJob {
         "--on \(context): the experiment's files come to \(input.count / 1_024) KiB, and a secret holds 500. Run it here."
       )
     }
-    Interrupt.watchAll()
+    InterruptHandler.catchTerminationSignals()
     let name = "swarmlab-experiment-" + String(UInt32.random(in: 0...UInt32.max), radix: 16)
     do throws(EngineUnreachableError) {
       let secret = try engine.sendJSONRequest(
-        "POST", "/secrets/create", ["Name": .string(name), "Data": .string(Base64.encode(input))])["ID"]
-      defer { deleteObject("/secrets/" + name) }
+        method: "POST", path: "/secrets/create", body: ["Name": .string(name), "Data": .string(Base64.encode(input))])["ID"]
+      defer { deleteObject(atPath: "/secrets/" + name) }
       let file: JSON = ["Name": "experiment", "UID": "0", "GID": "0", "Mode": 0o444]
       let container: JSON = [
-        "Image": .string(image), "Command": .strings(command), "Env": ["SWARMLAB_SLOT={{.Task.Slot}}"],
+        "Image": .string(image), "Command": .stringArray(command), "Env": ["SWARMLAB_SLOT={{.Task.Slot}}"],
         "Secrets": [["SecretID": secret, "SecretName": .string(name), "File": file]],
       ]
       let restart: JSON = ["Condition": "on-failure", "MaxAttempts": 2, "Delay": 1_000_000_000]
@@ -68,13 +68,13 @@ package final class ExperimentShardJob {
         "Name": .string(name), "Mode": ["ReplicatedJob": ["MaxConcurrent": count, "TotalCompletions": count]],
         "TaskTemplate": ["ContainerSpec": container, "RestartPolicy": restart, "LogDriver": ["Name": "json-file"]],
       ]
-      try engine.sendJSONRequest("POST", "/services/create", spec)
-      defer { deleteObject("/services/" + name) }
-      return try collectTaskLogs(name, shards: shards, output)
+      try engine.sendJSONRequest(method: "POST", path: "/services/create", body: spec)
+      defer { deleteObject(atPath: "/services/" + name) }
+      return try collectTaskLogs(ofJob: name, shards: shards, output: output)
     } catch { throw backend.failure ?? .undecided("--on \(context): \(error.reason)") }
   }
 
-  private func collectTaskLogs(_ name: String, shards: Int, _ output: (String) -> Void) throws(EngineUnreachableError)
+  private func collectTaskLogs(ofJob name: String, shards: Int, output: (String) -> Void) throws(EngineUnreachableError)
     -> String?
   {
     var read = Set<String>()
@@ -83,7 +83,7 @@ package final class ExperimentShardJob {
     while read.count < shards, backend.now - lastActivity < .seconds(20) {
       backend.scheduler.wait(atMost: .milliseconds(500))
       if backend.failure != nil { throw EngineUnreachableError(reason: "interrupted") }
-      for task in try engine.sendJSONRequest("GET", "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D").array
+      for task in try engine.sendJSONRequest(method: "GET", path: "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D").array
         ?? []
       {
         let id = task["ID"].string ?? ""
@@ -103,8 +103,8 @@ package final class ExperimentShardJob {
     return lastError
   }
 
-  private func deleteObject(_ path: String) {
-    do { try engine.sendJSONRequest("DELETE", path) } catch {
+  private func deleteObject(atPath path: String) {
+    do { try engine.sendJSONRequest(method: "DELETE", path: path) } catch {
       CurrentProcess.log("\(path) could not be removed from \(context): \(error.reason)")
     }
   }

@@ -39,10 +39,10 @@ final class FaultInjector {
   var context: RealFaultContext { RealFaultContext(backend, lastingFaults: active, draws: count) }
 
   /// Parses the arguments of `swarmlab chaos`, and injects or heals the faults.
-  func applyChaosArguments(_ words: [String]) throws(LabError) -> FaultOutcome {
+  func applyChaosArguments(_ arguments: [String]) throws(LabError) -> FaultOutcome {
     let (actions, context): ([FaultParser.TimedFault], RealFaultContext)
     context = self.context
-    do { actions = try FaultParser.parse(words, in: context) } catch { throw error.labError }
+    do { actions = try FaultParser.parseCommand(arguments, in: context) } catch { throw error.labError }
     let outcome = FaultOutcome(of: actions, in: context)
     try applyFaults(actions)
     return outcome
@@ -56,16 +56,16 @@ final class FaultInjector {
     }
     for (action, commands) in plan where !isClosed {
       if case .task(.kill, let host, let container, let name) = action.fault {
-        do { try backend.members[host.index].engine.sendJSONRequest("POST", "/containers/\(container)/kill") } catch {
+        do { try backend.members[host.index].engine.sendJSONRequest(method: "POST", path: "/containers/\(container)/kill") } catch {
           throw .refused("\(name) could not be killed: \(error.reason)")
         }
       } else if action.fault.isRemedy {
-        try undoFaults(where: action.fault.ends)
+        try undoFaults(where: action.fault.healsFault)
       } else {
-        try injectFault(action, commands)
+        try injectFault(action, using: commands)
       }
       // There is no command to start an engine that something else has stopped.
-      if case .restart(let host) = action.fault, !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .zero) }
+      if case .restart(let host) = action.fault, !stoppedHosts.contains(host) { try awaitEngine(of: host, timeout: .zero) }
     }
   }
 
@@ -90,10 +90,10 @@ final class FaultInjector {
       }
       let values = more.merging(
         ["node": member.engine.name, "address": member.realAddress], uniquingKeysWith: { own, _ in own })
-      func filled(_ line: String) -> String {
+      func fillingPlaceholders(in line: String) -> String {
         line.replacing(/([${]?)\{([a-z-]+)\}/) { ($0.1.isEmpty ? values[String($0.2)] : nil) ?? String($0.0) }
       }
-      return [BackendFile.FaultCommands(inject: filled(commands.inject), undo: filled(commands.undo))]
+      return [BackendFile.FaultCommands(inject: fillingPlaceholders(in: commands.inject), undo: fillingPlaceholders(in: commands.undo))]
     }
     var all: [BackendFile.FaultCommands] = []
     switch fault {
@@ -125,7 +125,7 @@ final class FaultInjector {
     return all
   }
 
-  private func injectFault(_ order: FaultParser.TimedFault, _ commands: [BackendFile.FaultCommands]) throws(LabError) {
+  private func injectFault(_ timedFault: FaultParser.TimedFault, using commands: [BackendFile.FaultCommands]) throws(LabError) {
     running += 1
     defer { running -= 1 }
     for (index, command) in commands.enumerated() where !runShellCommand(command.inject) {
@@ -134,8 +134,8 @@ final class FaultInjector {
     }
     count += 1
     let id = FaultID(number: count)
-    let until = order.duration.map { backend.now + $0 }
-    active.append(ActiveFault(id: id, fault: order.fault, since: backend.now, until: until, selectors: order.selectors))
+    let until = timedFault.duration.map { backend.now + $0 }
+    active.append(ActiveFault(id: id, fault: timedFault.fault, since: backend.now, until: until, selectors: timedFault.selectors))
     undoCommands[id] = commands.reversed().map(\.undo)
     guard let until else { return }
     backend.scheduler.startTask { [self, backend] in
@@ -144,22 +144,22 @@ final class FaultInjector {
   }
 
   /// Undoes the matching faults, newest first. A fault whose undo command fails stays active.
-  private func undoFaults(where isMeant: (ActiveFault) -> Bool) throws(LabError) {
+  private func undoFaults(where shouldUndo: (ActiveFault) -> Bool) throws(LabError) {
     running += 1
     defer { running -= 1 }
     let wereStopped = stoppedHosts
-    while let index = active.lastIndex(where: isMeant) {
+    while let index = active.lastIndex(where: shouldUndo) {
       let fault = active.remove(at: index)
       guard let failed = undoCommands[fault.id]?.filter({ !runShellCommand($0) }).first else { continue }
       active.append(fault)
       throw .refused(
         "the fault \(FaultParser.commandText(for: fault.fault, in: context)): its command `\(failed)` failed")
     }
-    for host in wereStopped where !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .seconds(60)) }
+    for host in wereStopped where !stoppedHosts.contains(host) { try awaitEngine(of: host, timeout: .seconds(60)) }
   }
 
   /// Waits until a node's engine responds. Lab files contain no such wait, since a simulated engine responds at once.
-  private func awaitEngine(of host: HostID, for limit: Duration) throws(LabError) {
+  private func awaitEngine(of host: HostID, timeout limit: Duration) throws(LabError) {
     let engine = backend.members[host.index].engine
     let deadline = backend.now + limit
     while engine.swarm.isNull {
@@ -170,7 +170,7 @@ final class FaultInjector {
 
   private func runShellCommand(_ line: String) -> Bool {
     backend.scheduler.runBlockingCall { [folder = backend.file.folder] in
-      ChildProcess.runShell(line, in: folder, limit: .seconds(120))
+      ChildProcess.runShellCommand(line, in: folder, timeout: .seconds(120))
     }
   }
 }

@@ -16,7 +16,7 @@ struct HostNameTranslator {
   }
 
   func translate(_ request: EngineRequest) -> EngineRequest {
-    var (request, call) = (request, ParsedRequest(request))
+    var (request, call) = (request, ParsedEngineRequest(request))
     if let body = call.body, !body.isNull { request.body = Array(translate(body).text.utf8) }
     if call.kind == .nodes, call.path.count > 1, let real = hostnames[call.path[1]] {
       request.target.replace("/nodes/" + call.path[1], with: "/nodes/" + real, maxReplacements: 1)

@@ -6,7 +6,7 @@ import SimKernel
 import World
 
 /// A real swarm's state for one `chaos` command. Engines are queried only if the command names roles or tasks.
-final class RealFaultContext: FaultContext {
+final class RealFaultContext: FaultTargetCluster {
   let activeFaults: [ActiveFault]
   let targetRNG: SeededRNG
   private let members: [RealSwarmBackend.NodeAssignment]
@@ -25,7 +25,7 @@ final class RealFaultContext: FaultContext {
   private lazy var view: (manager: RemoteEngine, nodes: [JSON])? = machines.lazy.compactMap { [self] host in
     let engine = members[host.index].engine
     guard swarms[host.index]["ControlAvailable"].bool == true else { return nil }
-    return (try? engine.sendJSONRequest("GET", "/nodes", limit: .seconds(5)))?.array.map { (engine, $0) }
+    return (try? engine.sendJSONRequest(method: "GET", path: "/nodes", timeout: .seconds(5)))?.array.map { (engine, $0) }
   }.first
 
   var machines: [HostID] { members.indices.map { HostID($0) } }
@@ -50,8 +50,8 @@ final class RealFaultContext: FaultContext {
   }
 
   func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [TaskTarget]? {
-    guard let manager = view?.manager, let services = try? manager.sendJSONRequest("GET", "/services"),
-      let tasks = try? manager.sendJSONRequest("GET", "/tasks")
+    guard let manager = view?.manager, let services = try? manager.sendJSONRequest(method: "GET", path: "/services"),
+      let tasks = try? manager.sendJSONRequest(method: "GET", path: "/tasks")
     else {
       throw FaultParser.ParseError(reason: "the swarm has no leader, so the nodes of \(name) are unknown")
     }

@@ -53,10 +53,10 @@ extension RealSwarmBackend {
     let strangers =
       ledger?.preexistingSwarmObjects(.nodes).filter { ledger?.isListedInBackendFile($0) == false }.compactMap(
         \.names.last) ?? []
-    func list(_ names: [String]) -> String { names.prefix(5).joined(separator: ", ") + (names.count > 5 ? ", …" : "") }
-    if !services.isEmpty { return "the swarm of \(file.path) already has services: \(list(services))" }
+    func formatNameList(_ names: [String]) -> String { names.prefix(5).joined(separator: ", ") + (names.count > 5 ? ", …" : "") }
+    if !services.isEmpty { return "the swarm of \(file.path) already has services: \(formatNameList(services))" }
     if !strangers.isEmpty {
-      return "the swarm has nodes that are not the lab's, where its tasks may run: \(list(strangers))"
+      return "the swarm has nodes that are not the lab's, where its tasks may run: \(formatNameList(strangers))"
     }
     let unknown = members.first { $0.engine.wasInSwarm }.flatMap {
       members.contains(where: \.engine.wasManager) ? nil : $0
@@ -87,7 +87,7 @@ extension RealSwarmBackend {
 
   /// Verifies that a pre-existing swarm has the nodes and roles that the lab asks for.
   private func validateExistingSwarm(managers: Int) throws(LabError) {
-    let known = (try? members[0].engine.sendJSONRequest("GET", "/nodes"))?.array?.map { $0["ID"] } ?? []
+    let known = (try? members[0].engine.sendJSONRequest(method: "GET", path: "/nodes"))?.array?.map { $0["ID"] } ?? []
     for (index, member) in members.enumerated() {
       if member.engine.wasManager == (index < managers), known.contains(member.engine.firstInfo["Swarm"]["NodeID"]) {
         continue
@@ -102,12 +102,12 @@ extension RealSwarmBackend {
 private struct RealSwarmSetupClient: SwarmSetupClient {
   let backend: RealSwarmBackend
 
-  func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? {
+  func sendAndWait(toNode node: Int, request: EngineRequest) -> EngineResponse? {
     backend.failure == nil ? try? backend.members[node].engine.send(request) : nil
   }
 
   func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
-    requests.map { sendAndWait($0.node, $0.request) }
+    requests.map { sendAndWait(toNode: $0.node, request: $0.request) }
   }
-  func pause() { backend.scheduler.wait(atMost: .milliseconds(50)) { backend.failure != nil } }
+  func waitBeforeNextPoll() { backend.scheduler.wait(atMost: .milliseconds(50)) { backend.failure != nil } }
 }

@@ -6,33 +6,33 @@ import SimKernel
 import World
 
 extension RealSwarmBackend: ExperimentBackend {
-  package var faultContext: any FaultContext { faults.context }
+  package var faultContext: any FaultTargetCluster { faults.context }
   package var samplingInterval: Duration { .milliseconds(500) }
   package var haveFaultsHadEffect: Bool { true }
   package var unmodelled: [String] { [] }
 
   package func missingReplicaCauses(of service: String) -> [String] { [] }
 
-  package func injectFault(_ order: FaultParser.TimedFault) throws(LabError) { try faults.applyFaults([order]) }
+  package func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError) { try faults.applyFaults([timedFault]) }
 
   package func makeRestorePoint() -> (() -> Void)? { nil }
 
-  package func startProbe(_ probe: AvailabilityProbe, at entry: HostID) -> any RunningProbe {
-    SocketProbe(probe, address: members[entry.index].realAddress)
+  package func startProbe(_ probe: AvailabilityProbe, at entryNode: HostID) -> any RunningProbe {
+    SocketProbe(probe, address: members[entryNode.index].realAddress)
   }
 
   /// Counts replicas by listing each engine's containers. It cannot detect tasks that are not listening yet.
   package func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts {
-    func ask(_ host: HostID, _ path: String) -> [JSON]? {
-      (try? members[host.index].engine.sendJSONRequest("GET", path, limit: .seconds(2)))?.array
+    func fetchList(from host: HostID, path: String) -> [JSON]? {
+      (try? members[host.index].engine.sendJSONRequest(method: "GET", path: path, timeout: .seconds(2)))?.array
     }
     let reachable = members.indices.map { HostID($0) }.filter { host in
       !faults.stoppedHosts.contains(host)
         && (host == observer
-          || !faults.active.contains { $0.fault == .cut(host) || $0.fault.separates(host, observer) })
+          || !faults.active.contains { $0.fault == .cut(host) || $0.fault.blocksTraffic(between: host, and: observer) })
     }
     var census = ReplicaCounts(services: services.count)
-    for container in reachable.flatMap({ ask($0, "/containers/json") ?? [] }) where container["State"] == "running" {
+    for container in reachable.flatMap({ fetchList(from: $0, path: "/containers/json") ?? [] }) where container["State"] == "running" {
       guard let index = services.firstIndex(of: container["Labels"]["com.docker.swarm.service.name"].string ?? "")
       else { continue }
       let status = container["Status"].string ?? ""
@@ -42,9 +42,9 @@ extension RealSwarmBackend: ExperimentBackend {
         census.services[index].serving += 1
       }
     }
-    let leader = ask(observer, "/nodes")?.first { $0["ManagerStatus"]["Leader"] == true }
+    let leader = fetchList(from: observer, path: "/nodes")?.first { $0["ManagerStatus"]["Leader"] == true }
     census.leader = reachable.first { members[$0.index].engine.firstInfo["Name"] == leader?["Description"]["Hostname"] }
-    guard census.leader != nil, let objects = ask(observer, "/services?status=true") else { return census }
+    guard census.leader != nil, let objects = fetchList(from: observer, path: "/services?status=true") else { return census }
     for (index, name) in services.enumerated() {
       let service = objects.first { $0["Spec"]["Name"].string == name } ?? .null
       let wanted =

@@ -37,11 +37,11 @@ package final class RealSwarmBackend: ClusterBackend {
   package var now: Instant { Instant(nanoseconds: WallClock.system.monotonic() - start) }
   package var elapsed: Instant { now }
   package var date: Timestamp { WallClock.system.date() }
-  package var failure: LabError? { Interrupt.isRaised ? .interrupted("interrupted") : nil }
+  package var failure: LabError? { InterruptHandler.isRaised ? .interrupted("interrupted") : nil }
   package var firstNodeNames: [String] { members.map(\.name) }
   package var nodes: [ClusterNode] { members.map { ClusterNode(name: $0.name, address: $0.labAddress) } }
 
-  package func idle(until alarm: Instant?, or timeout: Instant?) {
+  package func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?) {
     // A signal does not wake the scheduler, so poll for it ten times a second.
     scheduler.wakeup.wait(atMost: [alarm, timeout].compactMap { $0.map { $0 - now } }.reduce(.milliseconds(100), min))
   }
@@ -68,33 +68,33 @@ package final class RealSwarmBackend: ClusterBackend {
     return map
   }
 
-  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
+  package func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError)
     -> any EngineHTTPExchange
   {
-    func refusal(_ reason: String) -> EngineUnreachableError {
+    func makeRefusalError(reason: String) -> EngineUnreachableError {
       EngineUnreachableError(reason: "\(recordSkippedCommand(reason, changesCluster: true))")
     }
-    guard let ledger, place != .laptop, let engine = members.first(where: { $0.name == place.name })?.engine else {
-      throw refusal(
-        "a backend has only its nodes' Docker API: no Docker on the laptop, no machines to make or to log in to")
+    guard let ledger, location != .laptop, let engine = members.first(where: { $0.name == location.name })?.engine else {
+      throw makeRefusalError(
+        reason: "a backend has only its nodes' Docker API: no Docker on the laptop, no machines to make or to log in to")
     }
     var request = names.translate(request)
-    let call = ParsedRequest(request)
-    if let objection = ledger.rejectionReason(to: call, at: engine) { throw refusal(objection) }
+    let call = ParsedEngineRequest(request)
+    if let objection = ledger.rejectionReason(for: call, at: engine) { throw makeRefusalError(reason: objection) }
     if call.path == ["swarm", "join"], let fields = call.body?.fields {
       var peers: [JSON] = []
       for peer in call.bodyValues(of: "remoteaddrs").flatMap(\.strings) {
         let host = String(peer.prefix { $0 != ":" })
         guard let member = members.first(where: { host == $0.realAddress || host == $0.name }) else {
-          throw refusal("\(host) is none of the nodes that the backend file names")
+          throw makeRefusalError(reason: "\(host) is none of the nodes that the backend file names")
         }
         peers.append(.string(member.realAddress + peer.dropFirst(host.count)))
       }
       request.body = Array(JSON.object(fields + [JSON.Field("RemoteAddrs", .array(peers))]).text.utf8)
     }
     let exchange = NameTranslatingExchange(
-      try engine.open(request), by: names.inverse, outlivesClient: EngineObjectTracker.needsResponseForCleanup(call))
-    ledger.recordRequest(call, at: engine, exchange)
+      try engine.startRequest(request), by: names.inverse, outlivesClient: EngineObjectTracker.needsResponseForCleanup(call))
+    ledger.recordRequest(call, at: engine, exchange: exchange)
     return exchange
   }
 

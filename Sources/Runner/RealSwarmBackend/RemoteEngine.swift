@@ -10,14 +10,14 @@ final class RemoteEngine {
   let settings: BackendFile.Node
   /// The engine's `/info` response from before the run.
   private(set) var firstInfo: JSON = .null
-  private let endpoint: SocketEndpoint
+  private let endpoint: EngineSocketConnector
   private let scheduler: CooperativeScheduler
   private var apiVersion: APIVersion?
 
   init(_ settings: BackendFile.Node, _ scheduler: CooperativeScheduler) throws(EngineUnreachableError) {
     self.settings = settings
     self.scheduler = scheduler
-    endpoint = try SocketEndpoint(settings.engine, credentials: settings.credentials, verifying: settings.verifiesTLS)
+    endpoint = try EngineSocketConnector(settings.engine, credentials: settings.credentials, verifying: settings.verifiesTLS)
   }
 
   var name: String { settings.name }
@@ -25,26 +25,26 @@ final class RemoteEngine {
   var wasManager: Bool { firstInfo["Swarm"]["ControlAvailable"].bool == true }
 
   func connect() throws(EngineUnreachableError) {
-    apiVersion = try sendJSONRequest("GET", "/version")["ApiVersion"].string.flatMap { APIVersion($0) }
-    firstInfo = try sendJSONRequest("GET", "/info")
+    apiVersion = try sendJSONRequest(method: "GET", path: "/version")["ApiVersion"].string.flatMap { APIVersion($0) }
+    firstInfo = try sendJSONRequest(method: "GET", path: "/info")
     if firstInfo["Swarm"].isNull {
       throw EngineUnreachableError(reason: "the server at that address is not a Docker engine")
     }
   }
 
   /// Starts a request, lowering its API version if the engine is older.
-  func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineHTTPExchange {
+  func startRequest(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineHTTPExchange {
     var request = request
     if let apiVersion, let asked = RequestTarget(request.target).version, asked > apiVersion {
       request.target.replace("/v\(asked)/", with: "/v\(apiVersion)/", maxReplacements: 1)
     }
-    return try endpoint.open(request, waking: scheduler.wakeup)
+    return try endpoint.startExchange(request, signalling: scheduler.wakeup)
   }
 
   /// Sends a request on the backend's own behalf and waits for the response. It ignores Ctrl+C, so that
   /// cleanup can run.
   func send(_ request: EngineRequest, limit: Duration = .seconds(30)) throws(EngineUnreachableError) -> EngineResponse {
-    let exchange = try open(request)
+    let exchange = try startRequest(request)
     defer { exchange.close() }
     var body: [UInt8] = []
     scheduler.wait(atMost: limit) {
@@ -61,7 +61,7 @@ final class RemoteEngine {
 
   /// Sends a JSON request, and returns the JSON response. Returns `null` for status 404, and throws for other errors.
   @discardableResult
-  func sendJSONRequest(_ method: String, _ path: String, _ body: JSON? = nil, limit: Duration = .seconds(30))
+  func sendJSONRequest(method: String, path: String, body: JSON? = nil, timeout limit: Duration = .seconds(30))
     throws(EngineUnreachableError) -> JSON
   {
     let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
@@ -75,12 +75,12 @@ final class RemoteEngine {
   }
 
   /// The `Swarm` section of the engine's current `/info`; `null` if it does not respond within five seconds.
-  var swarm: JSON { (try? sendJSONRequest("GET", "/info", limit: .seconds(5)))?["Swarm"] ?? .null }
+  var swarm: JSON { (try? sendJSONRequest(method: "GET", path: "/info", timeout: .seconds(5)))?["Swarm"] ?? .null }
 
   /// Returns the address that the engine would advertise. The API reports that address only in a swarm, so this
   /// creates a temporary swarm.
   func discoverAdvertiseAddress() throws(EngineUnreachableError) -> String? {
-    try sendJSONRequest("POST", "/swarm/init", ["ListenAddr": "0.0.0.0:2377"])
+    try sendJSONRequest(method: "POST", path: "/swarm/init", body: ["ListenAddr": "0.0.0.0:2377"])
     let address = swarm["NodeAddr"].string
     try leaveSwarm()
     return address
@@ -89,10 +89,10 @@ final class RemoteEngine {
   /// Leaves the swarm, after waiting for the ingress network: an engine that leaves earlier keeps it until a restart.
   func leaveSwarm() throws(EngineUnreachableError) {
     for _ in 0..<30 {
-      let isSetUp = try !sendJSONRequest("GET", "/networks/docker_gwbridge")["Containers"]["ingress-sbox"].isNull
+      let isSetUp = try !sendJSONRequest(method: "GET", path: "/networks/docker_gwbridge")["Containers"]["ingress-sbox"].isNull
       scheduler.wait(atMost: .milliseconds(200))
       if isSetUp { break }
     }
-    try sendJSONRequest("POST", "/swarm/leave?force=true")
+    try sendJSONRequest(method: "POST", path: "/swarm/leave?force=true")
   }
 }

@@ -7,13 +7,13 @@ import SimBase
 
 /// Sends real requests from this machine to a node's port, each on a connection of its own.
 final class SocketProbe: RunningProbe {
-  private let losses: NIOLockedValueBox<[(number: Int, outcome: ProbeOutcome)]>
+  private let losses: NIOLockedValueBox<[(number: Int, outcome: ProbeFailure)]>
   private let task: RepeatedTask
 
   init(_ probe: AvailabilityProbe, address: String) {
     let loop = MultiThreadedEventLoopGroup.singleton.next()
     let sent = NIOLockedValueBox(0)
-    let losses = NIOLockedValueBox<[(number: Int, outcome: ProbeOutcome)]>([])
+    let losses = NIOLockedValueBox<[(number: Int, outcome: ProbeFailure)]>([])
     let began = NIODeadline.now()
     self.losses = losses
     // A repeated task drifts, so each run sends all requests that are due by the clock.
@@ -27,15 +27,15 @@ final class SocketProbe: RunningProbe {
     }
   }
 
-  func takeLosses() -> [(number: Int, outcome: ProbeOutcome)] { losses.withLockedValue { exchange(&$0, with: []) } }
+  func takeLosses() -> [(number: Int, outcome: ProbeFailure)] { losses.withLockedValue { exchange(&$0, with: []) } }
 
   func stop() { task.cancel() }
 
   /// Sends one probe request. The future holds the kind of failure, or nil if the request succeeded.
   private static func sendRequest(_ probe: AvailabilityProbe, to address: String, on loop: any EventLoop)
-    -> EventLoopFuture<ProbeOutcome?>
+    -> EventLoopFuture<ProbeFailure?>
   {
-    let outcome = loop.makePromise(of: ProbeOutcome?.self)
+    let outcome = loop.makePromise(of: ProbeFailure?.self)
     let timeout = TimeAmount.nanoseconds(probe.timeout.nanoseconds)
     loop.scheduleTask(in: timeout) { outcome.succeed(.timedOut) }
     let bootstrap = ClientBootstrap(group: loop).connectTimeout(timeout).channelInitializer { channel in
@@ -61,10 +61,10 @@ final class SocketProbe: RunningProbe {
 private final class HTTPStatusHandler: ChannelInboundHandler {
   typealias InboundIn = HTTPClientResponsePart
 
-  private let outcome: EventLoopPromise<ProbeOutcome?>
+  private let outcome: EventLoopPromise<ProbeFailure?>
   private let lowestLostStatus: UInt
 
-  init(outcome: EventLoopPromise<ProbeOutcome?>, lowestLostStatus: UInt) {
+  init(outcome: EventLoopPromise<ProbeFailure?>, lowestLostStatus: UInt) {
     self.outcome = outcome
     self.lowestLostStatus = lowestLostStatus
   }

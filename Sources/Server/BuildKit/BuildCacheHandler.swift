@@ -25,7 +25,7 @@ struct BuildCacheHandler {
       return call.finish(GRPCError("a lab does not prune its build cache by size: prune all, or by --filter until=1h"))
     }
     fetchCacheRecords { records in
-      requestJSON("POST", "/build/prune?filters=" + PercentEncoding.encode(JSON.object(filters).text)) {
+      requestJSON(method: "POST", target: "/build/prune?filters=" + PercentEncoding.encode(JSON.object(filters).text)) {
         answer in
         let gone = answer["CachesDeleted"].array ?? []
         for record in records where gone.contains(record["ID"]) { call.send(makeUsageRecord(record)) }
@@ -46,16 +46,16 @@ struct BuildCacheHandler {
     }
   }
 
-  private func fetchCacheRecords(_ resume: @escaping ([JSON]) -> Void) {
-    requestJSON("GET", "/system/df?type=build-cache") { resume($0["BuildCache"].array ?? []) }
+  private func fetchCacheRecords(then completion: @escaping ([JSON]) -> Void) {
+    requestJSON(method: "GET", target: "/system/df?type=build-cache") { completion($0["BuildCache"].array ?? []) }
   }
 
-  private func requestJSON(_ method: String, _ target: String, then resume: @escaping (JSON) -> Void) {
+  private func requestJSON(method: String, target: String, then completion: @escaping (JSON) -> Void) {
     var body: [UInt8] = []
     _ = engine.sendRequest(EngineRequest(method, target)) {
       body += $0
-    } end: { refusal in
-      if let refusal { call.finish(GRPCError(refusal)) } else { resume((try? JSON.parse(body)) ?? .null) }
+    } onEnd: { refusal in
+      if let refusal { call.finish(GRPCError(refusal)) } else { completion((try? JSON.parse(body)) ?? .null) }
     }
   }
 }

@@ -10,13 +10,13 @@ final class BuildContextFetcher {
   let session: BuildKitSession
   private(set) var order: BuildKitRequest
   private let request: BuildRequest
-  private let progress: BuildProgress
+  private let progress: BuildProgressReporter
   /// Whether to fetch the whole context, rather than only the paths that the Dockerfile names.
   private let wantsAll: Bool
   /// The content of `Dockerfile.dockerignore`, which takes precedence over the context's `.dockerignore`.
   private var ownIgnoreFile: [UInt8]?
 
-  init(_ request: BuildRequest, _ session: BuildKitSession, _ progress: BuildProgress, wantsAll: Bool) {
+  init(_ request: BuildRequest, _ session: BuildKitSession, _ progress: BuildProgressReporter, wantsAll: Bool) {
     self.request = request
     self.session = session
     self.progress = progress
@@ -29,19 +29,19 @@ final class BuildContextFetcher {
       progress.report(.step("[internal] load remote build context"))
       return session.fetchUpload(path) { [self] files in
         order.folders[BuildKitRequest.context] = files
-        processDockerfile(files.fileContent(request.filename), then: done)
+        fetchInputsNamedInDockerfile(files.fileContent(at: request.filename), then: done)
       }
     }
     progress.report(.step("[internal] load build definition from \(request.filename)"))
     let ignoreName = request.filename + ".dockerignore"
-    session.fetchFolder("dockerfile", only: [request.filename, ignoreName]) { [self] files in
-      ownIgnoreFile = files.fileContent(ignoreName)
+    session.fetchFolder(named: "dockerfile", including: [request.filename, ignoreName]) { [self] files in
+      ownIgnoreFile = files.fileContent(at: ignoreName)
       progress.report(.progress("transferring dockerfile:", current: session.receivedBytes))
-      processDockerfile(files.fileContent(request.filename), then: done)
+      fetchInputsNamedInDockerfile(files.fileContent(at: request.filename), then: done)
     }
   }
 
-  private func processDockerfile(_ dockerfile: [UInt8]?, then done: @escaping (BuildKitRequest) -> Void) {
+  private func fetchInputsNamedInDockerfile(_ dockerfile: [UInt8]?, then completion: @escaping (BuildKitRequest) -> Void) {
     progress.report(.done())
     guard let dockerfile else {
       return session.fail(
@@ -53,43 +53,43 @@ final class BuildContextFetcher {
       let graph = try BuildStageGraph(order)
       var paths = graph.paths
       if wantsAll { paths[BuildKitRequest.context] = ["."] }
-      fetchRemainingInputs(paths, graph.secrets[...], then: done)
+      fetchRemainingInputs(paths: paths, secrets: graph.secrets[...], then: completion)
     } catch {
       session.fail(error)
     }
   }
 
   private func fetchRemainingInputs(
-    _ paths: SortedMap<String, [String]>, _ secrets: ArraySlice<String>, then done: @escaping (BuildKitRequest) -> Void
+    paths: SortedMap<String, [String]>, secrets: ArraySlice<String>, then completion: @escaping (BuildKitRequest) -> Void
   ) {
     if let (name, wanted) = paths.first(where: { !order.folders.contains($0.key) }) {
-      return fetchPaths(wanted, of: name) { [self] in fetchRemainingInputs(paths, secrets, then: done) }
+      return fetchPaths(wanted, of: name) { [self] in fetchRemainingInputs(paths: paths, secrets: secrets, then: completion) }
     }
     guard let id = secrets.first else {
-      done(order)
+      completion(order)
       return order.folders.removeAll()
     }
     session.fetchSecret(id) { [self] secret in
       order.secrets[id] = secret
-      fetchRemainingInputs(paths, secrets.dropFirst(), then: done)
+      fetchRemainingInputs(paths: paths, secrets: secrets.dropFirst(), then: completion)
     }
   }
 
-  private func fetchPaths(_ wanted: [String], of folder: String, then resume: @escaping () -> Void) {
-    let paths = wanted.map(normalizeRelativePath)
+  private func fetchPaths(_ requestedPaths: [String], of folder: String, then completion: @escaping () -> Void) {
+    let paths = requestedPaths.map(normalizeRelativePath)
     // A path with variables or quotes is resolved only during the build, so it needs the whole folder.
     let isAll = paths.contains { path in path.isEmpty || path.includes("**") || path.contains { "$'\"\\".contains($0) }
     }
-    session.fetchFolder(folder, only: [".dockerignore"]) { [self] files in
+    session.fetchFolder(named: folder, including: [".dockerignore"]) { [self] files in
       let isContext = folder == BuildKitRequest.context
-      let ignoreFile = (isContext ? ownIgnoreFile : nil) ?? files.fileContent(".dockerignore") ?? []
+      let ignoreFile = (isContext ? ownIgnoreFile : nil) ?? files.fileContent(at: ".dockerignore") ?? []
       if isContext { order.ignoreFileBytes = ignoreFile.count }
       session.fetchFolder(
-        folder, only: isAll ? [] : paths, without: BuildContextFetcher.parseIgnorePatterns(in: ignoreFile)
+        named: folder, including: isAll ? [] : paths, excluding: BuildContextFetcher.parseIgnorePatterns(in: ignoreFile)
       ) {
         [self] files in
         order.folders[folder] = files
-        resume()
+        completion()
       }
     }
   }
@@ -110,10 +110,10 @@ private func normalizeRelativePath(_ path: String) -> String { String(FileTree.n
 
 extension TarArchive {
   /// Returns a file's content, following symbolic links.
-  fileprivate func fileContent(_ path: String, hops: Int = 8) -> [UInt8]? {
+  fileprivate func fileContent(at path: String, maxSymlinkHops hops: Int = 8) -> [UInt8]? {
     switch items.last(where: { normalizeRelativePath($0.path) == normalizeRelativePath(path) })?.kind {
     case .file(let bytes): bytes
-    case .link(let goal) where hops > 0: fileContent(goal.hasPrefix("/") ? goal : path + "/../" + goal, hops: hops - 1)
+    case .link(let goal) where hops > 0: fileContent(at: goal.hasPrefix("/") ? goal : path + "/../" + goal, maxSymlinkHops: hops - 1)
     default: nil
     }
   }

@@ -16,7 +16,7 @@ import SwiftProtobuf
 ///
 /// Source: moby/buildkit `control/control.go`, `client/build.go`.
 final class BuildJob {
-  let progress: BuildProgress
+  let progress: BuildProgressReporter
   private let server: BuildKitServer
   private var control: (request: PBSolveRequest, call: GRPCCall)?
   private var gateway: (request: PBGatewayRequest, call: GRPCCall)?
@@ -30,28 +30,28 @@ final class BuildJob {
 
   init(_ name: String, _ server: BuildKitServer) {
     self.server = server
-    progress = BuildProgress(of: name, server.engine)
+    progress = BuildProgressReporter(of: name, server.engine)
   }
 
   /// Attaches the `BuildKitControlService.Solve` call to the build, and starts building if the Dockerfile is known.
-  func handleControlSolve(_ request: PBSolveRequest, _ call: GRPCCall) {
+  func handleControlSolve(_ request: PBSolveRequest, call: GRPCCall) {
     control = (request, call)
     if outcome != nil { return finishControlCall() }
-    call.ended = { [self] in end($0) }
-    if request.hasDefinition || !request.frontend.isEmpty { return startBuild(request.frontend, request.options) }
-    if let gateway { handleGatewaySolve(gateway.request, gateway.call) }
+    call.ended = { [self] in endBuild(error: $0) }
+    if request.hasDefinition || !request.frontend.isEmpty { return startBuild(frontend: request.frontend, options: request.options) }
+    if let gateway { handleGatewaySolve(gateway.request, call: gateway.call) }
   }
 
   /// Starts building the Dockerfile that an `LLBBridge.Solve` call names.
-  func handleGatewaySolve(_ request: PBGatewayRequest, _ call: GRPCCall) {
+  func handleGatewaySolve(_ request: PBGatewayRequest, call: GRPCCall) {
     if outcome != nil { return call.finish(.canceled) }
     if fetcher != nil { return call.finish(GRPCError("a lab supports only one Dockerfile at a time in a build")) }
     gateway = (request, call)
-    startBuild(request.frontend, request.options)
+    startBuild(frontend: request.frontend, options: request.options)
   }
 
   /// Ends the build, because it has finished or its client has disconnected.
-  func end(_ failure: GRPCError?) {
+  func endBuild(error failure: GRPCError?) {
     if outcome != nil { return }
     outcome = failure.map { .failure($0) } ?? .success(())
     cancelPendingWork()
@@ -78,41 +78,41 @@ final class BuildJob {
 
   // MARK: Building
 
-  private func startBuild(_ frontend: String, _ options: [String: String]) {
+  private func startBuild(frontend: String, options: [String: String]) {
     guard let control else { return }
     do throws(GRPCError) {
-      fetchContext(try BuildRequest(control.request, frontend: frontend, options), all: false)
+      fetchContext(for: try BuildRequest(control.request, frontend: frontend, options: options), includesAllFiles: false)
     } catch {
       reportResult(.failure(error))
     }
   }
 
-  private func fetchContext(_ request: BuildRequest, all: Bool) {
+  private func fetchContext(for request: BuildRequest, includesAllFiles all: Bool) {
     server.waitForSession(request.session) { [self] link in
       if outcome != nil { return }
       guard let link else { return reportResult(.failure(GRPCError("no active session for \(request.session)"))) }
-      let fail = { [self] in handleBuildEvent(.failed($0), request) }
+      let fail = { [self] in handleBuildEvent(.failed($0), for: request) }
       let fetcher = BuildContextFetcher(
         request, BuildKitSession(link, limitBytes: server.limitBytes, fail: fail), progress, wantsAll: all)
       self.fetcher = fetcher
-      fetcher.fetchBuildInputs { [self] in sendBuildToEngine($0, request) }
+      fetcher.fetchBuildInputs { [self] in sendBuildToEngine($0, for: request) }
     }
   }
 
-  private func sendBuildToEngine(_ order: BuildKitRequest, _ request: BuildRequest) {
-    hangUp = server.engine.sendRequest(EngineRequest("POST", BuildKitRequest.route, body: order.bytes)) {
+  private func sendBuildToEngine(_ engineRequest: BuildKitRequest, for request: BuildRequest) {
+    hangUp = server.engine.sendRequest(EngineRequest("POST", BuildKitRequest.route, body: engineRequest.bytes)) {
       [self] lines in
-      for news in JSON.parseStream(lines).compactMap(BuildEvent.init) { handleBuildEvent(news, request) }
-    } end: { [self] refusal in
+      for news in JSON.parseStream(lines).compactMap(BuildEvent.init) { handleBuildEvent(news, for: request) }
+    } onEnd: { [self] refusal in
       // The engine ends its response once the image is on disk. Only then may the client learn of the image.
       guard refusal == nil, let image else {
-        return handleBuildEvent(.failed(BuildKitError(refusal ?? "the build was interrupted")), request)
+        return handleBuildEvent(.failed(BuildKitError(refusal ?? "the build was interrupted")), for: request)
       }
       reportResult(.success(image))
     }
   }
 
-  private func handleBuildEvent(_ event: BuildEvent, _ request: BuildRequest) {
+  private func handleBuildEvent(_ event: BuildEvent, for request: BuildRequest) {
     progress.report(event)
     switch event {
     case .built(let id):
@@ -121,10 +121,10 @@ final class BuildJob {
       for key in ["containerimage.digest", "containerimage.config.digest"] { response.exported[key] = id }
       if !names.isEmpty { response.exported["image.name"] = names.joined(separator: ",") }
     case .failed(let failure):
-      reportResult(.failure(GRPCError(failure, in: request.filename, fetcher?.order.dockerfile ?? "")))
+      reportResult(.failure(GRPCError(failure, in: request.filename, dockerfileText: fetcher?.order.dockerfile ?? "")))
     case .needsWholeContext:
       cancelPendingWork()
-      fetchContext(request, all: true)
+      fetchContext(for: request, includesAllFiles: true)
     case .step, .output, .progress, .done: break
     }
   }
@@ -135,8 +135,8 @@ final class BuildJob {
     let call = gateway?.call
     gateway = nil
     switch result {
-    case .success(let id): if let call { call.finish(with: BuildRequest.gatewayResponse(id)) } else { end(nil) }
-    case .failure(let failure): if let call { call.finish(failure) } else { end(failure) }
+    case .success(let id): if let call { call.finish(with: BuildRequest.gatewayResponse(imageID: id)) } else { endBuild(error: nil) }
+    case .failure(let failure): if let call { call.finish(failure) } else { endBuild(error: failure) }
     }
   }
 }
@@ -145,7 +145,7 @@ extension GRPCError {
   /// Creates an error with its Dockerfile lines, which clients print with a `>>>` marker.
   ///
   /// Source: moby/buildkit `solver/errdefs/source.go`.
-  fileprivate init(_ failure: BuildKitError, in filename: String, _ text: String) {
+  fileprivate init(_ failure: BuildKitError, in filename: String, dockerfileText text: String) {
     self.init(failure.message)
     if failure.lines.isEmpty { return }
     let ranges = failure.lines.map { number -> JSON in

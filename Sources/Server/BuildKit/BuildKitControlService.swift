@@ -23,27 +23,27 @@ final class BuildKitControlService {
     let method = call.method.split(separator: ".").last ?? ""
     let build = call.headers.value(of: "buildkit-controlapi-buildid") ?? ""
     let cache = BuildCacheHandler(engine: server.engine, call: call)
-    func answer(_ response: some Message) { call.onMessage(PBEmpty.self) { _ in call.finish(with: response) } }
+    func respond(with response: some Message) { call.onMessage(PBEmpty.self) { _ in call.finish(with: response) } }
     switch method {
     case "Control/Session": openTunnelledSession(call)
-    case "Control/Info": answer(PBInfoResponse.with { $0.version = Self.worker.version })
-    case "Control/ListWorkers": answer(PBWorkersResponse.with { $0.worker = Self.worker })
+    case "Control/Info": respond(with: PBInfoResponse.with { $0.version = Self.worker.version })
+    case "Control/ListWorkers": respond(with: PBWorkersResponse.with { $0.worker = Self.worker })
     case "Control/Solve":
-      call.onMessage(PBSolveRequest.self) { [self] in findOrCreateJob($0.ref).handleControlSolve($0, call) }
+      call.onMessage(PBSolveRequest.self) { [self] in findOrCreateJob($0.ref).handleControlSolve($0, call: call) }
     case "Control/Status":
       call.onMessage(PBStatusRequest.self) { [self] in findOrCreateJob($0.ref).progress.attachStatusCall(call) }
     case "Control/DiskUsage": call.onMessage(PBEmpty.self) { _ in cache.sendDiskUsage() }
     case "Control/Prune": call.onMessage(PBPruneRequest.self, cache.prune)
-    case "LLBBridge/Ping": answer(Self.capabilities)
+    case "LLBBridge/Ping": respond(with: Self.capabilities)
     case "LLBBridge/Solve":
-      call.onMessage(PBGatewayRequest.self) { [self] in findOrCreateJob(build).handleGatewaySolve($0, call) }
+      call.onMessage(PBGatewayRequest.self) { [self] in findOrCreateJob(build).handleGatewaySolve($0, call: call) }
     case "LLBBridge/Return":
       call.onMessage(PBReturnRequest.self) { [self] request in
         call.finish(with: PBEmpty())
-        findOrCreateJob(build).end(request.hasError ? GRPCError(status: request.error) : nil)
+        findOrCreateJob(build).endBuild(error: request.hasError ? GRPCError(status: request.error) : nil)
       }
     // Results are already evaluated when a client learns of them, and traces are discarded.
-    case "LLBBridge/Evaluate", "TraceService/Export": answer(PBEmpty())
+    case "LLBBridge/Evaluate", "TraceService/Export": respond(with: PBEmpty())
     case "Control/ListenBuildHistory", "Control/UpdateBuildHistory":
       call.finish(
         GRPCError(

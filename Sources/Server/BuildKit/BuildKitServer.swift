@@ -8,10 +8,10 @@ public protocol BuildEngine {
   /// Sends a request and returns a function that cancels it. `onChunk` receives the chunks of a successful response,
   /// and `onEnd` receives the error message, or nil on success.
   func sendRequest(
-    _ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (_ refusal: String?) -> Void
+    _ request: EngineRequest, onChunk hear: @escaping ([UInt8]) -> Void, onEnd end: @escaping (_ refusal: String?) -> Void
   ) -> () -> Void
   /// Calls `body` after a wall-clock delay.
-  func schedule(_ duration: Duration, _ body: @escaping () -> Void)
+  func schedule(after duration: Duration, _ body: @escaping () -> Void)
 }
 
 /// An engine's BuildKit endpoint, as used by buildx and compose.
@@ -42,7 +42,7 @@ public final class BuildKitServer {
   }
 
   /// Decides how to handle a request. Returns nil if it does not concern BuildKit.
-  public static func decideRouting(on request: EngineRequest) -> RequestRouting? {
+  public static func decideRouting(for request: EngineRequest) -> RequestRouting? {
     guard request.method == "POST" else { return nil }
     let query = request.target.drop { $0 != "?" }.dropFirst().split(separator: "&")
     let path = unversionedPath(of: request)
@@ -95,7 +95,7 @@ public final class BuildKitServer {
   func waitForSession(_ id: String, then resume: @escaping (GRPCConnection?) -> Void) {
     if let link = sessions[id] { return resume(link) }
     waiting[id, default: []].append(resume)
-    engine.schedule(.seconds(30)) { [weak self] in self?.resumeSessionWaiters(for: id) }
+    engine.schedule(after: .seconds(30)) { [weak self] in self?.resumeSessionWaiters(for: id) }
   }
 
   private func resumeSessionWaiters(for id: String) {

@@ -34,25 +34,25 @@ final class BuildKitSession {
 
   /// Fetches these paths of a folder, following symbolic links. If `paths` is empty, fetches the whole folder.
   func fetchFolder(
-    _ name: String, only paths: [String], without patterns: [String] = [], then resume: @escaping (TarArchive) -> Void
+    named name: String, including paths: [String], excluding patterns: [String] = [], then completion: @escaping (TarArchive) -> Void
   ) {
     let metadata = [("dir-name", [name]), ("followpaths", paths), ("exclude-patterns", patterns)].flatMap {
       key, values in
       values.map { HTTPHeader(key, PercentEncoding.encode($0)) } + [HTTPHeader(key + "-encoded", "1")]
     }
     if metadata.reduce(0, { $0 + $1.value.utf8.count + 3 }) > GRPCCall.headerLimit {
-      if !paths.isEmpty { return fetchFolder(name, only: [], without: patterns, then: resume) }
+      if !paths.isEmpty { return fetchFolder(named: name, including: [], excluding: patterns, then: completion) }
       return fail(BuildKitError("the patterns of .dockerignore are beyond a lab's limit of 15 kB: remove some"))
     }
     let transfer = FolderTransfer()
     let before = receivedBytes
-    let call = startTransferCall("/moby.filesync.v1.FileSync/DiffCopy", metadata, for: name) {
-      resume(transfer.archive)
+    let call = startTransferCall(method: "/moby.filesync.v1.FileSync/DiffCopy", metadata: metadata, for: name) {
+      completion(transfer.archive)
     }
     call.onMessage(PBPacket.self) { [self] packet in
       for answer in transfer.receivePacket(packet) { call.send(answer) }
       receivedBytes = before + transfer.contentBytes
-      checkSize(before + transfer.expectedBytes)
+      enforceSizeLimit(byteCount: before + transfer.expectedBytes)
     }
   }
 
@@ -60,7 +60,7 @@ final class BuildKitSession {
   func fetchUpload(_ path: String, then resume: @escaping (TarArchive) -> Void) {
     var bytes: [UInt8] = []
     let metadata = [HTTPHeader("urlpath", path), HTTPHeader("urlhost", "buildkit-session")]
-    let call = startTransferCall("/moby.upload.v1.Upload/Pull", metadata, for: BuildKitRequest.context) { [self] in
+    let call = startTransferCall(method: "/moby.upload.v1.Upload/Pull", metadata: metadata, for: BuildKitRequest.context) { [self] in
       let (archive, plain): (TarArchive, [UInt8])
       do throws(TarArchive.ReadError) {
         (archive, plain) = try TarArchive.unpack(bytes, limit: InputLimits.buildContextBytes)
@@ -68,18 +68,18 @@ final class BuildKitSession {
         return fail(BuildKitError("the context is not an archive that a lab can read: \(error.message)"))
       }
       receivedBytes += plain.count
-      if checkSize(receivedBytes) { resume(archive) }
+      if enforceSizeLimit(byteCount: receivedBytes) { resume(archive) }
     }
     call.onMessage(PBChunk.self) { [self] piece in
       bytes += piece.data
-      checkSize(bytes.count)
+      enforceSizeLimit(byteCount: bytes.count)
     }
   }
 
   /// Fetches a build secret from the client. `resume` receives nil if the client has no secret with this ID.
   func fetchSecret(_ id: String, then resume: @escaping ([UInt8]?) -> Void) {
     var secret: [UInt8]?
-    let call = link.startCall("/moby.buildkit.secrets.v1.Secrets/GetSecret")
+    let call = link.startCall(method: "/moby.buildkit.secrets.v1.Secrets/GetSecret")
     self.call = call
     call.onMessage(PBChunk.self) { secret = Array($0.data) }
     call.ended = { [self] fault in
@@ -89,17 +89,17 @@ final class BuildKitSession {
   }
 
   private func startTransferCall(
-    _ method: String, _ metadata: [HTTPHeader], for name: String, then resume: @escaping () -> Void
+    method: String, metadata: [HTTPHeader], for name: String, then completion: @escaping () -> Void
   )
     -> GRPCCall
   {
-    let call = link.startCall(method, metadata)
+    let call = link.startCall(method: method, metadata: metadata)
     self.call = call
     call.ended = { [self] fault in
       if let fault {
         fail(BuildKitError("failed to read \(name): error from sender: \(fault.message)"))
       } else {
-        resume()
+        completion()
       }
     }
     return call
@@ -107,7 +107,7 @@ final class BuildKitSession {
 
   /// Returns whether the size is within the limit, and fails the build if it is not.
   @discardableResult
-  private func checkSize(_ bytes: Int) -> Bool {
+  private func enforceSizeLimit(byteCount bytes: Int) -> Bool {
     if bytes <= limitBytes { return true }
     fail(
       BuildKitError(

@@ -33,7 +33,7 @@ struct BuildRequest {
   private static let configKey = "containerimage.config"
 
   /// Parses a `BuildKitControlService.Solve` request and the options for its frontend.
-  init(_ request: PBSolveRequest, frontend: String, _ options: [String: String]) throws(GRPCError) {
+  init(_ request: PBSolveRequest, frontend: String, options: [String: String]) throws(GRPCError) {
     guard frontend == "dockerfile.v0" || options["source"]?.includes("docker/dockerfile") == true else {
       throw GRPCError(
         "a lab builds Dockerfiles on your disk and runs no other frontend: use `docker build` on a folder")
@@ -80,7 +80,7 @@ struct BuildRequest {
   }
 
   /// Returns the gateway's response for a built image. `bake` may pass it to another build as a context.
-  static func gatewayResponse(_ id: String) -> PBGatewayResponse {
+  static func gatewayResponse(imageID id: String) -> PBGatewayResponse {
     // The smallest operation graph that clients accept: a source with empty metadata, and a final node pointing to it.
     let source = PBOperation.with { $0.source.name = "docker-image://" + id }.bytes
     let digest = "sha256:" + hexText(SHA256.digest(source))

@@ -29,13 +29,13 @@ final class DashboardFeed {
     sendUpdates()
     let lab: JSON = ["name": .string(server.plan.name), "seed": .string(String(server.plan.seed))]
     viewers.append(viewer)
-    var head = EngineResponse.secureResponseHead("text/event-stream")
+    var head = EngineResponse.secureResponseHead(contentType: "text/event-stream")
     head.headers.append(HTTPHeader("X-Accel-Buffering", "no"))  // nginx would hold events back.
     viewer.beginStreaming(head)
-    viewer.send(
-      Array("retry: 1000\n\n".utf8) + encodeServerSentEvent("lab", lab)
-        + encodeServerSentEvent("scene", server.world.fullTimelineFrame().json)
-        + encodeServerSentEvent("clock", clock)
+    viewer.sendChunk(
+      Array("retry: 1000\n\n".utf8) + encodeServerSentEvent(named: "lab", data: lab)
+        + encodeServerSentEvent(named: "scene", data: server.world.fullTimelineFrame().json)
+        + encodeServerSentEvent(named: "clock", data: clock)
     )
     if timer == nil { sendAndReschedule() }
   }
@@ -44,8 +44,8 @@ final class DashboardFeed {
   func resendSnapshot() {
     if viewers.isEmpty { return }
     let news =
-      encodeServerSentEvent("scene", server.world.fullTimelineFrame().json) + encodeServerSentEvent("clock", clock)
-    for viewer in viewers { viewer.send(news) }
+      encodeServerSentEvent(named: "scene", data: server.world.fullTimelineFrame().json) + encodeServerSentEvent(named: "clock", data: clock)
+    for viewer in viewers { viewer.sendChunk(news) }
   }
 
   /// Removes a disconnected viewer.
@@ -66,21 +66,21 @@ final class DashboardFeed {
   }
 
   private func sendUpdates() {
-    let frames = server.world.takeAllFrames().joined(atMost: DashboardFeed.framesPerUpdate)
-    var news = frames.flatMap { encodeServerSentEvent("frame", $0.json) }
+    let frames = server.world.takeAllFrames().mergingFrames(toAtMost: DashboardFeed.framesPerUpdate)
+    var news = frames.flatMap { encodeServerSentEvent(named: "frame", data: $0.json) }
     if clock != lastSentClock || .now() - lastClockSendTime > Self.keepAliveInterval {
       lastSentClock = clock
       lastClockSendTime = .now()
-      news += encodeServerSentEvent("clock", lastSentClock)
+      news += encodeServerSentEvent(named: "clock", data: lastSentClock)
     }
-    for viewer in viewers { viewer.send(news) }
+    for viewer in viewers { viewer.sendChunk(news) }
   }
 
   private var clock: JSON {
     ["at": .of(server.world.now()), "speed": .double(server.speed), "paused": .bool(server.isPaused)]
   }
 
-  private func encodeServerSentEvent(_ name: String, _ data: JSON) -> [UInt8] {
+  private func encodeServerSentEvent(named name: String, data: JSON) -> [UInt8] {
     Array("event: \(name)\ndata: \(data.text)\n\n".utf8)
   }
 }

@@ -16,5 +16,5 @@ package protocol DashboardHost: HTTPService {
   /// Processes the simulation's due events and pending inputs, and sends the resulting responses.
   func processPendingWork()
   /// Answers a request of the control API.
-  func handleControlRequest(_ request: EngineRequest, _ connection: HTTPConnection)
+  func handleControlRequest(_ request: EngineRequest, from connection: HTTPConnection)
 }

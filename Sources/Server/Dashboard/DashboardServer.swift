@@ -44,7 +44,7 @@ package final class DashboardServer: HTTPService {
     let bootstrap = ServerBootstrap(group: server.loop)
       .serverChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          try channel.pipeline.syncOperations.addHandler(AcceptCounter(service.value.server.limiter, staysOpen: false))
+          try channel.pipeline.syncOperations.addHandler(AcceptedConnectionCounter(service.value.server.limiter, staysOpen: false))
         }
       }
       .childChannelInitializer { channel in
@@ -57,20 +57,20 @@ package final class DashboardServer: HTTPService {
       ?? bootstrap.bind(unixDomainSocketPath: folder.sockets.page)
   }
 
-  package func received(_ request: EngineRequest, from connection: HTTPConnection) {
+  package func handleRequest(_ request: EngineRequest, from connection: HTTPConnection) {
     let target = request.target.prefix { $0 != "?" }
-    guard let address else { return routeRequest(request, String(target), connection) }
+    guard let address else { return routeRequest(request, path: String(target), from: connection) }
     // The page moves to this URL once it has stored the key. The document itself reveals nothing about the lab.
     if request.method == "GET", request.target == "/dashboard", request.isFromOwnPage {
-      return connection.answer(html: DashboardPage.dashboard)
+      return connection.respond(html: DashboardPageBuilder.dashboard)
     }
     guard let path = address.pathAfterKey(of: target) else {
       return connection.sendErrorAndClose(
-        403, "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
+        status: 403, message: "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
     }
     if !request.isFromOwnPage {
       return connection.sendErrorAndClose(
-        403, "other pages may not reach the dashboard: type its address into the browser yourself")
+        status: 403, message: "other pages may not reach the dashboard: type its address into the browser yourself")
     }
     switch (request.method, path) {
     case ("GET", ""): connection.redirect(to: target + "/")
@@ -78,32 +78,32 @@ package final class DashboardServer: HTTPService {
       let lessons = BuiltInLabs.lessons.map {
         ["id": .string($0), "title": .string(BuiltInLabs.title(of: $0))] as JSON
       }
-      connection.answer(json: ["lessons": .array(lessons)])
-    case ("POST", "/lesson") where canRenew: renewal.start(request, connection)
+      connection.respond(json: ["lessons": .array(lessons)])
+    case ("POST", "/lesson") where canRenew: renewal.startRestart(for: request, from: connection)
     case ("POST", "/lesson"):
       connection.sendErrorAndClose(
-        409, "this lab runs in the foreground: end it there, and start a new one with `up --lab`")
-    default: routeRequest(request, path, connection)
+        status: 409, message: "this lab runs in the foreground: end it there, and start a new one with `up --lab`")
+    default: routeRequest(request, path: path, from: connection)
     }
   }
 
-  private func routeRequest(_ request: EngineRequest, _ path: String, _ connection: HTTPConnection) {
+  private func routeRequest(_ request: EngineRequest, path: String, from connection: HTTPConnection) {
     switch (request.method, path) {
-    case ("GET", "/"), ("HEAD", "/"): connection.answer(html: DashboardPage.dashboard)
+    case ("GET", "/"), ("HEAD", "/"): connection.respond(html: DashboardPageBuilder.dashboard)
     case ("GET", "/events"): feed.addViewer(connection)
-    case ("GET", "/history"): past.sendHistory(connection, until: server.world.now())
+    case ("GET", "/history"): past.sendHistory(to: connection, until: server.world.now())
     case ("GET", "/desk"):
       relays.removeAll(where: \.isClosed)
       let relay = TerminalRelay(lessonPath: lessonPath, loop: server.loop)
       relays.append(relay)
-      connection.upgrade(
-        toWebSocket: relay, orRefuse: "this path takes only WebSocket connections, for the dashboard's terminals")
+      connection.upgradeToWebSocket(
+        handler: relay, rejectionMessage: "this path takes only WebSocket connections, for the dashboard's terminals")
     case ("GET", "/next"):
-      connection.answer(json: ["events": .int(Int64(server.world.eventsUntilTimelineChange ?? 0))])
-    case ("GET", "/unmodelled"), ("GET", "/links"): server.handleControlRequest(EngineRequest("GET", path), connection)
+      connection.respond(json: ["events": .int(Int64(server.world.eventsUntilTimelineChange ?? 0))])
+    case ("GET", "/unmodelled"), ("GET", "/links"): server.handleControlRequest(EngineRequest("GET", path), from: connection)
     case ("POST", _) where DashboardServer.commands.contains(path):
-      server.handleControlRequest(EngineRequest("POST", path, body: request.body), connection)
-    default: connection.sendErrorAndClose(404, "page not found")
+      server.handleControlRequest(EngineRequest("POST", path, body: request.body), from: connection)
+    default: connection.sendErrorAndClose(status: 404, message: "page not found")
     }
   }
 
@@ -117,16 +117,16 @@ package final class DashboardServer: HTTPService {
     for desk in relays { desk.close() }
   }
 
-  package func clientDisconnected(_ connection: HTTPConnection) {
+  package func clientDidDisconnect(from connection: HTTPConnection) {
     feed.removeViewer(connection)
-    past.cancel(connection)
-    server.clientDisconnected(connection)
+    past.cancelRequest(of: connection)
+    server.clientDidDisconnect(from: connection)
   }
 
-  package func received(_ bytes: [UInt8], from connection: HTTPConnection) {}
+  package func handleHijackedBytes(_ bytes: [UInt8], from connection: HTTPConnection) {}
 
-  package func clientClosedWriting(_ connection: HTTPConnection) {}
-  package func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) {}
+  package func clientDidCloseWriteSide(of connection: HTTPConnection) {}
+  package func backpressureDidChange(on connection: HTTPConnection, isClientBehind isBehind: Bool) {}
   /// The maximum bytes buffered for a slow viewer before it is disconnected. Its browser then reconnects.
   package var unreadLimit: Int { address == nil ? StudentLimits.unreadBytes : 64 << 20 }
   package var log: (String) -> Void { server.log }
@@ -144,7 +144,7 @@ extension EngineRequest {
 
 extension EngineResponse {
   /// Returns a response head that forbids caching, content sniffing and embedding in other pages.
-  package static func secureResponseHead(_ type: String) -> EngineResponse {
+  package static func secureResponseHead(contentType type: String) -> EngineResponse {
     EngineResponse(
       status: 200,
       headers: [
@@ -157,11 +157,11 @@ extension EngineResponse {
 
 extension HTTPConnection {
   package func redirect(to location: String) {
-    sendResponse(EngineResponse(status: 307, headers: [HTTPHeader("Location", location)]), [])
+    sendResponse(EngineResponse(status: 307, headers: [HTTPHeader("Location", location)]), body: [])
   }
 
-  package func answer(html: [UInt8]) { sendResponse(.secureResponseHead("text/html; charset=utf-8"), html) }
-  package func answer(json: JSON) {
-    sendResponse(.secureResponseHead("application/json"), Array((json.text + "\n").utf8))
+  package func respond(html: [UInt8]) { sendResponse(.secureResponseHead(contentType: "text/html; charset=utf-8"), body: html) }
+  package func respond(json: JSON) {
+    sendResponse(.secureResponseHead(contentType: "application/json"), body: Array((json.text + "\n").utf8))
   }
 }

@@ -24,43 +24,43 @@ final class HistoryEndpoint {
   init(folder: String, loop: any EventLoop) { (self.folder, self.loop) = (folder, loop) }
 
   /// Queues a client's request for the lab's timeline up to an instant.
-  func sendHistory(_ asker: HTTPConnection, until: Instant) {
-    queue.append((asker, until))
+  func sendHistory(to client: HTTPConnection, until: Instant) {
+    queue.append((client, until))
     startNextRequest()
   }
 
   /// Cancels a client's queued or running request.
-  func cancel(_ asker: HTTPConnection) {
-    queue.removeAll { $0.asker === asker }
-    if let running, running.asker === asker { kill(running.child, SIGKILL) }
+  func cancelRequest(of client: HTTPConnection) {
+    queue.removeAll { $0.asker === client }
+    if let running, running.asker === client { kill(running.child, SIGKILL) }
   }
 
   /// Cancels all requests. Call it when the lab stops.
   func stop() {
     queue = []
-    if let running { cancel(running.asker) }
+    if let running { cancelRequest(of: running.asker) }
   }
 
   private func startNextRequest() {
     while running == nil, !queue.isEmpty {
       let (asker, until) = queue.removeFirst()
       do throws(LabError) { try startReportProcess(for: asker, until: until) } catch {
-        asker.sendErrorAndClose(500, error.description)
+        asker.sendErrorAndClose(status: 500, message: error.description)
       }
     }
   }
 
-  private func startReportProcess(for asker: HTTPConnection, until: Instant) throws(LabError) {
+  private func startReportProcess(for client: HTTPConnection, until: Instant) throws(LabError) {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(writing) }
     let words = ["swarmlab", "report", "--json", "--from", folder, "--reach", String(until.nanoseconds)]
     do throws(LabError) {
-      running = (asker, try ChildProcess.start(CurrentProcess.executable, words, files: [nil, writing, STDERR_FILENO]))
+      running = (client, try ChildProcess.spawn(CurrentProcess.executable, commandLine: words, fileDescriptors: [nil, writing, STDERR_FILENO]))
     } catch {
       close(reading)
       throw error
     }
-    let relay = NIOLoopBound(ChildOutputRelay(to: asker), eventLoop: loop)
+    let relay = NIOLoopBound(ChildOutputRelay(to: client), eventLoop: loop)
     NIOPipeBootstrap(group: loop)
       .channelInitializer { channel in
         channel.eventLoop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(relay.value) }
@@ -73,7 +73,7 @@ final class HistoryEndpoint {
     guard let (asker, child) = running.take() else { return }
     ChildProcess.killAndReap(child)
     if asker.isWaiting {
-      asker.sendErrorAndClose(500, "the journal could not be replayed: `swarmlab replay` says why")
+      asker.sendErrorAndClose(status: 500, message: "the journal could not be replayed: `swarmlab replay` says why")
     } else {
       asker.endStream()
     }
@@ -89,7 +89,7 @@ private final class ChildOutputRelay: ChannelInboundHandler {
   init(to asker: HTTPConnection) { self.asker = asker }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    if asker.isWaiting { asker.beginStreaming(.secureResponseHead("application/json")) }
-    asker.send(Array(unwrapInboundIn(data).readableBytesView))
+    if asker.isWaiting { asker.beginStreaming(.secureResponseHead(contentType: "application/json")) }
+    asker.sendChunk(Array(unwrapInboundIn(data).readableBytesView))
   }
 }

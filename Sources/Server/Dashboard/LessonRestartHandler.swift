@@ -19,39 +19,39 @@ final class LessonRestartHandler {
   init(loop: any EventLoop) { self.loop = loop }
 
   /// Starts replacing the lab with the built-in lesson that the request's `id` names, by default the current lesson.
-  func start(_ request: EngineRequest, _ connection: HTTPConnection) {
+  func startRestart(for request: EngineRequest, from connection: HTTPConnection) {
     guard let body = try? JSON.parse(request.body), body.fields != nil,
       body["id"].isNull || BuiltInLabs.lessons.contains(body["id"].string ?? "")
     else {
       return connection.sendErrorAndClose(
-        400, "send {} to restart the lesson, or the `id` of one that `GET about` lists")
+        status: 400, message: "send {} to restart the lesson, or the `id` of one that `GET about` lists")
     }
-    if asker != nil { return connection.sendErrorAndClose(409, "the lab is already being recreated") }
+    if asker != nil { return connection.sendErrorAndClose(status: 409, message: "the lab is already being recreated") }
     asker = connection
     let words = ["swarmlab", "renew"] + [body["id"].string].compactMap { $0 }
-    loop.offload { try Self.runAndCaptureStderr(of: words) }.assumeIsolated().whenComplete { [self] result in
+    loop.offload { try Self.runAndCaptureStderr(arguments: words) }.assumeIsolated().whenComplete { [self] result in
       // The child exited without stopping this server, so it has failed.
       switch result {
-      case .success(let text): asker.take()?.sendErrorAndClose(409, text)
-      case .failure(let error): asker.take()?.sendErrorAndClose(500, "\(error)")
+      case .success(let text): asker.take()?.sendErrorAndClose(status: 409, message: text)
+      case .failure(let error): asker.take()?.sendErrorAndClose(status: 500, message: "\(error)")
       }
     }
   }
 
   /// Answers the pending restart request with success. Call it when `swarmlab renew` has asked this server to stop.
-  func answerPendingRequest() { asker.take()?.answer(json: [:]) }
+  func answerPendingRequest() { asker.take()?.respond(json: [:]) }
 
-  private static func runAndCaptureStderr(of words: [String]) throws -> String {
+  private static func runAndCaptureStderr(arguments: [String]) throws -> String {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(reading) }
     let child: pid_t
     do {
       defer { close(writing) }
-      child = try ChildProcess.start(CurrentProcess.executable, words, files: [nil, nil, writing])
+      child = try ChildProcess.spawn(CurrentProcess.executable, commandLine: arguments, fileDescriptors: [nil, nil, writing])
     }
     defer { ChildProcess.killAndReap(child) }
     var text: [UInt8] = []
-    while let more = try? Files.readSome(reading), !more.isEmpty { text += more }
+    while let more = try? Files.readChunk(fromDescriptor: reading), !more.isEmpty { text += more }
     return String(decoding: text, as: UTF8.self).trimmed()
   }
 }

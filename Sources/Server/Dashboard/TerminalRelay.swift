@@ -37,7 +37,7 @@ final class TerminalRelay: ChannelInboundHandler {
       // A page that has lost its network never closes the connection, and its process would leak.
       if unansweredPings == 2 { return close() }
       unansweredPings += 1
-      sendFrame(.ping, ByteBuffer())
+      sendFrame(opcode: .ping, data: ByteBuffer())
       scheduleKeepAlivePing()
     }
   }
@@ -50,7 +50,7 @@ final class TerminalRelay: ChannelInboundHandler {
     case .text, .binary, .continuation:
       startTerminalProcess()
       child?.pipes.whenSuccess { $0.writeAndFlush(frame.unmaskedData, promise: nil) }
-    case .ping: sendFrame(.pong, frame.unmaskedData)
+    case .ping: sendFrame(opcode: .pong, data: frame.unmaskedData)
     case .pong: unansweredPings = 0
     default: close()
     }
@@ -63,11 +63,11 @@ final class TerminalRelay: ChannelInboundHandler {
     if let child = child.take() { ChildProcess.killAndReap(child.id) }
     var reason = ByteBuffer()
     reason.write(webSocketErrorCode: .normalClosure)
-    sendFrame(.connectionClose, reason)
+    sendFrame(opcode: .connectionClose, data: reason)
     page.take()?.close(promise: nil)
   }
 
-  fileprivate func sendFrame(_ opcode: WebSocketOpcode, _ data: ByteBuffer) {
+  fileprivate func sendFrame(opcode: WebSocketOpcode, data: ByteBuffer) {
     page?.writeAndFlush(WebSocketFrame(fin: true, opcode: opcode, data: data), promise: nil)
   }
 
@@ -87,8 +87,8 @@ final class TerminalRelay: ChannelInboundHandler {
       unclaimed += [input.reading, input.writing]
       let output = try ChildProcess.makePipe()
       unclaimed += [output.reading, output.writing]
-      let id = try ChildProcess.start(
-        CurrentProcess.executable, ["swarmlab", "desk"], files: [input.reading, output.writing, STDERR_FILENO])
+      let id = try ChildProcess.spawn(
+        CurrentProcess.executable, commandLine: ["swarmlab", "desk"], fileDescriptors: [input.reading, output.writing, STDERR_FILENO])
       unclaimed = [input.reading, output.writing]
       let relay = NIOLoopBound(self, eventLoop: loop)
       let pipes = NIOPipeBootstrap(group: loop)
@@ -115,7 +115,7 @@ private final class TerminalOutputHandler: ChannelInboundHandler {
 
   init(to relay: TerminalRelay) { self.relay = relay }
 
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) { relay.sendFrame(.binary, unwrapInboundIn(data)) }
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) { relay.sendFrame(opcode: .binary, data: unwrapInboundIn(data)) }
 }
 
 private func closeFile(_ file: Int32) { close(file) }

@@ -18,14 +18,14 @@ public struct TimelineReplay {
     let plan = try LabPlan.read(folder + "/lab.json")
     StudentLimits.limitProcess(for: plan)
     // Read the instant before the journal, so that a running lab's journal has all inputs up to that instant.
-    let reached = instant ?? TimelineReplay.storedInstant(in: folder, plan)
+    let reached = instant ?? TimelineReplay.storedInstant(in: folder, plan: plan)
     let past = try RecordedHistory(folder, plan)
-    var film = TimelineRecording(opening: past.world.fullTimelineFrame())
+    var film = TimelineRecording(initialFrame: past.world.fullTimelineFrame())
     let replay = JournalReplayer(world: past.world, build: past.journal.header.build, report: report) {
       for frame in past.world.takeCompletedFrames() { film.append(frame) }
     }
-    let outcome = try replay.run(
-      past.journal.records, to: past.journal.isDamaged || past.journal.isFull ? .zero : reached, parting: .accepted)
+    let outcome = try replay.replay(
+      past.journal.records, to: past.journal.isDamaged || past.journal.isFull ? .zero : reached, onDivergence: .accepted)
     for frame in past.world.takeAllFrames() { film.append(frame) }
 
     let shortfalls: [(holds: Bool, words: String)] = [
@@ -42,15 +42,15 @@ public struct TimelineReplay {
       $0.field("seed", String(plan.seed))
       $0.field("until", JSON.of(past.world.now()))
       $0.field("remarks", remarks)
-      $0.field("frames") { $0.array(film.all) { $0.value($1.json) } }
+      $0.field("frames") { $0.array(film.all) { $0.writeValue($1.json) } }
     }
     json = writer.bytes
     self.remarks = remarks
   }
 
   /// Returns the instant in the stored state, or zero if that is unreadable. The replay then ends at the last input.
-  private static func storedInstant(in folder: String, _ plan: LabPlan) -> Instant {
+  private static func storedInstant(in folder: String, plan: LabPlan) -> Instant {
     let path = folder + "/disks"
-    return (try? StateFile.read(path, bodies: BlobStore(folder + "/blobs")).decodeWorld(plan, path).now) ?? .zero
+    return (try? StateFile.read(path, bodies: BlobStore(folder + "/blobs")).decodeWorld(plan: plan, path: path).now) ?? .zero
   }
 }

@@ -27,16 +27,16 @@ struct CertificateFileWriter {
       keyFile = try PrivateKeyEncryption.encryptPEM(keyFile, password: password)
     }
     try Files.makeFolder(folder)
-    try write(credentials.trustRoot, as: "swarm-root-ca.crt")
-    try write(keyFile, as: "swarm-node.key")
+    try writeText(credentials.trustRoot, toFileNamed: "swarm-root-ca.crt")
+    try writeText(keyFile, toFileNamed: "swarm-node.key")
     guard let (authority, chain) = findIssuingCA(of: credentials.certificate, in: world) else { return }
     guard let signer = authority.signer else { return try Files.removeFile(folder + "/swarm-node.crt") }
-    try write(
+    try writeText(
       makeCertificateDraft(credentials.certificate, of: key, by: authority).signed(by: signer) + chain,
-      as: "swarm-node.crt")
+      toFileNamed: "swarm-node.crt")
   }
 
-  private func write(_ text: String, as name: String) throws(LabError) {
+  private func writeText(_ text: String, toFileNamed name: String) throws(LabError) {
     try Files.write(Array(text.utf8), to: folder + "/" + name, synced: false)
   }
 
@@ -50,15 +50,15 @@ struct CertificateFileWriter {
   }
 
   private func makeCertificateDraft(_ certificate: Certificate, of key: P256.PrivateKey, by authority: RootCA)
-    -> CertificateDraft
+    -> UnsignedCertificate
   {
     let isManager = certificate.role == .manager
     let role = isManager ? "swarm-manager" : "swarm-worker"
     let node = certificate.node.description
     let subject = [(Self.organization, certificate.cluster.description), (Self.unit, role), (DER.commonName, node)]
     let names = ([role, node] + (isManager ? ["swarm-ca"] : [])).flatMap { DER.tagged(0x82, Array($0.utf8)) }
-    return CertificateDraft(
-      serial: CertificateDraft.serialNumber(of: key.publicKey), issuer: authority.subject,
+    return UnsignedCertificate(
+      serial: UnsignedCertificate.serialNumber(of: key.publicKey), issuer: authority.subject,
       subject: DER.sequence(subject.flatMap { DER.set(DER.sequence($0, DER.printableString($1))) }),
       notBefore: Epoch.fixed.date(certificate.notBefore), notAfter: Epoch.fixed.date(certificate.notAfter),
       publicKey: key.publicKey,

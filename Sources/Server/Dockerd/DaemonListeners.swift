@@ -58,7 +58,7 @@ final class DaemonListeners: ChannelInboundHandler {
     listeners = ListenerFactory(loop: server.loop, server: NIOLoopBound(server, eventLoop: server.loop))
     policies.allowsOtherUsers = settings.isEnabled("allow-other-users")
     for case .unix(let path) in addresses
-    where Files.exists(path) && (!Files.isSocket(path) || SocketProbe.isListening(path)) {
+    where Files.exists(path) && (!Files.isSocket(path) || UnixSocketChecker.isListening(path)) {
       throw .refused("failed to load listeners: can't create unix socket \(path): address already in use")
     }
     if !settings.isEnabled("tlsverify") { return }
@@ -68,7 +68,7 @@ final class DaemonListeners: ChannelInboundHandler {
     let credentials = try DockerCredentials(
       authority: readSettingFile("tlscacert"), certificate: readSettingFile("tlscert"),
       privateKey: readSettingFile("tlskey"))
-    do { _ = try TLSContext(.server, credentials) } catch {
+    do { _ = try TLSContext(role: .server, credentials: credentials) } catch {
       throw .refused("invalid TLS configuration: \(error.reason)")
     }
     secure = TLSListener(on: server.loop) { credentials }
@@ -81,17 +81,17 @@ final class DaemonListeners: ChannelInboundHandler {
 
   private func bind(_ address: DaemonAddress) -> EventLoopFuture<String> {
     let binding: EventLoopFuture<any Channel>
-    let endpoint = policies.socketPolicy(of: node)
+    let endpoint = policies.unixSocketPolicy(forNode: node)
     let doing: String
     switch address {
     case .unix(let path):
       doing = "can't create unix socket \(path)"
-      binding = listeners.makeServerBootstrap(endpoint).bind(
+      binding = listeners.makeServerBootstrap(policy: endpoint).bind(
         unixDomainSocketPath: path, cleanupExistingSocketFile: true)
     case .tcp(let ip, let port):
       doing = "listen tcp \(ip):\(port): bind"
-      let plain = listeners.makeServerBootstrap(policies.portPolicy(of: node))
-      binding = (secure?.bootstrap(plain, endpoint: endpoint, service: listeners.server) ?? plain).bind(
+      let plain = listeners.makeServerBootstrap(policy: policies.tcpPortPolicy(forNode: node))
+      binding = (secure?.addingTLS(to: plain, policy: endpoint, service: listeners.server) ?? plain).bind(
         host: ip, port: port)
     }
     return binding.flatMapErrorThrowing { throw LabError.refused("\(doing): \(ListenerFactory.errorMessage($0))") }

@@ -18,9 +18,9 @@ public enum DaemonProcess {
   private static let wantsReload = Atomic(false)
 
   /// Runs a daemon with these arguments until it is stopped, and returns its exit status.
-  public static func run(_ words: [String]) -> Int32 {
+  public static func run(arguments: [String]) -> Int32 {
     do throws(LabError) {
-      let given = try DaemonSettings(commandLine: words)
+      let given = try DaemonSettings(commandLine: arguments)
       if given.isEnabled("help") {
         printLine(DaemonOption.usage, to: 1)
       } else if given.isEnabled("version") {
@@ -40,7 +40,7 @@ public enum DaemonProcess {
     }
   }
 
-  private static func runDaemon(_ readSettings: () throws(LabError) -> DaemonSettings) throws(LabError) {
+  private static func runDaemon(readSettings: () throws(LabError) -> DaemonSettings) throws(LabError) {
     let settings = try readSettings()
     if settings.isEnabled("validate") { return printLine("configuration OK") }
     watchSignals()
@@ -55,17 +55,17 @@ public enum DaemonProcess {
     let world = try DaemonSimulationClient()
     let log = try world.startNode(settings)
     var isStopping = false
-    while let bytes = log.readNow() {
-      if bytes.isEmpty { usleep(20_000) } else { _ = Files.writeAll(2, bytes) }
+    while let bytes = log.readWithoutBlocking() {
+      if bytes.isEmpty { usleep(20_000) } else { _ = Files.writeAll(toDescriptor: 2, bytes: bytes) }
       if !isStopping && wantsStop.load(ordering: .relaxed) {
         isStopping = true
-        world.post("/stop", settings)
+        world.post(path: "/stop", settings: settings)
       }
       if wantsReload.exchange(false, ordering: .relaxed) {
         do {
           var fresh = settings
           fresh.reload(from: try readSettings())
-          world.post("/reload", fresh)
+          world.post(path: "/reload", settings: fresh)
         } catch { printLine(DaemonLogLevel.error.formatLine("Error reloading configuration: \(error)")) }
       }
     }
@@ -101,7 +101,7 @@ public enum DaemonProcess {
   }
 
   private static func printLine(_ line: String, to file: Int32 = 2) {
-    _ = Files.writeAll(file, Array((line + "\n").utf8))
+    _ = Files.writeAll(toDescriptor: file, bytes: Array((line + "\n").utf8))
   }
 }
 

@@ -6,7 +6,7 @@ import SimBase
 /// The settings of a `dockerd` that runs as a real process on the user's machine.
 extension DaemonSettings {
   init(commandLine words: [String]) throws(LabError) {
-    do { try self.init(words) } catch { throw .malformed(error.text) }
+    do { try self.init(arguments: words) } catch { throw .malformed(error.text) }
   }
 
   /// The daemon's `--data-root` folder. It is set only in settings that `resolvingDefaults` has returned.
@@ -21,7 +21,7 @@ extension DaemonSettings {
     var all = self
     if let file = self["config-file"] {
       do { try all.add(configuration: Files.read(absolutePath(file))) } catch {
-        throw .refused(Self.errorMessage(of: file, "\(error)"))
+        throw .refused(Self.errorMessage(forFile: file, reason: "\(error)"))
       }
     }
     let home = environment("HOME") ?? folder
@@ -51,7 +51,7 @@ extension DaemonSettings {
 
   /// Returns the addresses on which to serve the Engine API.
   func listenAddresses() throws(LabError) -> [DaemonAddress] {
-    try allValues("host").map { host throws(LabError) in try DaemonAddress(host, isSecure: isEnabled("tlsverify")) }
+    try allValues(ofOption: "host").map { host throws(LabError) in try DaemonAddress(host, isSecure: isEnabled("tlsverify")) }
   }
 
   /// Converts the settings to the simulated engine's flags.

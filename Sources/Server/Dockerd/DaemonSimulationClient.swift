@@ -18,7 +18,7 @@ import SimBase
 /// ports, opens paths and starts processes for them, so these must mean the same in both processes.
 struct DaemonSimulationClient {
   private let folder: String
-  private let client: BlockingClient
+  private let client: BlockingEngineClient
 
   /// Changes the working directory to the shared folder, so that the socket's path is short however long `TMPDIR` is.
   init() throws(LabError) {
@@ -27,10 +27,10 @@ struct DaemonSimulationClient {
       + SHA256.hexDigest("\(getuid()) \(BuildInfo.identity) \(LocalMachineInfo.namespaces)").prefix(12)
     folder = Files.absolutePath(LocalMachineInfo.environmentVariable("TMPDIR") ?? "/tmp") + "/" + name
     try Files.makeFolder(folder)
-    guard Files.isOwnFolder(folder), chmod(folder, 0o700) == 0, chdir(folder) == 0 else {
+    guard Files.isFolderOwnedByCurrentUser(folder), chmod(folder, 0o700) == 0, chdir(folder) == 0 else {
       throw .refused("failed to start daemon: \(folder) is not a folder of yours. Set TMPDIR to another place.")
     }
-    do { client = try BlockingClient(host: "unix://" + DaemonSimulationServer.socket) } catch {
+    do { client = try BlockingEngineClient(host: "unix://" + DaemonSimulationServer.socket) } catch {
       throw .refused(error.reason)
     }
   }
@@ -46,7 +46,7 @@ struct DaemonSimulationClient {
     defer { withExtendedLifetime(turn) {} }
     // A world whose last daemon is just leaving exits without responding, so retry.
     for _ in 0..<3 {
-      if !SocketProbe.isListening(DaemonSimulationServer.socket) { try launchSimulationServer() }
+      if !UnixSocketChecker.isListening(DaemonSimulationServer.socket) { try launchSimulationServer() }
       guard let log = try? client.open(EngineRequest("POST", "/start", body: settings.json)) else { continue }
       if log.head.status == 200 { return log }
       var body: [UInt8] = []
@@ -57,7 +57,7 @@ struct DaemonSimulationClient {
   }
 
   /// Sends a request for the node with these settings. The result appears in the node's log.
-  func post(_ path: String, _ settings: DaemonSettings) {
+  func post(path: String, settings: DaemonSettings) {
     _ = try? client.send(EngineRequest("POST", path, body: settings.json))
   }
 
@@ -65,9 +65,9 @@ struct DaemonSimulationClient {
     let log = open("log", O_WRONLY | O_CREAT | O_APPEND, 0o600)
     if log < 0 { throw .system(doing: "write", folder + "/log", errno) }
     defer { close(log) }
-    let world = try ChildProcess.start(
-      CurrentProcess.executable, [DaemonSimulationServer.programName], files: [nil, log, log])
-    while !SocketProbe.isListening(DaemonSimulationServer.socket) {
+    let world = try ChildProcess.spawn(
+      CurrentProcess.executable, commandLine: [DaemonSimulationServer.programName], fileDescriptors: [nil, log, log])
+    while !UnixSocketChecker.isListening(DaemonSimulationServer.socket) {
       if waitpid(world, nil, WNOHANG) != 0 { throw worldExitedError }
       usleep(2_000)
     }

@@ -77,7 +77,7 @@ public final class DaemonSimulationServer {
     engine.commands = .docker
     // The clock follows the calendar, so that instants stored on a disk mean the same in every later world.
     let now = max(.zero, Epoch.fixed.instant(WallClock.system.date()))
-    let world = World(forDaemonsLike: engine, seed: .random(in: 0 ... .max), at: now)
+    let world = World(forDaemonsWith: engine, seed: .random(in: 0 ... .max), at: now)
     self.loop = loop
     served = ServedSimulation(Simulation(world, checker: nil))
     standIns = try PlaceholderProcessPool()
@@ -144,7 +144,7 @@ extension DaemonSimulationServer: HTTPService {
   package var log: (String) -> Void { server.log }
   package var date: Timestamp { server.date }
 
-  package func received(_ request: EngineRequest, from connection: HTTPConnection) {
+  package func handleRequest(_ request: EngineRequest, from connection: HTTPConnection) {
     let settings = DaemonSettings(json: request.body)
     server.processPendingWork()
     defer { server.processPendingWork() }
@@ -153,15 +153,15 @@ extension DaemonSimulationServer: HTTPService {
       case "/start": return try startNode(settings, for: connection)
       case "/stop": hostedNode(of: settings)?.beginShutdown()
       case "/reload": try hostedNode(of: settings)?.reload(settings)
-      default: return connection.sendErrorAndClose(404, "page not found")
+      default: return connection.sendErrorAndClose(status: 404, message: "page not found")
       }
-      connection.sendResponse(EngineResponse(status: 204), [])
+      connection.sendResponse(EngineResponse(status: 204), body: [])
     } catch {
-      connection.sendErrorAndClose(500, error.description)
+      connection.sendErrorAndClose(status: 500, message: error.description)
     }
   }
 
-  package func clientDisconnected(_ connection: HTTPConnection) {
+  package func clientDidDisconnect(from connection: HTTPConnection) {
     guard let node = nodes.values.first(where: { $0.daemon === connection }) else { return }
     server.processPendingWork()
     node.releaseDaemon()
@@ -169,19 +169,19 @@ extension DaemonSimulationServer: HTTPService {
   }
 
   // No connection here is hijacked, and a log is short.
-  package func received(_ bytes: [UInt8], from connection: HTTPConnection) {}
-  package func clientClosedWriting(_ connection: HTTPConnection) {}
-  package func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) {}
+  package func handleHijackedBytes(_ bytes: [UInt8], from connection: HTTPConnection) {}
+  package func clientDidCloseWriteSide(of connection: HTTPConnection) {}
+  package func backpressureDidChange(on connection: HTTPConnection, isClientBehind isBehind: Bool) {}
 }
 
 /// Provides nodes with real ports and processes after each event, and persists the nodes before each response.
-extension DaemonSimulationServer: ServedWorldDelegate {
+extension DaemonSimulationServer: ServedSimulationDelegate {
   package func intercept(_ input: JournalInput, accept: @escaping () -> Void) {
     guard case .request(let id, let number, let request) = input, let node = nodes[HostID(number)] else {
       return accept()
     }
     node.plugins.consultPlugin(before: request) { [self] refusal in
-      if let refusal { return server.rejectRequest(id, 500, refusal) }
+      if let refusal { return server.rejectRequest(id, status: 500, message: refusal) }
       accept()
       nodes[node.host]?.acquireResources()
       server.processPendingWork()

@@ -21,7 +21,7 @@ final class DataRoot {
   private let path: String
   private var lock: FileLock?
   /// The open state file of each part of the disk, to which changes are appended. Other parts are written in full.
-  private var files: [PersistedNode.Part: StateFile] = [:]
+  private var files: [PersistedNode.DiskSection: StateFile] = [:]
   private var credentials: NodeCredentials?
 
   /// Returns the error for a second daemon that uses the same data root.
@@ -37,10 +37,10 @@ final class DataRoot {
         "failed to start daemon: \(path) is the data root of a real Docker. Name another with --data-root.")
     }
     try Files.makeFolder(path + "/swarmlab")
-    if FileLock.isHeld(path + "/swarmlab/lock") { throw DataRoot.inUseError(path) }
+    if FileLock.isHeld(atPath: path + "/swarmlab/lock") { throw DataRoot.inUseError(path) }
     lock = try FileLock(waitingFor: path + "/swarmlab/lock")
     engineID = try DataRoot.readOrCreateEngineID(at: path + "/engine-id")
-    for half in PersistedNode.Part.allCases { try readStateFile(half) }
+    for half in PersistedNode.DiskSection.allCases { try readStateFile(half) }
   }
 
   /// Whether the data root has been deleted.
@@ -49,9 +49,9 @@ final class DataRoot {
   /// Writes a node's changes to disk. A deleted data root is not recreated.
   func persist(_ node: SwarmNode, in world: World) throws(LabError) {
     if isRemoved { return }
-    let fresh = node.kept
+    let fresh = node.persistedState
     do {
-      for half in PersistedNode.Part.allCases where !fresh.isUnchanged(half, since: disk) {
+      for half in PersistedNode.DiskSection.allCases where !fresh.isUnchanged(half, since: disk) {
         try writeStateFile(half, of: fresh)
       }
     } catch {
@@ -85,34 +85,34 @@ final class DataRoot {
     return String(decoding: try Files.read(path), as: UTF8.self).trimmed()
   }
 
-  private func folder(of half: PersistedNode.Part) -> String { path + (half == .engine ? "/swarmlab" : "/swarm/raft") }
+  private func folder(of part: PersistedNode.DiskSection) -> String { path + (part == .engine ? "/swarmlab" : "/swarm/raft") }
 
-  private func readStateFile(_ half: PersistedNode.Part) throws(LabError) {
-    let file = folder(of: half) + "/disk"
-    let bodies = BlobStore(folder(of: half) + "/blobs")
+  private func readStateFile(_ part: PersistedNode.DiskSection) throws(LabError) {
+    let file = folder(of: part) + "/disk"
+    let bodies = BlobStore(folder(of: part) + "/blobs")
     if !Files.exists(file) { return }
     let content: StateFile.Content?
     do { content = try StateFile.read(file, bodies: bodies) } catch {
       guard case .damaged = error else { throw error }
       content = nil
     }
-    guard let content, content.damage == nil, content.lost.isEmpty, disk.restoreFromChanges(content.changes, as: half)
+    guard let content, content.damage == nil, content.lost.isEmpty, disk.restoreFromChanges(content.changes, into: part)
     else {
       throw .refused(
-        "failed to start daemon: \(file) is damaged. Put \(folder(of: half)) back from a copy, or remove it to start without "
+        "failed to start daemon: \(file) is damaged. Put \(folder(of: part)) back from a copy, or remove it to start without "
           + "what it holds.")
     }
     if content.repaired.isEmpty { bodies.removeUnused() }
   }
 
-  private func writeStateFile(_ half: PersistedNode.Part, of fresh: PersistedNode) throws(LabError) {
-    if let file = files[half], !file.needsCompaction {
-      return try file.appendChanges(ServerState(), fresh.encodeChanges(in: half, since: disk))
+  private func writeStateFile(_ part: PersistedNode.DiskSection, of persistedNode: PersistedNode) throws(LabError) {
+    if let file = files[part], !file.needsCompaction {
+      return try file.appendChanges(serverState: ServerState(), changes: persistedNode.encodeChanges(in: part, since: disk))
     }
-    let folder = folder(of: half)
+    let folder = folder(of: part)
     try Files.makeFolder(folder)
-    let file = files[half] ?? StateFile(folder + "/disk", bodies: BlobStore(folder + "/blobs", comeAgain: true))
-    try file.writeFullState(ServerState(), fresh.encodeChanges(in: half, since: PersistedNode()))
-    files[half] = file
+    let file = files[part] ?? StateFile(folder + "/disk", bodies: BlobStore(folder + "/blobs", retainsWhileInUse: true))
+    try file.writeFullState(serverState: ServerState(), simulationState: persistedNode.encodeChanges(in: part, since: PersistedNode()))
+    files[part] = file
   }
 }

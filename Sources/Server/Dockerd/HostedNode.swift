@@ -55,20 +55,20 @@ final class HostedNode {
     root = try DataRoot(settings.dataRoot)
     plugins = LegacyPluginClient(in: settings["plugin-folder"], on: loop)
     if settings.isEnabled("live-restore") && root.disk.isInSwarm {
-      throw .refused("failed to start cluster component: \(APIError.restoresLive.message)")
+      throw .refused("failed to start cluster component: \(APIError.liveRestoreIncompatible.message)")
     }
     let hostname = settings["hostname"] ?? LocalMachineInfo.hostname
     applyDaemonEvent(.started(hostname: hostname, try settings.makeDaemonFlags(engineID: root.engineID), root.disk))
-    plugins.found = { [weak self] in self?.applyDaemonEvent(.told(.found($0))) }
+    plugins.found = { [weak self] in self?.applyDaemonEvent(.hostEvent(.found($0))) }
     plugins.writeError = { [weak self] in self?.log(.error, $0) }
     plugins.activateVolumePlugins(node.engine.volumes)
     acquireResources()
   }
 
-  private func applyDaemonEvent(_ event: DaemonEvent) { served.simulation.accept(.daemon(host, event)) }
+  private func applyDaemonEvent(_ event: DaemonEvent) { served.simulation.acceptInput(.daemon(host, event)) }
 
   /// Writes a line to the daemon's log.
-  func log(_ level: DaemonLogLevel, _ message: String) { daemon?.send(Array((level.formatLine(message) + "\n").utf8)) }
+  func log(_ level: DaemonLogLevel, _ message: String) { daemon?.sendChunk(Array((level.formatLine(message) + "\n").utf8)) }
 
   // MARK: The daemon
 
@@ -86,14 +86,14 @@ final class HostedNode {
       case .failure(let error):
         self.daemon = nil
         endpoints.close()
-        daemon.sendErrorAndClose(500, "failed to load listeners: \(error)")
+        daemon.sendErrorAndClose(status: 500, message: "failed to load listeners: \(error)")
       }
     }
   }
 
   /// Applies reloaded settings.
   func reload(_ settings: DaemonSettings) throws(LabError) {
-    applyDaemonEvent(.told(.reloaded(try settings.makeDaemonFlags(engineID: root.engineID))))
+    applyDaemonEvent(.hostEvent(.reloaded(try settings.makeDaemonFlags(engineID: root.engineID))))
     self.settings = settings
     log(.info, "Reloaded configuration")
   }
@@ -150,22 +150,22 @@ final class HostedNode {
     if managerPort != nil { return }
     do throws(IOError) {
       let ip = address.ip.hasPrefix("127.") ? address.ip : NetAddress.loopbackIP
-      managerPort = try ListeningSocket(on: ip, address.port, isUDP: false)
+      managerPort = try ListeningSocket(on: ip, port: address.port, isUDP: false)
     } catch {
-      applyDaemonEvent(.told(.cannotListen(errnoMessage(error.errnoCode))))
+      applyDaemonEvent(.hostEvent(.cannotListen(errnoMessage(error.errnoCode))))
     }
   }
 
   private func addSpareProcess() {
     guard let pid = standIns.spawnProcess() else { return }
     processes.insert(pid)
-    applyDaemonEvent(.told(.spareProcess(pid)))
+    applyDaemonEvent(.hostEvent(.spareProcess(pid)))
   }
 
   /// Forwards a signal that a stand-in process received, if that process belongs to this node.
   func forwardSignal(_ name: String, process pid: Int) {
     if !processes.contains(pid) { return }
-    if node.engine.sparePID == pid { addSpareProcess() } else { applyDaemonEvent(.told(.signal(name, process: pid))) }
+    if node.engine.sparePID == pid { addSpareProcess() } else { applyDaemonEvent(.hostEvent(.signal(name, process: pid))) }
   }
 
   /// Writes the node's changed state to its data root, and logs any new write error.

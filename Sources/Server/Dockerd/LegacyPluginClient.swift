@@ -58,7 +58,7 @@ final class LegacyPluginClient {
     activatePlugin(driver) { [self] hasVolumes in
       let claim = PluginVolumeUse(driver: driver, volume: body["Name"].string ?? "")
       guard isVolume, hasVolumes, !claim.volume.isEmpty, !claims.contains(claim) else { return resume(nil) }
-      callPlugin(driver, "VolumeDriver.Create", ["Name": body["Name"], "Opts": body["DriverOpts"]]) {
+      callPlugin(named: driver, method: "VolumeDriver.Create", body: ["Name": body["Name"], "Opts": body["DriverOpts"]]) {
         [self] _, refusal in
         if refusal == nil { claims.insert(claim) }
         resume(refusal.map { "create \(claim.volume): \($0)" })
@@ -76,31 +76,31 @@ final class LegacyPluginClient {
         fresh.insert(claim)
         if claims.contains(claim) { continue }
         let options = JSON.object((volume.options ?? [:]).map { JSON.Field($0.key, .string($0.value)) })
-        notifyPlugin(user == nil ? "Create" : "Mount", claim, options: options)
+        notifyPlugin(action: user == nil ? "Create" : "Mount", about: claim, options: options)
       }
     }
     let ended = claims.subtracting(fresh)
-    for claim in ended where claim.container != nil { notifyPlugin("Unmount", claim) }
-    for claim in ended where claim.container == nil { notifyPlugin("Remove", claim) }
+    for claim in ended where claim.container != nil { notifyPlugin(action: "Unmount", about: claim) }
+    for claim in ended where claim.container == nil { notifyPlugin(action: "Remove", about: claim) }
     claims = fresh
   }
 
-  private func notifyPlugin(_ verb: String, _ claim: PluginVolumeUse, options: JSON = .null) {
-    let name = JSON.string(claim.volume)
-    let body: JSON = claim.container.map { ["Name": name, "ID": .string($0)] } ?? ["Name": name, "Opts": options]
-    callPlugin(claim.driver, "VolumeDriver." + verb, body) { [self] _, refusal in
-      if let refusal { writeError("volume \(claim.volume) of plugin \(claim.driver): \(refusal)") }
+  private func notifyPlugin(action verb: String, about volumeUse: PluginVolumeUse, options: JSON = .null) {
+    let name = JSON.string(volumeUse.volume)
+    let body: JSON = volumeUse.container.map { ["Name": name, "ID": .string($0)] } ?? ["Name": name, "Opts": options]
+    callPlugin(named: volumeUse.driver, method: "VolumeDriver." + verb, body: body) { [self] _, refusal in
+      if let refusal { writeError("volume \(volumeUse.volume) of plugin \(volumeUse.driver): \(refusal)") }
     }
   }
 
   private func activatePlugin(_ name: String, then resume: @escaping (_ hasVolumes: Bool) -> Void) {
-    callPlugin(name, "Plugin.Activate") { [self] answer, refusal in
+    callPlugin(named: name, method: "Plugin.Activate") { [self] answer, refusal in
       if let refusal { writeError("plugin \(name): \(refusal)") }
       let kinds = answer["Implements"].array ?? []
       let hasVolumes = kinds.contains("VolumeDriver")
       if hasVolumes { found(.volumes(name)) }
       if !kinds.contains("NetworkDriver") { return resume(hasVolumes) }
-      callPlugin(name, "NetworkDriver.GetCapabilities") { [self] answer, _ in
+      callPlugin(named: name, method: "NetworkDriver.GetCapabilities") { [self] answer, _ in
         if answer["Scope"] == "global" { found(.globalNetworks(name)) }
         resume(hasVolumes)
       }
@@ -108,18 +108,18 @@ final class LegacyPluginClient {
   }
 
   private func callPlugin(
-    _ name: String, _ method: String, _ body: JSON = [:], then resume: @escaping (JSON, _ refusal: String?) -> Void
+    named name: String, method: String, body: JSON = [:], then completion: @escaping (JSON, _ refusal: String?) -> Void
   ) {
-    guard let host = findPluginAddress(of: name) else { return resume(.null, "plugin \(name.goQuoted) not found") }
+    guard let host = findPluginAddress(of: name) else { return completion(.null, "plugin \(name.goQuoted) not found") }
     let accept = HTTPHeader("Accept", "application/vnd.docker.plugins.v1.2+json")
     let request = EngineRequest("POST", "/" + method, headers: [accept], body: Array(body.text.utf8))
-    thread.runIfActive(eventLoop: loop) { try BlockingClient(host: host).send(request) }.assumeIsolated().whenComplete {
+    thread.runIfActive(eventLoop: loop) { try BlockingEngineClient(host: host).send(request) }.assumeIsolated().whenComplete {
       result in
-      guard case .success(let response) = result else { return resume(.null, "\(method): no answer from \(host)") }
+      guard case .success(let response) = result else { return completion(.null, "\(method): no answer from \(host)") }
       let answer = (try? JSON.parse(response.body)) ?? .null
       let refusal = answer["Err"].string ?? ""
-      if response.status == 200 { return resume(answer, refusal.isEmpty ? nil : refusal) }
-      resume(
+      if response.status == 200 { return completion(answer, refusal.isEmpty ? nil : refusal) }
+      completion(
         answer, "\(method): \(refusal.isEmpty ? String(decoding: response.body, as: UTF8.self).trimmed() : refusal)")
     }
   }

@@ -34,8 +34,8 @@ final class PlaceholderProcessPool {
   func spawnProcess() -> Int? {
     let words = ["swarmlab-container", "-c", PlaceholderProcessPool.script]
     guard children.count < PlaceholderProcessPool.limit,
-      let pid = try? ChildProcess.start(
-        "/bin/sh", words, files: [lifetimePipe.reading, reports.writing, reports.writing])
+      let pid = try? ChildProcess.spawn(
+        "/bin/sh", commandLine: words, fileDescriptors: [lifetimePipe.reading, reports.writing, reports.writing])
     else { return nil }
     children.insert(pid)
     return Int(pid)

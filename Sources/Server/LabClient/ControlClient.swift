@@ -18,34 +18,34 @@ public struct ControlClient {
     self.folder = folder
     try folder.checkRunning()
     do {
-      client = try BlockingClient(host: "unix://" + folder.sockets.control, observer: observer)
+      client = try BlockingEngineClient(host: "unix://" + folder.sockets.control, observer: observer)
     } catch {
       throw .refused(error.reason)
     }
   }
 
   /// Sends a GET request and returns the JSON response.
-  public func get(_ path: String) throws(LabError) -> JSON { try send("GET", path, .null) }
+  public func get(_ path: String) throws(LabError) -> JSON { try sendJSONRequest(method: "GET", path: path, body: .null) }
 
   /// Sends a POST request and waits for the JSON response.
-  public func post(_ path: String, _ body: JSON = [:]) throws(LabError) -> JSON { try send("POST", path, body) }
+  public func post(_ path: String, _ body: JSON = [:]) throws(LabError) -> JSON { try sendJSONRequest(method: "POST", path: path, body: body) }
 
   /// Returns the lab as a saved-lab file, as of `instant` or now, and the instant that was saved.
   package func exportSavedLab(at instant: Instant?) throws(LabError) -> (file: [UInt8], instant: String) {
     let answer = try send(
-      Self.makeRequest("POST", "/save", ["at": instant.map { .string("\($0.nanoseconds)ns") } ?? .null]))
+      Self.makeRequest(method: "POST", path: "/save", body: ["at": instant.map { .string("\($0.nanoseconds)ns") } ?? .null]))
     return (answer.body, answer.header("Swarmlab-At") ?? "?")
   }
 
   /// Sends a POST request and calls `onLine` for every line of the streamed JSON response.
-  package func postStreaming(_ path: String, _ body: JSON, each: (JSON) -> Void) throws(LabError) {
-    let request = Self.makeRequest("POST", path, body)
+  package func postStreaming(_ path: String, body: JSON, onLine: (JSON) -> Void) throws(LabError) {
+    let request = Self.makeRequest(method: "POST", path: path, body: body)
     let stream = try mappingConnectionErrors { () throws(EngineUnreachableError) in try client.open(request) }
     var rest: [UInt8] = []
     while let more = stream.read() {
       rest += more
       guard stream.head.status < 300, let end = rest.lastIndex(of: 0x0A) else { continue }
-      JSON.parseStream(Array(rest[...end])).forEach(each)
+      JSON.parseStream(Array(rest[...end])).forEach(onLine)
       rest.removeSubrange(...end)
     }
     try Self.throwIfErrorStatus(EngineResponse(status: stream.head.status, body: rest))
@@ -57,12 +57,12 @@ public struct ControlClient {
     return answer
   }
 
-  private func send(_ method: String, _ path: String, _ body: JSON) throws(LabError) -> JSON {
-    let answer = try send(Self.makeRequest(method, path, body))
+  private func sendJSONRequest(method: String, path: String, body: JSON) throws(LabError) -> JSON {
+    let answer = try send(Self.makeRequest(method: method, path: path, body: body))
     return (try? JSON.parse(answer.body)) ?? .null
   }
 
-  private static func makeRequest(_ method: String, _ path: String, _ body: JSON) -> EngineRequest {
+  private static func makeRequest(method: String, path: String, body: JSON) -> EngineRequest {
     EngineRequest(method, path, body: method == "POST" ? Array(body.text.utf8) : [])
   }
 
@@ -76,10 +76,10 @@ public struct ControlClient {
     }
   }
 
-  private static func throwIfErrorStatus(_ answer: EngineResponse) throws(LabError) {
-    if answer.status < 400 { return }
-    let words = (try? JSON.parse(answer.body))?["message"].string ?? "status \(answer.status)"
-    throw answer.status == 400 ? .malformed(words) : .refused(words)
+  private static func throwIfErrorStatus(_ response: EngineResponse) throws(LabError) {
+    if response.status < 400 { return }
+    let words = (try? JSON.parse(response.body))?["message"].string ?? "status \(response.status)"
+    throw response.status == 400 ? .malformed(words) : .refused(words)
   }
 }
 
@@ -94,7 +94,7 @@ extension LabFolders {
     // A stopped lab may have had the same addresses.
     let running = labs.filter(\.isRunning)
     return (running + labs).first { lab in
-      if host.hasPrefix("tcp://\(Loopback.localhost):") {
+      if host.hasPrefix("tcp://\(LoopbackAddresses.localhost):") {
         let nodes = (try? ControlClient(lab).get("/status"))?["nodes"].array ?? []
         return nodes.contains { [$0["tcp"].string, $0["tls"].string].contains(String(host.dropFirst(6))) }
       }

@@ -17,14 +17,14 @@ extension LabFolder {
   /// Stops the lab's process, whatever its status, and keeps the lab's files.
   public func stop() throws(LabError) {
     if holder == nil { throw .notRunning(name) }
-    try terminateHolder(timeout: LabFolder.stopTimeout)
+    try terminateLockHolder(timeout: LabFolder.stopTimeout)
   }
 
   /// Stops and removes the lab. Returns the unrelated files that were left in place.
   public func stopAndRemove() throws(LabError) -> [LeftoverFolder] {
     // A concurrent `up` may lock the lab first. Stop it too, a limited number of times.
     for _ in 0..<100 {
-      try terminateHolder(timeout: LabFolder.removeTimeout)
+      try terminateLockHolder(timeout: LabFolder.removeTimeout)
       let lock = try folders.lock()
       defer { withExtendedLifetime(lock) {} }
       if !exists { return [] }  // Another `down` was quicker.
@@ -35,11 +35,11 @@ extension LabFolder {
 
   /// Waits up to 30 s for a stopping lab to exit.
   public func waitUntilStopped() {
-    for _ in 0..<3_000 where status == .stopping && !Interrupt.isRaised { usleep(10_000) }
+    for _ in 0..<3_000 where status == .stopping && !InterruptHandler.isRaised { usleep(10_000) }
   }
 
   /// Sends SIGTERM to the lock's holder and waits for the lock to be released. Sends SIGKILL after the timeout.
-  private func terminateHolder(timeout: Duration) throws(LabError) {
+  private func terminateLockHolder(timeout: Duration) throws(LabError) {
     let pollLimit = Int(timeout.milliseconds / 10)
     var signalled: Int32?
     var polls = 0

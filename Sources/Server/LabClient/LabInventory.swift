@@ -139,7 +139,7 @@ package struct LabInventory {
   }
 
   private static func specDifferences(_ a: Spec, _ b: Spec, isSecret: Bool) -> [SpecDifference] {
-    let found = SpecDifference.between(a.fields, b.fields)
+    let found = SpecDifference.differences(between: a.fields, and: b.fields)
     if a.digest == b.digest { return found }
     // The digest of a short secret would give it away.
     let values: [String?] =

@@ -16,27 +16,27 @@ import SimBase
 public struct ServerLauncher {
   private let folder: LabFolder
   /// The command-line arguments of the server process.
-  private let words: [String]
+  private let serverArguments: [String]
 
   /// The file descriptor on which a server reports to its parent process.
   public static let reportDescriptor: Int32 = 3
 
   public init(_ folder: LabFolder, allowingOtherUsers: Bool = false) {
-    self.init(folder, words: ["serve", "--name", folder.name] + (allowingOtherUsers ? ["--allow-other-users"] : []))
+    self.init(folder, arguments: ["serve", "--name", folder.name] + (allowingOtherUsers ? ["--allow-other-users"] : []))
   }
 
   /// Creates a launcher for another kind of server that, like a lab, has a folder, a log and a lock.
-  package init(_ folder: LabFolder, words: [String]) {
+  package init(_ folder: LabFolder, arguments: [String]) {
     self.folder = folder
-    self.words = words
+    self.serverArguments = arguments
   }
 
   /// Starts the server and waits until clients can connect. After ^C the server continues to start in the background.
   ///
   /// `onProgress` receives progress messages, and `onNotice` receives notices about how the lab was restored.
-  public func launch(_ hold: LabLock, progress: (String) -> Void, remark: (String) -> Void) throws(LabError) {
+  public func launch(holding labLock: LabLock, onProgress: (String) -> Void, onNotice: (String) -> Void) throws(LabError) {
     func launchAndProbe() throws(LabError) {
-      try launchOnce(hold, progress: progress, remark: remark)
+      try launchOnce(holding: labLock, onProgress: onProgress, onNotice: onNotice)
       _ = try ControlClient(folder).get("/clock")
     }
     // Each crash makes the next start roll back further (`LabOpener.recoverFromCrashes`).
@@ -50,10 +50,10 @@ public struct ServerLauncher {
   }
 
   /// Starts the server once, and waits until it says that it is ready.
-  package func launchOnce(_ hold: LabLock, progress: (String) -> Void, remark: (String) -> Void) throws(LabError) {
+  package func launchOnce(holding labLock: LabLock, onProgress: (String) -> Void, onNotice: (String) -> Void) throws(LabError) {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(reading) }
-    let child = try spawnServer(report: writing, hold)
+    let child = try spawnServer(reportPipe: writing, holding: labLock)
     var pending: [UInt8] = []
     while let more = try readReportPipe(reading) {
       pending += more
@@ -61,28 +61,28 @@ public struct ServerLauncher {
         let line = String(decoding: pending[..<end], as: UTF8.self)
         pending.removeSubrange(...end)
         if line == "ready" { return }
-        if line.hasPrefix("progress ") { progress(String(line.dropFirst(9))) }
-        if line.hasPrefix("remark ") { remark(String(line.dropFirst(7))) }
-        if line.hasPrefix("failed ") { throw .serverEnded(lab: folder.name, words: String(line.dropFirst(7))) }
+        if line.hasPrefix("progress ") { onProgress(String(line.dropFirst(9))) }
+        if line.hasPrefix("remark ") { onNotice(String(line.dropFirst(7))) }
+        if line.hasPrefix("failed ") { throw .serverEnded(lab: folder.name, lastOutput: String(line.dropFirst(7))) }
       }
     }
     if wasTerminatedBySignal(child) { throw .endedWhileStarting(folder.name) }
-    throw .serverEnded(lab: folder.name, words: logTail())
+    throw .serverEnded(lab: folder.name, lastOutput: logTail())
   }
 
   /// Reads the next bytes from the server's report pipe. Returns nil at end of file.
   private func readReportPipe(_ file: Int32) throws(LabError) -> [UInt8]? {
     while true {
-      if Interrupt.isRaised { throw .interrupted(stillStartingMessage) }
+      if InterruptHandler.isRaised { throw .interrupted(stillStartingMessage) }
       // Poll with a short timeout: a ^C between the check above and this call would not interrupt it.
       var wanted = pollfd(fd: file, events: Int16(POLLIN), revents: 0)
       if poll(&wanted, 1, 200) <= 0 { continue }
-      return (try? Files.readSome(file)).flatMap { $0.isEmpty ? nil : $0 }
+      return (try? Files.readChunk(fromDescriptor: file)).flatMap { $0.isEmpty ? nil : $0 }
     }
   }
 
   private var stillStartingMessage: String {
-    let name = folder.name == LabName.standard ? "" : " --name \(folder.name)"
+    let name = folder.name == LabNameRules.standard ? "" : " --name \(folder.name)"
     return "lab \(folder.name) goes on starting in the background. `swarmlab status\(name)` shows it, "
       + "`swarmlab down\(name)` ends it."
   }
@@ -104,19 +104,19 @@ public struct ServerLauncher {
     #else
       let folder = "/proc/self/fd"
     #endif
-    for file in Files.names(in: folder).compactMap({ Int32($0) }) where file > LabLock.descriptor { close(file) }
+    for file in Files.visibleEntryNames(in: folder).compactMap({ Int32($0) }) where file > LabLock.descriptor { close(file) }
     _ = fcntl(reportDescriptor, F_SETFD, FD_CLOEXEC)
   }
 
   /// Spawns the server and closes this process's copy of the pipe's write end.
-  private func spawnServer(report: Int32, _ hold: LabLock) throws(LabError) -> pid_t {
+  private func spawnServer(reportPipe report: Int32, holding labLock: LabLock) throws(LabError) -> pid_t {
     defer { close(report) }
     let log = open(folder.logPath, O_WRONLY | O_CREAT | O_APPEND, 0o600)
     if log < 0 { throw .system(doing: "write", folder.logPath, errno) }
     defer { close(log) }
     let program = CurrentProcess.executable
-    return try ChildProcess.start(
-      program, [program] + words, files: [nil, log, log, report, hold.file])
+    return try ChildProcess.spawn(
+      program, commandLine: [program] + serverArguments, fileDescriptors: [nil, log, log, report, labLock.file])
   }
 
   /// Returns the end of the log, for a server that exited without reporting an error over the pipe.

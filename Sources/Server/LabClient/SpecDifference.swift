@@ -8,17 +8,17 @@ struct SpecDifference: Equatable {
   let values: [String?]
 
   /// Returns all differences in document order. An array that contains no objects is compared as one value.
-  static func between(_ a: JSON, _ b: JSON, at path: String = "") -> [SpecDifference] {
+  static func differences(between a: JSON, and b: JSON, at path: String = "") -> [SpecDifference] {
     if a == b { return [] }
     let present = [a, b].filter { !$0.isNull }
     var seen: Set<String> = []
     let keys = present.flatMap { $0.fields ?? [] }.map(\.key).filter { seen.insert($0).inserted }
     if !keys.isEmpty, present.allSatisfy({ $0.fields != nil }) {
-      return keys.flatMap { between(a[$0], b[$0], at: path.isEmpty ? $0 : "\(path).\($0)") }
+      return keys.flatMap { differences(between: a[$0], and: b[$0], at: path.isEmpty ? $0 : "\(path).\($0)") }
     }
     let lists = present.compactMap(\.array)
     if lists.count == present.count, lists.joined().contains(where: { $0.fields != nil }) {
-      return (0..<(lists.map(\.count).max() ?? 0)).flatMap { between(a[$0], b[$0], at: "\(path)[\($0)]") }
+      return (0..<(lists.map(\.count).max() ?? 0)).flatMap { differences(between: a[$0], and: b[$0], at: "\(path)[\($0)]") }
     }
     return [SpecDifference(path: path, values: [a, b].map { $0.isNull ? nil : $0.string ?? $0.text })]
   }

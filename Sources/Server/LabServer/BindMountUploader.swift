@@ -103,7 +103,7 @@ final class BindMountUploader {
     if uploadedDigests[source] == reader.metadataDigest { return nil }
     uploadedDigests[source] = reader.metadataDigest
     let path = PercentEncoding.encode(source)
-    return EngineRequest("PUT", "/lab/files?path=\(path)", body: reader.archive().bytes)
+    return EngineRequest("PUT", "/lab/files?path=\(path)", body: reader.makeTarArchive().bytes)
   }
 }
 
@@ -131,7 +131,7 @@ private struct FolderReader {
 
   /// Scans the path. Returns false if it is missing or exceeds the limits.
   mutating func scan(at path: String) -> Bool {
-    scan(path, as: "")
+    scanEntry(at: path, archivePath: "")
     if isFull || found.isEmpty { return false }
     var text = ""
     for one in found {
@@ -142,7 +142,7 @@ private struct FolderReader {
     return true
   }
 
-  private mutating func scan(_ path: String, as name: String) {
+  private mutating func scanEntry(at path: String, archivePath name: String) {
     var facts = stat()
     guard !isFull, lstat(path, &facts) == 0 else { return }
     let kind = facts.st_mode & S_IFMT
@@ -152,10 +152,10 @@ private struct FolderReader {
     found.append(ScannedEntry(path: path, name: name, facts: facts))
     if bytes > mostBytes || found.count > mostFiles { return isFull = true }
     if kind != S_IFDIR { return }
-    for child in Files.allNames(in: path).sorted() { scan(path + "/" + child, as: name + "/" + child) }
+    for child in Files.allEntryNames(in: path).sorted() { scanEntry(at: path + "/" + child, archivePath: name + "/" + child) }
   }
 
-  func archive() -> TarArchive {
+  func makeTarArchive() -> TarArchive {
     var archive = TarArchive()
     for one in found {
       let kind: TarArchive.Item.Kind

@@ -35,7 +35,7 @@ struct BootWaiter {
     }
     guard let manager else { return }
     let names = Set(active.map { plan.nodes[$0].name })
-    pollEndpoint(on: manager, "/v1.51/nodes") { nodes in
+    pollEndpoint(on: manager, path: "/v1.51/nodes") { nodes in
       let ready = nodes.filter { $0["Status"]["State"].string == "ready" }
       return names.isSubset(of: ready.compactMap { $0["Description"]["Hostname"].string })
     }
@@ -44,7 +44,7 @@ struct BootWaiter {
     // Real containers start in real time, after the lab has opened.
     if plan.real != nil { return }
     var oversized: [String] = []
-    pollEndpoint(on: manager, "/v1.51/services?status=true") { services in
+    pollEndpoint(on: manager, path: "/v1.51/services?status=true") { services in
       let waiting = services.filter {
         $0["ServiceStatus"]["RunningTasks"].int != $0["ServiceStatus"]["DesiredTasks"].int
       }
@@ -64,10 +64,10 @@ struct BootWaiter {
   }
 
   /// Polls a list endpoint until `isDone` returns true or the timeout expires.
-  private func pollEndpoint(on manager: Int, _ path: String, until isDone: ([JSON]) -> Bool) {
+  private func pollEndpoint(on manager: Int, path: String, until isDone: ([JSON]) -> Bool) {
     let limit = server.world.now() + BootWaiter.timeout
     while server.world.now() < limit, !isLate {
-      guard let answer = server.sendRequest(manager, EngineRequest("GET", path)), answer.status == 200 else { return }
+      guard let answer = server.sendRequest(toNode: manager, EngineRequest("GET", path)), answer.status == 200 else { return }
       if isDone((try? JSON.parse(answer.body))?.array ?? []) { return }
       advanceVirtualTime(BootWaiter.pollInterval)
     }

@@ -33,11 +33,11 @@ struct ClockPacer: Sendable {
     virtualAnchor = now
     zero = Timestamp(unixNanoseconds: 0)
     dateOffset = 0
-    resetAnchor(at: now, clock)
+    resetAnchor(at: now, clock: clock)
   }
 
   /// Maps the virtual instant `now` to the current wall-clock time.
-  mutating func resetAnchor(at now: Instant, _ clock: WallClock) {
+  mutating func resetAnchor(at now: Instant, clock: WallClock) {
     wallAnchor = clock.monotonic()
     virtualAnchor = now
     let date = clock.date()
@@ -46,7 +46,7 @@ struct ClockPacer: Sendable {
   }
 
   /// Returns the virtual instant that corresponds to the current wall-clock time.
-  func dueInstant(_ clock: WallClock) -> Instant {
+  func dueInstant(clock: WallClock) -> Instant {
     if isPaused { return virtualAnchor }
     let elapsed = Double(max(0, clock.monotonic() - wallAnchor)) * speed
     return virtualAnchor + .nanoseconds(elapsed < 9e18 ? Int64(elapsed) : .max)
@@ -60,35 +60,35 @@ struct ClockPacer: Sendable {
   }
 
   /// Records the instant that the simulation has reached. If it lags too far behind, the lost time is written off.
-  mutating func recordProgress(_ now: Instant, _ clock: WallClock) {
+  mutating func recordProgress(reached now: Instant, clock: WallClock) {
     if isPaused { return }
-    let lag = Double((dueInstant(clock) - now).nanoseconds) / speed
+    let lag = Double((dueInstant(clock: clock) - now).nanoseconds) / speed
     if lag > Double(ClockPacer.lagLimit) {
       slipped += Int64(lag)
-      resetAnchor(at: now, clock)
+      resetAnchor(at: now, clock: clock)
     }
   }
 
   /// Changes the speed from this instant on.
-  mutating func setSpeed(_ speed: Double, at now: Instant, _ clock: WallClock) {
+  mutating func setSpeed(_ speed: Double, at now: Instant, clock: WallClock) {
     self.speed = speed
-    resetAnchor(at: now, clock)
+    resetAnchor(at: now, clock: clock)
   }
 
   /// Stops virtual time at this instant.
-  mutating func pause(at now: Instant, _ clock: WallClock) {
+  mutating func pause(at now: Instant, clock: WallClock) {
     isPaused = true
-    resetAnchor(at: now, clock)
+    resetAnchor(at: now, clock: clock)
   }
 
   /// Resumes virtual time from this instant.
-  mutating func resume(at now: Instant, _ clock: WallClock) {
+  mutating func resume(at now: Instant, clock: WallClock) {
     isPaused = false
-    resetAnchor(at: now, clock)
+    resetAnchor(at: now, clock: clock)
   }
 
   /// Returns the current mapping from virtual instants to calendar dates.
-  mutating func currentEpoch(at now: Instant, _ clock: WallClock) -> Epoch {
+  mutating func currentEpoch(at now: Instant, clock: WallClock) -> Epoch {
     let date = clock.date().unixNanoseconds
     let movesAlways = speed != 1 && !isPaused
     if movesAlways || abs(date - clock.monotonic() - dateOffset) > ClockPacer.sleepLimit {

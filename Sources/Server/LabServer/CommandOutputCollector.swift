@@ -28,7 +28,7 @@ final class CommandOutputCollector {
     if isError { errors += bytes } else { output += bytes }
   }
 
-  func exit(_ code: Int32) {
+  func finish(exitCode code: Int32) {
     self.code = code
     done(self)
   }
@@ -37,14 +37,14 @@ final class CommandOutputCollector {
 extension LabServer {
   /// Runs a command and responds when it ends. With `"follow":true`, streams a JSON line for each chunk of `output` or
   /// `errors` and each file to `save`; the last line has the `code`. Disconnecting ends the command.
-  package func handleRunRequest(_ body: JSON, _ connection: HTTPConnection) {
+  package func handleRunRequest(body: JSON, from connection: HTTPConnection) {
     let words = body["words"].array?.compactMap(\.string) ?? []
     if words.isEmpty {
-      return sendErrorResponse(connection, 400, "which command? {\"words\":[\"curl\",\"web\"],\"node\":\"node1\"}")
+      return sendErrorResponse(to: connection, status: 400, message: "which command? {\"words\":[\"curl\",\"web\"],\"node\":\"node1\"}")
     }
     let name = body["node"].string
     let node = name.flatMap(machineIndex(named:))
-    if let name, node == nil { return sendErrorResponse(connection, 404, "the lab has no node \(name)") }
+    if let name, node == nil { return sendErrorResponse(to: connection, status: 404, message: "the lab has no node \(name)") }
     let run = CommandOutputCollector { [self] run in
       connection.request = nil
       let last = encodeJSONObject {
@@ -52,26 +52,26 @@ extension LabServer {
         $0.field("errors", String(decoding: run.errors, as: UTF8.self))
         $0.field("code", Int(run.code ?? 0))
       }
-      if run.onOutput == nil { return sendJSONResponse(connection, last) }
-      connection.send(last)
+      if run.onOutput == nil { return sendJSONResponse(to: connection, body: last) }
+      connection.sendChunk(last)
       connection.endStream()
     }
     if body["follow"].bool == true {
       connection.beginStreaming(
         EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/x-ndjson")]))
       run.onOutput = { [self] bytes, isError in
-        connection.send(
+        connection.sendChunk(
           encodeJSONObject { $0.field(isError ? "errors" : "output", String(decoding: bytes, as: UTF8.self)) })
       }
       run.save = { [self] path, bytes in
-        connection.send(
+        connection.sendChunk(
           encodeJSONObject {
             $0.field("save", path)
             $0.field("content", Base64.encode(bytes))
           })
       }
     }
-    let id = registerRequest(.command(run))
+    let id = registerRequest(replyingTo: .command(run))
     connection.request = id
     submitInput(.run(id, node: node, words))
   }

@@ -10,15 +10,15 @@ extension LabServer {
   ///
   /// Returns false if the request is not for BuildKit.
   func handleBuildKitRequest(_ request: EngineRequest, from connection: HTTPConnection, on node: Int) -> Bool {
-    switch BuildKitServer.decideRouting(on: request) {
+    switch BuildKitServer.decideRouting(for: request) {
     case nil: return false
-    case .refuse(let message): connection.sendErrorAndClose(501, message)
+    case .refuse(let message): connection.sendErrorAndClose(status: 501, message: message)
     case .upgrade:
       let endpoint = buildKits[node] ?? BuildKitServer(NodeBuildEngine(server: self, node: node))
       buildKits[node] = endpoint
       connection.beginStreaming(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", "h2c")]))
       let link = endpoint.openGRPCConnection(
-        request, write: { [weak connection] in connection?.send($0) },
+        request, write: { [weak connection] in connection?.sendChunk($0) },
         hangUp: { [weak connection] in connection?.endStream() })
       connection.receiver = (link.receive, link.close)
     }
@@ -33,36 +33,36 @@ private struct NodeBuildEngine: BuildEngine {
 
   var date: Timestamp { server.date }
 
-  func schedule(_ duration: Duration, _ body: @escaping () -> Void) {
+  func schedule(after duration: Duration, _ body: @escaping () -> Void) {
     server.loop.assumeIsolated().scheduleTask(in: .nanoseconds(duration.nanoseconds), body)
   }
 
   func sendRequest(
-    _ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (String?) -> Void
+    _ request: EngineRequest, onChunk hear: @escaping ([UInt8]) -> Void, onEnd end: @escaping (String?) -> Void
   ) -> () -> Void {
     let answer = LocalResponseCollector()
     var id: RequestID?
     var isOver = false
-    func forwardResponse(_ answer: LocalResponseCollector) {
-      let isGood = answer.response.status < 400
-      let body = answer.response.body
+    func forwardResponse(from collector: LocalResponseCollector) {
+      let isGood = collector.response.status < 400
+      let body = collector.response.body
       if isGood, !isOver, !body.isEmpty {
-        answer.response.body = []
+        collector.response.body = []
         hear(body)
       }
-      guard answer.isWhole, !isOver else { return }
+      guard collector.isWhole, !isOver else { return }
       isOver = true
       end(
         isGood ? nil : (try? JSON.parse(body))?["message"].string ?? "the engine has gone down: start it and try again")
     }
     // Defer until the current turn has ended, because the callback may submit new inputs.
-    answer.changed = { answer in server.loop.assumeIsolated().execute { forwardResponse(answer) } }
+    answer.changed = { answer in server.loop.assumeIsolated().execute { forwardResponse(from: answer) } }
     server.storeLargeBody(request.body) { failure in
       if isOver { return }
       if let failure {
-        return LabServer.ReplyTarget.local(answer).refuse(500, "the build could not be kept: \(failure)")
+        return LabServer.ReplyTarget.local(answer).respondWithError(status: 500, message: "the build could not be kept: \(failure)")
       }
-      let number = server.registerRequest(.local(answer), request)
+      let number = server.registerRequest(replyingTo: .local(answer), engineRequest: request)
       id = number
       server.pendingChanges[number] = server.rewinder?.record(request, isFromBuildKit: true)
       server.submitInput(.request(number, node: node, request))

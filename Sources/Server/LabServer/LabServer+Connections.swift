@@ -10,9 +10,9 @@ import SwarmNode
 extension LabServer: HTTPService {
   package var date: Timestamp { epoch.date(world.now()) }
 
-  package func received(_ request: EngineRequest, from connection: HTTPConnection) {
+  package func handleRequest(_ request: EngineRequest, from connection: HTTPConnection) {
     guard let node = connection.endpoint.node else {
-      handleControlRequest(request, connection)
+      handleControlRequest(request, from: connection)
       return
     }
     consultRealEngine(about: request, from: connection, on: node) { [self] in
@@ -27,13 +27,13 @@ extension LabServer: HTTPService {
       // A rewind may have taken the machine away under an open connection.
       if node >= machines.count { return connection.closeImmediately() }
       if let failure {
-        return connection.sendErrorAndClose(500, "nothing was changed, because it could not be stored: \(failure)")
+        return connection.sendErrorAndClose(status: 500, message: "nothing was changed, because it could not be stored: \(failure)")
       }
       let change = rewinder?.record(request)
-      if connection.endpoint.pages == nil, !plan.isConfined { syncLaptopFiles(before: request, on: node) }
+      if connection.endpoint.originGuard == nil, !plan.isConfined { syncBindMountedFiles(before: request, on: node) }
       var request = RequestDateRewriter.rewrite(request, with: epoch)
       request.headers.removeAll { $0.name == EngineRequest.commandHeader }
-      let id = registerRequest(.connection(connection), request)
+      let id = registerRequest(replyingTo: .connection(connection), engineRequest: request)
       connection.request = id
       pendingChanges[id] = change
       submitInput(.request(id, node: node, request))
@@ -42,14 +42,14 @@ extension LabServer: HTTPService {
 
   /// Copies the user's changed files into the bind mounts of containers on the simulated client machine's engine. Only
   /// requests on the owner-only socket may trigger this.
-  private func syncLaptopFiles(before request: EngineRequest, on node: Int) {
+  private func syncBindMountedFiles(before request: EngineRequest, on node: Int) {
     let laptop = plan.nodes.count
     // A node's containers may bind what is mounted into that node, but can name nothing of the laptop themselves.
     let isForNode = node != laptop
     if isForNode, !(request.target.prefix { $0 != "?" }).hasSuffix("/create") { return }
     let looking = isForNode ? EngineRequest("POST", "/start", headers: request.headers) : request
     for showing in laptopFiles.uploadRequests(before: looking, binds: world.mountedPaths) {
-      submitInput(.request(registerRequest(.local(LocalResponseCollector()), showing), node: laptop, showing))
+      submitInput(.request(registerRequest(replyingTo: .local(LocalResponseCollector()), engineRequest: showing), node: laptop, showing))
     }
   }
 
@@ -67,17 +67,17 @@ extension LabServer: HTTPService {
     }
   }
 
-  package func received(_ bytes: [UInt8], from connection: HTTPConnection) {
+  package func handleHijackedBytes(_ bytes: [UInt8], from connection: HTTPConnection) {
     connection.receiver?.receive(bytes)
     if let id = connection.request { submitInput(.bytes(id, bytes)) }
   }
 
-  package func clientClosedWriting(_ connection: HTTPConnection) {
+  package func clientDidCloseWriteSide(of connection: HTTPConnection) {
     connection.receiver?.close()
     if let id = connection.request { submitInput(.closeWriting(id)) }
   }
 
-  package func clientDisconnected(_ connection: HTTPConnection) {
+  package func clientDidDisconnect(from connection: HTTPConnection) {
     connection.receiver.take()?.close()
     waiting.removeAll { $0.connection === connection }
     if jump?.connection === connection { endClockAdvance() }  // ^C ends an `advance` where it has got to.
@@ -87,7 +87,7 @@ extension LabServer: HTTPService {
     submitInput(.hangUp(id))
   }
 
-  package func backpressureChanged(_ connection: HTTPConnection, _ isBehind: Bool) {
+  package func backpressureDidChange(on connection: HTTPConnection, isClientBehind isBehind: Bool) {
     slowReaderCount += isBehind ? 1 : -1
   }
 }

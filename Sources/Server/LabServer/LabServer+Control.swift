@@ -31,50 +31,50 @@ extension LabServer: DashboardHost {
   package var speed: Double { pace.speed }
   package var isPaused: Bool { pace.isPaused }
 
-  package func handleControlRequest(_ request: EngineRequest, _ connection: HTTPConnection) {
+  package func handleControlRequest(_ request: EngineRequest, from connection: HTTPConnection) {
     processPendingWork()  // Catch up, so that the response is current.
     rewinder?.recordProgressFile()
     let body = (try? JSON.parse(request.body)) ?? .null
     let path = request.target.split(separator: "?").first.map(String.init) ?? "/"
     switch (request.method, path) {
-    case ("GET", "/status"): sendJSONResponse(connection, statusJSON)
+    case ("GET", "/status"): sendJSONResponse(to: connection, body: statusJSON)
     case ("GET", "/unmodelled"):
-      sendJSONResponse(connection, encodeJSONObject { $0.field("notModelled", world.unmodelledSettings()) })
-    case ("GET", "/clock"): sendJSONResponse(connection, clockAndWaitsJSON)
-    case ("GET", "/ports"): sendJSONResponse(connection, portsJSON)
-    case ("GET", "/links"): sendJSONResponse(connection, linksJSON)
-    case ("GET", "/trace"): sendJSONResponse(connection, traceJSON)
-    case ("POST", "/clock/pause"): pauseClock(connection)
-    case ("POST", "/clock/resume"): resumeClock(connection)
-    case ("POST", "/clock/speed"): setClockSpeed(body["speed"].double, connection)
-    case ("POST", "/clock/advance"): advanceClock(body["for"].string, connection)
-    case ("POST", "/clock/step"): stepClock(body["events"].int ?? 1, connection)
-    case ("POST", "/clock/rewind"): handleRewindRequest(body, connection)
-    case ("POST", "/save"): handleSaveRequest(body, connection)
-    case ("GET", "/scene"): handleSceneRequest(connection)
-    case ("GET", "/specs"): handleSpecsRequest(connection)
-    case ("POST", "/explain"): handleExplainRequest(body["name"].string ?? "", connection)
-    case ("POST", "/wait"): handleWaitRequest(body["for"].string, connection)
-    case ("GET", "/chaos"): sendJSONResponse(connection, faultsJSON)
-    case ("POST", "/chaos"): handleChaosRequest(body["words"].array?.compactMap(\.string) ?? [], connection)
-    case ("POST", "/run"): handleRunRequest(body, connection)
-    case ("GET", "/files"), ("POST", "/files"): handleFilesRequest(request, connection)
-    case ("POST", "/tls"): openTLSPort(body["node"].string ?? "", connection)
+      sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("notModelled", world.unmodelledSettings()) })
+    case ("GET", "/clock"): sendJSONResponse(to: connection, body: clockAndWaitsJSON)
+    case ("GET", "/ports"): sendJSONResponse(to: connection, body: portsJSON)
+    case ("GET", "/links"): sendJSONResponse(to: connection, body: linksJSON)
+    case ("GET", "/trace"): sendJSONResponse(to: connection, body: traceJSON)
+    case ("POST", "/clock/pause"): pauseClock(replyingTo: connection)
+    case ("POST", "/clock/resume"): resumeClock(replyingTo: connection)
+    case ("POST", "/clock/speed"): setClockSpeed(body["speed"].double, replyingTo: connection)
+    case ("POST", "/clock/advance"): advanceClock(by: body["for"].string, replyingTo: connection)
+    case ("POST", "/clock/step"): stepClock(eventCount: body["events"].int ?? 1, replyingTo: connection)
+    case ("POST", "/clock/rewind"): handleRewindRequest(body: body, from: connection)
+    case ("POST", "/save"): handleSaveRequest(body: body, from: connection)
+    case ("GET", "/scene"): handleSceneRequest(from: connection)
+    case ("GET", "/specs"): handleSpecsRequest(from: connection)
+    case ("POST", "/explain"): handleExplainRequest(subject: body["name"].string ?? "", from: connection)
+    case ("POST", "/wait"): handleWaitRequest(duration: body["for"].string, from: connection)
+    case ("GET", "/chaos"): sendJSONResponse(to: connection, body: faultsJSON)
+    case ("POST", "/chaos"): handleChaosRequest(arguments: body["words"].array?.compactMap(\.string) ?? [], from: connection)
+    case ("POST", "/run"): handleRunRequest(body: body, from: connection)
+    case ("GET", "/files"), ("POST", "/files"): handleFilesRequest(request, from: connection)
+    case ("POST", "/tls"): openTLSPort(ofNodeNamed: body["node"].string ?? "", replyingTo: connection)
     case ("POST", "/stop"):
-      sendJSONResponse(connection, [0x7B, 0x7D, 0x0A])
+      sendJSONResponse(to: connection, body: [0x7B, 0x7D, 0x0A])
       end()
-    default: sendErrorResponse(connection, 404, "page not found")
+    default: sendErrorResponse(to: connection, status: 404, message: "page not found")
     }
   }
 
   /// Sends a 200 response with a JSON body.
-  package func sendJSONResponse(_ connection: HTTPConnection, _ body: [UInt8]) {
+  package func sendJSONResponse(to connection: HTTPConnection, body: [UInt8]) {
     connection.sendResponse(
-      EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/json")]), body)
+      EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/json")]), body: body)
   }
 
-  package func sendErrorResponse(_ connection: HTTPConnection, _ status: Int, _ message: String) {
-    connection.sendErrorAndClose(status, message)
+  package func sendErrorResponse(to connection: HTTPConnection, status: Int, message: String) {
+    connection.sendErrorAndClose(status: status, message: message)
   }
 
   // MARK: Status
@@ -100,7 +100,7 @@ extension LabServer: DashboardHost {
       writeClockFields(&$0)
       if let address = dashboard?.address { $0.field("dashboard", address.url) }
       $0.field("heldUp", hasSlowReaders)
-      $0.field("bugs") { $0.array(bugs) { $0.string($1) } }
+      $0.field("bugs") { $0.array(bugs) { $0.writeString($1) } }
       $0.field("trace", TraceHashFormatter.hexString(world.traceHash()))
       writeNodeFields(&$0)
     }
@@ -133,7 +133,7 @@ extension LabServer: DashboardHost {
   private var faultsJSON: [UInt8] {
     encodeJSONObject {
       $0.field("rows") {
-        $0.array(world.activeFaultRows()) { writer, row in writer.array(row) { $0.string($1) } }
+        $0.array(world.activeFaultRows()) { writer, row in writer.array(row) { $0.writeString($1) } }
       }
     }
   }
@@ -153,7 +153,7 @@ extension LabServer: DashboardHost {
     writer.field("paused", pace.isPaused)
     writer.field("slipped", Duration.nanoseconds(pace.slipped).description)
     if let jump { writer.field("advancingTo", jump.target.description) }
-    if let next = world.nextEventAt() { writer.field("nextEvent", next.description) }
+    if let next = world.nextEventTime() { writer.field("nextEvent", next.description) }
   }
 
   private func writeNodeFields(_ writer: inout JSONWriter, withPorts: Bool = false) {
@@ -169,13 +169,13 @@ extension LabServer: DashboardHost {
           }
           $0.field("up", world.isUp(index))
           if !world.isUp(index), world.isPoweredOn(index) { $0.field("engineStopped", true) }
-          if withPorts { writePortFields(of: index, &$0) }
+          if withPorts { writePortFields(of: index, to: &$0) }
         }
       }
     }
   }
 
-  private func writePortFields(of node: Int, _ writer: inout JSONWriter) {
+  private func writePortFields(of node: Int, to writer: inout JSONWriter) {
     writer.field("ports") {
       $0.array(ports?.listeningAddresses(of: node) ?? []) { writer, entry in
         writer.object {
@@ -195,88 +195,88 @@ extension LabServer: DashboardHost {
   }
 
   /// Opens a node's TLS port and responds with its address.
-  private func openTLSPort(_ name: String, _ connection: HTTPConnection) {
+  private func openTLSPort(ofNodeNamed name: String, replyingTo connection: HTTPConnection) {
     guard let node = machineIndex(named: name), let endpoints, !machines[node].isLaptop else {
-      return sendErrorResponse(connection, 404, "the lab has no node \(name)")
+      return sendErrorResponse(to: connection, status: 404, message: "the lab has no node \(name)")
     }
     let answer = { [self] in
-      self.sendJSONResponse(connection, encodeJSONObject { $0.field("tls", endpoints.nodeEndpoints[node].tls) })
+      self.sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("tls", endpoints.nodeEndpoints[node].tls) })
     }
-    guard let binding = endpoints.openTLSPort(node, machines[node], plan) else { return afterListenersOpen(answer) }
+    guard let binding = endpoints.openTLSPort(ofNode: node, machine: machines[node], plan: plan) else { return afterListenersOpen(answer) }
     binding.assumeIsolated().whenComplete { _ in answer() }
   }
 
   // MARK: Time
 
   /// Persists the lab, then responds with the clock's state, so that the response survives a crash.
-  func persistAndAnswer(_ connection: HTTPConnection) {
+  func persistAndRespond(to connection: HTTPConnection) {
     if let failure = persistState(synced: true) {
-      return sendErrorResponse(connection, 500, "the clock is set, but \(failure)")
+      return sendErrorResponse(to: connection, status: 500, message: "the clock is set, but \(failure)")
     }
     ports?.refresh()
-    sendJSONResponse(connection, clockJSON)
+    sendJSONResponse(to: connection, body: clockJSON)
   }
 
-  private func pauseClock(_ connection: HTTPConnection) {
+  private func pauseClock(replyingTo connection: HTTPConnection) {
     endClockAdvance()
-    pace.pause(at: world.now(), clock)
+    pace.pause(at: world.now(), clock: clock)
     forwardRealActions()
-    persistAndAnswer(connection)
+    persistAndRespond(to: connection)
   }
 
-  private func resumeClock(_ connection: HTTPConnection) {
-    pace.resume(at: world.now(), clock)
+  private func resumeClock(replyingTo connection: HTTPConnection) {
+    pace.resume(at: world.now(), clock: clock)
     processPendingWork()
-    persistAndAnswer(connection)
+    persistAndRespond(to: connection)
   }
 
-  private func setClockSpeed(_ speed: Double?, _ connection: HTTPConnection) {
-    guard let speed, ClockLimits.speeds.contains(speed) else {
-      return sendErrorResponse(connection, 400, "a speed is a number from 0.001 to 1000000")
+  private func setClockSpeed(_ speed: Double?, replyingTo connection: HTTPConnection) {
+    guard let speed, ClockCommandLimits.speeds.contains(speed) else {
+      return sendErrorResponse(to: connection, status: 400, message: "a speed is a number from 0.001 to 1000000")
     }
-    if speed != 1, refuseIfContainersAreReal("run at another speed", connection) { return }
-    pace.setSpeed(speed, at: world.now(), clock)
+    if speed != 1, refuseIfContainersAreReal(actionName: "run at another speed", replyingTo: connection) { return }
+    pace.setSpeed(speed, at: world.now(), clock: clock)
     processPendingWork()
-    persistAndAnswer(connection)
+    persistAndRespond(to: connection)
   }
 
-  private func advanceClock(_ duration: String?, _ connection: HTTPConnection) {
+  private func advanceClock(by duration: String?, replyingTo connection: HTTPConnection) {
     guard let duration = duration.flatMap(Duration.init(parsing:)), duration >= .zero else {
-      return sendErrorResponse(connection, 400, "an advance takes a duration: 30s, 5m, 2h45m, 3d")
+      return sendErrorResponse(to: connection, status: 400, message: "an advance takes a duration: 30s, 5m, 2h45m, 3d")
     }
     if world.now() + duration > .zero + InputLimits.virtualTime {
-      return sendErrorResponse(connection, 400, ClockLimits.tooFar)
+      return sendErrorResponse(to: connection, status: 400, message: ClockCommandLimits.tooFar)
     }
-    if refuseIfContainersAreReal("jump ahead", connection) { return }
-    if jump != nil { return sendErrorResponse(connection, 409, "the clock is advancing already") }
+    if refuseIfContainersAreReal(actionName: "jump ahead", replyingTo: connection) { return }
+    if jump != nil { return sendErrorResponse(to: connection, status: 409, message: "the clock is advancing already") }
     jump = ClockAdvance(from: world.now(), target: world.now() + duration, connection: connection)
     processPendingWork()
   }
 
-  private func stepClock(_ events: Int64, _ connection: HTTPConnection) {
-    guard ClockLimits.steps.contains(events) else {
-      return sendErrorResponse(connection, 400, "a step takes 1 to 1000000 events")
+  private func stepClock(eventCount events: Int64, replyingTo connection: HTTPConnection) {
+    guard ClockCommandLimits.steps.contains(events) else {
+      return sendErrorResponse(to: connection, status: 400, message: "a step takes 1 to 1000000 events")
     }
-    if refuseIfContainersAreReal("go event by event", connection) { return }
-    if !pace.isPaused { pace.pause(at: world.now(), clock) }
+    if refuseIfContainersAreReal(actionName: "go event by event", replyingTo: connection) { return }
+    if !pace.isPaused { pace.pause(at: world.now(), clock: clock) }
     for _ in 0..<events {
-      guard let next = world.nextEventAt(), next - .zero < InputLimits.virtualTime,
+      guard let next = world.nextEventTime(), next - .zero < InputLimits.virtualTime,
         world.run(until: next, atMost: 1) > 0
       else {
         break
       }
     }
-    pace.pause(at: world.now(), clock)
+    pace.pause(at: world.now(), clock: clock)
     processPendingWork()
-    persistAndAnswer(connection)
+    persistAndRespond(to: connection)
   }
 
-  private func handleWaitRequest(_ duration: String?, _ connection: HTTPConnection) {
+  private func handleWaitRequest(duration: String?, from connection: HTTPConnection) {
     guard let duration = duration.flatMap(Duration.init(parsing:)), duration >= .zero else {
-      return sendErrorResponse(connection, 400, "a wait takes a duration: 500ms, 5s, 2m")
+      return sendErrorResponse(to: connection, status: 400, message: "a wait takes a duration: 500ms, 5s, 2m")
     }
     if pace.isPaused {
-      return sendErrorResponse(connection, 409, ClockLimits.waitWhilePaused)
+      return sendErrorResponse(to: connection, status: 409, message: ClockCommandLimits.waitWhilePaused)
     }
     waiting.append((world.now() + duration, connection))
     processPendingWork()
@@ -284,21 +284,21 @@ extension LabServer: DashboardHost {
 
   // MARK: Faults
 
-  private func handleChaosRequest(_ words: [String], _ connection: HTTPConnection) {
+  private func handleChaosRequest(arguments: [String], from connection: HTTPConnection) {
     let outcome: FaultOutcome
-    switch injectFault(words) {
-    case .misspoken(let reason): return sendErrorResponse(connection, 400, reason)
-    case .impossible(let reason): return sendErrorResponse(connection, 409, reason)
+    switch injectFault(arguments: arguments) {
+    case .invalidArguments(let reason): return sendErrorResponse(to: connection, status: 400, message: reason)
+    case .impossible(let reason): return sendErrorResponse(to: connection, status: 409, message: reason)
     case .possible(let judged): outcome = judged
     }
     if let failure = persistState(synced: true) {
-      return sendErrorResponse(connection, 500, "it is done, but cannot be kept: \(failure)")
+      return sendErrorResponse(to: connection, status: 500, message: "it is done, but cannot be kept: \(failure)")
     }
     ports?.refresh()
     afterListenersOpen { [self] in
       sendJSONResponse(
-        connection,
-        encodeJSONObject {
+        to: connection,
+        body: encodeJSONObject {
           writeClockFields(&$0)
           $0.field("moot", outcome.isMoot)
           if let reason = outcome.reason { $0.field("reason", reason) }

@@ -20,12 +20,12 @@ extension LabServer {
     rewinder = Rewinder(store, world, folder) { [unowned self] in Array(replies.keys) }
   }
 
-  func handleRewindRequest(_ body: JSON, _ connection: HTTPConnection) {
-    guard let rewinder = prepareRewinder("go back", connection) else { return }
-    let outcome: Rewinder.Outcome
+  func handleRewindRequest(body: JSON, from connection: HTTPConnection) {
+    guard let rewinder = prepareRewinder(actionName: "go back", replyingTo: connection) else { return }
+    let outcome: Rewinder.CompletedRewind
     let before = world.now()
     do throws(LabError) {
-      let target: Rewinder.Target =
+      let target: Rewinder.RewindDestination =
         if body["undo"].bool == true {
           .undo
         } else if let duration = try Self.parseDuration(body["by"]) {
@@ -34,8 +34,8 @@ extension LabServer {
           try Self.parseDuration(body["to"]).map { .instant(.zero + $0) } ?? .beforeLastCommand
         }
       outcome = try rewinder.rewind(to: target)
-    } catch { return sendErrorResponse(connection, error) }
-    pace.resetAnchor(at: world.now(), clock)
+    } catch { return sendErrorResponse(to: connection, error: error) }
+    pace.resetAnchor(at: world.now(), clock: clock)
     laptopFiles.forgetUploads()
     buildKits = [:]
     syncMachinesAfterRewind()
@@ -44,7 +44,7 @@ extension LabServer {
     // The clients that were connected at that instant no longer exist.
     for id in outcome.reached.openRequests { applyInputImmediately(.hangUp(id)) }
     dashboard?.restartFeed()
-    let warning = outcome.historyError.map(Self.historyWarning)
+    let warning = outcome.historyError.map(Self.unsavedJournalWarning)
     if let warning { log(warning) }
     let fields = encodeJSONObject {
       writeClockFields(&$0)
@@ -53,47 +53,47 @@ extension LabServer {
       if let warning { $0.field("warning", warning) }
     }
     processPendingWork()
-    afterListenersOpen { [self] in sendJSONResponse(connection, fields) }
+    afterListenersOpen { [self] in sendJSONResponse(to: connection, body: fields) }
   }
 
-  func handleSaveRequest(_ body: JSON, _ connection: HTTPConnection) {
-    guard let rewinder = prepareRewinder("be copied", connection) else { return }
+  func handleSaveRequest(body: JSON, from connection: HTTPConnection) {
+    guard let rewinder = prepareRewinder(actionName: "be copied", replyingTo: connection) else { return }
     do throws(LabError) {
       // This brings the pace and the history's cost up to date. A failure is logged, and the copy is made from memory.
       persistState(synced: false)
       let saved = try SavedLab.pack(rewinder, at: Self.parseDuration(body["at"]).map { .zero + $0 }, plan: plan)
       let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(saved.instant)")]
-      connection.sendResponse(EngineResponse(status: 200, headers: headers), saved.file)
-    } catch { sendErrorResponse(connection, error) }
+      connection.sendResponse(EngineResponse(status: 200, headers: headers), body: saved.file)
+    } catch { sendErrorResponse(to: connection, error: error) }
   }
 
-  func handleSceneRequest(_ connection: HTTPConnection) {
+  func handleSceneRequest(from connection: HTTPConnection) {
     let world = world.simulation.world
-    sendJSONResponse(connection, Array(TimelineRecorder(world).fullFrame(at: world.now).json.text.utf8))
+    sendJSONResponse(to: connection, body: Array(TimelineRecorder(world).fullFrame(at: world.now).json.text.utf8))
   }
 
-  func handleSpecsRequest(_ connection: HTTPConnection) {
+  func handleSpecsRequest(from connection: HTTPConnection) {
     let world = world.simulation.world
     sendJSONResponse(
-      connection, Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjects)).text.utf8))
+      to: connection, body: Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjects)).text.utf8))
   }
 
-  func handleExplainRequest(_ name: String, _ connection: HTTPConnection) {
-    do throws(UnknownSubjectError) {
-      sendJSONResponse(connection, Array(try Explanation(of: name, in: world.simulation).json.text.utf8))
-    } catch { sendErrorResponse(connection, 404, error.message) }
+  func handleExplainRequest(subject name: String, from connection: HTTPConnection) {
+    do throws(UnknownExplanationSubjectError) {
+      sendJSONResponse(to: connection, body: Array(try Explanation(of: name, in: world.simulation).json.text.utf8))
+    } catch { sendErrorResponse(to: connection, status: 404, message: error.message) }
   }
 
   /// Drains pending inputs and returns the rewinder. Rejects the request and returns nil if there is no rewinder or the
   /// clock is advancing.
-  private func prepareRewinder(_ request: String, _ connection: HTTPConnection) -> Rewinder? {
-    if refuseIfContainersAreReal(request, connection) { return nil }
+  private func prepareRewinder(actionName request: String, replyingTo connection: HTTPConnection) -> Rewinder? {
+    if refuseIfContainersAreReal(actionName: request, replyingTo: connection) { return nil }
     guard let rewinder else {
-      sendErrorResponse(connection, 409, "this lab keeps no history, so it cannot \(request)")
+      sendErrorResponse(to: connection, status: 409, message: "this lab keeps no history, so it cannot \(request)")
       return nil
     }
     if jump != nil {
-      sendErrorResponse(connection, 409, "the clock is advancing: wait for that, or end it with `swarmlab clock pause`")
+      sendErrorResponse(to: connection, status: 409, message: "the clock is advancing: wait for that, or end it with `swarmlab clock pause`")
       return nil
     }
     applyPendingInputs()
@@ -102,7 +102,7 @@ extension LabServer {
   }
 
   /// Builds the warning for an unsaved journal. It omits the error's advice to retry, which would rewind further.
-  private static func historyWarning(_ error: LabError) -> String {
+  private static func unsavedJournalWarning(for error: LabError) -> String {
     let reason = if case .system(_, _, let code) = error { LabError.systemMessage(of: code) } else { error.description }
     return
       "the lab is rewound and its state is stored, but not its history (\(reason)). Further rewinds may be refused, "
@@ -117,9 +117,9 @@ extension LabServer {
     return duration
   }
 
-  private func sendErrorResponse(_ connection: HTTPConnection, _ error: LabError) {
-    if case .malformed = error { return sendErrorResponse(connection, 400, error.description) }
-    sendErrorResponse(connection, 409, error.description)
+  private func sendErrorResponse(to connection: HTTPConnection, error: LabError) {
+    if case .malformed = error { return sendErrorResponse(to: connection, status: 400, message: error.description) }
+    sendErrorResponse(to: connection, status: 409, message: error.description)
   }
 
   /// Aborts all open requests and waits, which belong to the simulation state that the rewind replaced.
@@ -130,7 +130,7 @@ extension LabServer {
     waiting = []
     pausedClients = [:]
     for id in open.keys { unregisterRequest(id) }
-    for sleeper in sleepers { sendErrorResponse(sleeper.connection, 409, reason) }
+    for sleeper in sleepers { sendErrorResponse(to: sleeper.connection, status: 409, message: reason) }
     for reply in open.values { reply.abort(reason) }
   }
 }

@@ -16,9 +16,9 @@ extension LabServer {
     let known = world.machines()
     for (number, machine) in known.enumerated().dropFirst(machines.count) {
       // Removed machines get an entry too, so that array indices stay equal to node indices.
-      endpoints?.addMachine(machine.name, number: number, plan)
-      ports?.addMachine(plan.loopbackAddress(of: number), number: number)
-      if machine.exists { _ = endpoints?.openTLSPort(number, machine, plan) }
+      endpoints?.addMachine(named: machine.name, number: number, plan: plan)
+      ports?.addMachine(address: plan.loopbackAddress(of: number), number: number)
+      if machine.exists { _ = endpoints?.openTLSPort(ofNode: number, machine: machine, plan: plan) }
     }
     if known.count > plan.nodes.count { machines = known }
     syncListeners()
@@ -27,7 +27,7 @@ extension LabServer {
   /// Updates the listeners after a rewind, when the simulation may have fewer machines or others at the same indices.
   func syncMachinesAfterRewind() {
     let same = max(plan.machines.count, zip(machines, world.machines()).prefix { $0.name == $1.name }.count)
-    for number in machines.indices.dropFirst(same) { _ = endpoints?.setListeners(number, isOpen: false) }
+    for number in machines.indices.dropFirst(same) { _ = endpoints?.setListeners(ofNode: number, isOpen: false) }
     machines = plan.machines + machines.prefix(same).dropFirst(plan.machines.count)
     machinesMark = -1
     syncMachines()

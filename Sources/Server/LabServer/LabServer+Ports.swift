@@ -3,8 +3,8 @@ import LabStore
 import PortProxy
 
 extension LabServer: PortForwardingHost {
-  package func connect(_ caller: any PortClient, to port: LabPort) -> RequestID {
-    let id = registerRequest(.caller(caller))
+  package func connect(_ client: any PortClient, to port: LabPort) -> RequestID {
+    let id = registerRequest(replyingTo: .caller(client))
     enqueueInput(.connect(id, port))
     return id
   }
@@ -19,13 +19,13 @@ extension LabServer: PortForwardingHost {
     enqueueInput(.hangUp(id))
   }
 
-  package func waitForDelivery(_ caller: any PortClient, _ id: RequestID) { pausedClients[id] = caller }
+  package func waitForDelivery(from client: any PortClient, connectionID id: RequestID) { pausedClients[id] = client }
 
   /// Resumes reading from the paused clients whose data has crossed the simulated network.
   func resumePausedClients() {
     for (id, caller) in pausedClients where !world.hasDataInFlight(from: id) {
       pausedClients[id] = nil
-      caller.resume()
+      caller.resumeSending()
     }
   }
 }

@@ -36,46 +36,46 @@ extension LabServer {
 
   /// Lets the real engine handle or prepare a request. `resume` passes the request on to the simulated node.
   func consultRealEngine(
-    about request: EngineRequest, from connection: HTTPConnection, on node: Int, or resume: @escaping () -> Void
+    about request: EngineRequest, from connection: HTTPConnection, on node: Int, forwardToSimulation resume: @escaping () -> Void
   ) {
-    guard let real, world.realEngineRouting(on: request, to: node) != nil else { return resume() }
+    guard let real, world.realEngineRouting(for: request, toNode: node) != nil else { return resume() }
     let decide = NIOLoopBound(
       { [self] in
         processPendingWork()  // Accepts the images that were just reported.
         applyRequestRouting(
-          world.realEngineRouting(on: request, to: node) ?? .simulate, by: real, for: connection, on: node, or: resume)
+          world.realEngineRouting(for: request, toNode: node) ?? .simulate, using: real, for: connection, on: node, forwardToSimulation: resume)
       }, eventLoop: loop)
     real.syncImages(dated: epoch) { [loop] in loop.execute { decide.value() } }
   }
 
   private func applyRequestRouting(
-    _ verdict: RealEngineRequest.RequestRouting, by real: RealContainerRuntime, for connection: HTTPConnection,
+    _ routing: RealEngineRequest.RequestRouting, using runtime: RealContainerRuntime, for connection: HTTPConnection,
     on node: Int,
-    or resume: @escaping () -> Void
+    forwardToSimulation resume: @escaping () -> Void
   ) {
     guard connection.isWaiting else { return }
-    switch verdict {
-    case .refuse(let message): connection.sendErrorAndClose(501, message)
+    switch routing {
+    case .refuse(let message): connection.sendErrorAndClose(status: 501, message: message)
     case .simulate: resume()
     case .hold(let image):
       let resume = NIOLoopBound(resume, eventLoop: loop)
-      real.pinImage(image) { [loop] in loop.execute { resume.value() } }
+      runtime.pinImage(image) { [loop] in loop.execute { resume.value() } }
     case .pass(let passed):
       let (input, passage) = AsyncStream<[UInt8]>.makeStream()
       connection.receiver = ({ passage.yield($0) }, { passage.finish() })
       let connection = NIOLoopBound(connection, eventLoop: loop)
-      real.forward(passed, of: node, input: input) { [loop] piece in
+      runtime.forwardRequest(passed, ofNode: node, input: input) { [loop] piece in
         loop.submit { connection.value.relayResponsePart(piece) }
       }
     }
   }
 
   /// Rejects a clock operation if the lab has real containers. Returns whether it rejected the request.
-  func refuseIfContainersAreReal(_ request: String, _ connection: HTTPConnection) -> Bool {
+  func refuseIfContainersAreReal(actionName request: String, replyingTo connection: HTTPConnection) -> Bool {
     if real == nil { return false }
     sendErrorResponse(
-      connection, 409,
-      "real containers live in real time, so this lab cannot \(request): use `swarmlab wait` or `swarmlab clock pause`, or a "
+      to: connection, status: 409,
+      message: "real containers live in real time, so this lab cannot \(request): use `swarmlab wait` or `swarmlab clock pause`, or a "
         + "lab without --containers")
     return true
   }
@@ -83,17 +83,17 @@ extension LabServer {
 
 extension HTTPConnection {
   /// Writes part of the real engine's response. Returns false if the client has disconnected.
-  fileprivate func relayResponsePart(_ piece: RealEngineRequest.ResponsePart) -> Bool {
+  fileprivate func relayResponsePart(_ part: RealEngineRequest.ResponsePart) -> Bool {
     if receiver == nil { return false }
-    switch piece {
+    switch part {
     case .head(let head): beginStreaming(head)
-    case .bytes(let bytes): send(bytes)
+    case .bytes(let bytes): sendChunk(bytes)
     case .end:
       receiver.take()?.close()
       endStream()
     case .failure(let why):
       receiver.take()?.close()
-      if isWaiting { sendErrorAndClose(500, why) } else { closeImmediately() }
+      if isWaiting { sendErrorAndClose(status: 500, message: why) } else { closeImmediately() }
     }
     return true
   }

@@ -10,9 +10,9 @@ extension LabServer {
     case caller(any PortClient)
     case command(CommandOutputCollector)
 
-    func answer(_ head: EngineResponse, _ body: [UInt8]) {
+    func respond(head: EngineResponse, body: [UInt8]) {
       switch self {
-      case .connection(let connection): connection.sendResponse(head, body)
+      case .connection(let connection): connection.sendResponse(head, body: body)
       case .local(let answer):
         answer.response = head
         answer.response.body = body
@@ -22,12 +22,12 @@ extension LabServer {
     }
 
     /// Responds with an error status and message.
-    func refuse(_ status: Int, _ message: String) {
+    func respondWithError(status: Int, message: String) {
       switch self {
-      case .connection(let connection): connection.sendErrorAndClose(status, message)
+      case .connection(let connection): connection.sendErrorAndClose(status: status, message: message)
       case .local:
         let document: JSON = ["message": .string(message)]
-        answer(EngineResponse(status: status), Array(document.text.utf8))
+        respond(head: EngineResponse(status: status), body: Array(document.text.utf8))
       case .caller, .command: break
       }
     }
@@ -42,7 +42,7 @@ extension LabServer {
 
     func send(_ bytes: [UInt8]) {
       switch self {
-      case .connection(let connection): connection.send(bytes)
+      case .connection(let connection): connection.sendChunk(bytes)
       case .local(let answer): answer.response.body += bytes
       case .caller(let caller): caller.deliver(bytes)
       case .command: break
@@ -62,7 +62,7 @@ extension LabServer {
     func fail(_ message: String) {
       switch self {
       case .connection(let connection): connection.failStream(message)
-      case .local: refuse(500, message)
+      case .local: respondWithError(status: 500, message: message)
       case .caller, .command: end()
       }
     }
@@ -70,12 +70,12 @@ extension LabServer {
     /// Ends the request with an error, whether or not the response has begun.
     func abort(_ reason: String) {
       switch self {
-      case .connection(let connection) where connection.isWaiting: connection.sendErrorAndClose(503, reason)
+      case .connection(let connection) where connection.isWaiting: connection.sendErrorAndClose(status: 503, message: reason)
       case .connection, .local: fail(reason)
       case .caller: dropConnection()
       case .command(let run):
         run.write(Array("swarmlab: \(reason)\n".utf8), isError: true)
-        run.exit(1)
+        run.finish(exitCode: 1)
       }
     }
 
@@ -97,13 +97,13 @@ extension LabServer {
     }
 
     /// Delivers a file that a command saves.
-    func deliverSavedFile(_ path: String, _ bytes: [UInt8]) {
+    func deliverSavedFile(path: String, bytes: [UInt8]) {
       if case .command(let run) = self { run.save(path, bytes) }
     }
 
     /// Delivers a command's exit code.
     func deliverExitCode(_ code: Int32) {
-      if case .command(let run) = self { run.exit(code) }
+      if case .command(let run) = self { run.finish(exitCode: code) }
     }
   }
 }

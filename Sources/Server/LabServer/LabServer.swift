@@ -125,8 +125,8 @@ package final class LabServer {
 
   /// Starts pacing virtual time by the wall clock. Call it after the lab has been formed or restored.
   package func startClock() {
-    pace.resetAnchor(at: world.now(), clock)
-    if store?.serverState.isPaused ?? false { pace.pause(at: world.now(), clock) }
+    pace.resetAnchor(at: world.now(), clock: clock)
+    if store?.serverState.isPaused ?? false { pace.pause(at: world.now(), clock: clock) }
     hasBegun = true
     persistState(synced: true)
     syncMachines()
@@ -137,7 +137,7 @@ package final class LabServer {
   /// Closes the listeners of nodes that are down, and reopens those of nodes that are up again.
   func syncListeners() {
     for (node, machine) in machines.enumerated() {
-      opening += endpoints?.setListeners(node, isOpen: machine.exists && world.isUp(node)) ?? []
+      opening += endpoints?.setListeners(ofNode: node, isOpen: machine.exists && world.isUp(node)) ?? []
     }
   }
 
@@ -163,7 +163,7 @@ package final class LabServer {
   }
 
   /// The current mapping from virtual instants to calendar dates.
-  var epoch: Epoch { pace.currentEpoch(at: world.now(), clock) }
+  var epoch: Epoch { pace.currentEpoch(at: world.now(), clock: clock) }
 
   // MARK: Inputs
 
@@ -185,7 +185,7 @@ package final class LabServer {
   }
 
   /// Allocates a request ID and records the target to which the request's response is delivered.
-  func registerRequest(_ reply: ReplyTarget) -> RequestID {
+  func registerRequest(replyingTo reply: ReplyTarget) -> RequestID {
     lastRequest += 1
     let id = RequestID(lastRequest)
     replies[id] = reply
@@ -193,14 +193,14 @@ package final class LabServer {
   }
 
   /// Allocates an ID for an engine request, and records whether the request may change the lab.
-  func registerRequest(_ reply: ReplyTarget, _ request: EngineRequest) -> RequestID {
-    let id = registerRequest(reply)
+  func registerRequest(replyingTo reply: ReplyTarget, engineRequest request: EngineRequest) -> RequestID {
+    let id = registerRequest(replyingTo: reply)
     if request.method != "GET" && request.method != "HEAD" { changes.insert(id) }
     return id
   }
 
   /// Validates a fault and injects it if it is valid. No simulation event runs between the two steps.
-  func injectFault(_ fault: [String]) -> FaultCheckResult {
+  func injectFault(arguments fault: [String]) -> FaultCheckResult {
     applyPendingInputs()
     while world.run(until: world.now(), atMost: LabServer.batch) == LabServer.batch {}
     let verdict = world.check(fault: fault)
@@ -259,13 +259,13 @@ package final class LabServer {
       isCaughtUp = runDueEvents(until: end)
       if NIODeadline.now() >= end { break }
     }
-    finishTurn()
+    finishProcessingRound()
     isPumping = false
-    scheduleNextTurn(isCaughtUp: isCaughtUp && inbox.isEmpty)
+    scheduleNextProcessingRound(isCaughtUp: isCaughtUp && inbox.isEmpty)
   }
 
   private var horizon: Instant {
-    max(world.now(), min(jump?.target ?? pace.dueInstant(clock), .zero + InputLimits.virtualTime))
+    max(world.now(), min(jump?.target ?? pace.dueInstant(clock: clock), .zero + InputLimits.virtualTime))
   }
 
   /// Runs due events and delivers their responses until the deadline `end`. Returns whether no due event is left.
@@ -291,7 +291,7 @@ package final class LabServer {
         heldOutputCounts[id, default: 0] += 1
         kept.append(output)
       } else {
-        sendOutput(output, epoch)
+        sendResponsePart(output, epoch: epoch)
       }
     }
     if kept.isEmpty { return }
@@ -301,7 +301,7 @@ package final class LabServer {
       for output in kept {
         let left = (heldOutputCounts[output.request] ?? 1) - 1
         heldOutputCounts[output.request] = left == 0 ? nil : left
-        sendOutput(output, epoch, failure)
+        sendResponsePart(output, epoch: epoch, persistenceError: failure)
       }
     }
   }
@@ -311,13 +311,13 @@ package final class LabServer {
     guard let ports else { return }
     for output in outputs {
       if case .connection(let connection)? = replies[output.request], let node = connection.endpoint.node {
-        ports.refresh(at: node)
+        ports.refreshPorts(ofNode: node)
       }
     }
   }
 
   /// Sends a response part to its client, if still connected. `failure` is set if the change could not be persisted.
-  private func sendOutput(_ output: EngineResponsePart, _ epoch: Epoch, _ failure: LabError? = nil) {
+  private func sendResponsePart(_ output: EngineResponsePart, epoch: Epoch, persistenceError failure: LabError? = nil) {
     guard let reply = replies[output.request] else { return }
     switch output {
     case .answer(let id, let head, let body):
@@ -326,9 +326,9 @@ package final class LabServer {
       }
       unregisterRequest(id)
       if let failure, head.status < 400 {
-        reply.refuse(500, "it is done, but cannot be kept: \(failure)")
+        reply.respondWithError(status: 500, message: "it is done, but cannot be kept: \(failure)")
       } else {
-        reply.answer(head, body.rendered(with: epoch))
+        reply.respond(head: head, body: body.rendered(with: epoch))
       }
     case .head(_, let head): reply.beginStreaming(head)
     case .bytes(_, let bytes): reply.send(bytes.rendered(with: epoch))
@@ -340,7 +340,7 @@ package final class LabServer {
       reply.dropConnection()
     case .wrote(_, let stream, let bytes):
       reply.deliverCommandOutput(bytes, isError: LabServer.fileDescriptor(of: stream) == 2)
-    case .saved(_, let path, let bytes): reply.deliverSavedFile(path, bytes)
+    case .saved(_, let path, let bytes): reply.deliverSavedFile(path: path, bytes: bytes)
     case .exited(let id, let code):
       unregisterRequest(id)
       reply.deliverExitCode(code)
@@ -351,8 +351,8 @@ package final class LabServer {
   private static func fileDescriptor<Stream: RawRepresentable>(of stream: Stream) -> Stream.RawValue { stream.rawValue }
 
   /// Rejects a request that the simulation has not received.
-  package func rejectRequest(_ id: RequestID, _ status: Int, _ message: String) {
-    replies[id]?.refuse(status, message)
+  package func rejectRequest(_ id: RequestID, status: Int, message: String) {
+    replies[id]?.respondWithError(status: status, message: message)
     unregisterRequest(id)
   }
 
@@ -364,17 +364,17 @@ package final class LabServer {
 
   /// Ends one round of `processPendingWork`: completes the clock advances and waits that are due, refreshes published
   /// ports, and persists the lab once a second.
-  private func finishTurn() {
+  private func finishProcessingRound() {
     let now = world.now()
     if let jump {
       if now >= jump.target { endClockAdvance() }
     } else {
-      pace.recordProgress(now, clock)
+      pace.recordProgress(reached: now, clock: clock)
     }
     let done = waiting.filter { $0.until <= now }
     waiting.removeAll { $0.until <= now }
     if !done.isEmpty { ports?.refresh() }
-    for wait in done { sendJSONResponse(wait.connection, clockJSON) }
+    for wait in done { sendJSONResponse(to: wait.connection, body: clockJSON) }
     if !pausedClients.isEmpty { resumePausedClients() }
     ports?.refreshIfDue()
     if inbox.isEmpty { rewinder?.snapshotIfDue() }
@@ -399,11 +399,11 @@ package final class LabServer {
   func endClockAdvance() {
     guard let jump else { return }
     self.jump = nil
-    pace.resetAnchor(at: world.now(), clock)
-    persistAndAnswer(jump.connection)
+    pace.resetAnchor(at: world.now(), clock: clock)
+    persistAndRespond(to: jump.connection)
   }
 
-  private func scheduleNextTurn(isCaughtUp: Bool) {
+  private func scheduleNextProcessingRound(isCaughtUp: Bool) {
     wake?.cancel()
     wake = nil
     // The loop polls its sockets only when no task is immediately due, so always wait a little.
@@ -411,7 +411,7 @@ package final class LabServer {
     if isCaughtUp && jump == nil {
       // Wake at least once a second while the clock runs, to persist the current time.
       delay = 1_000_000_000
-      let next = earliest(world.nextEventAt(), waiting.map(\.until).min())
+      let next = earliest(world.nextEventTime(), waiting.map(\.until).min())
       if let due = next.flatMap(pace.wallTime) { delay = min(delay, max(50_000, due - clock.monotonic())) }
       if pace.isPaused { return }
       if ports?.isScanPending ?? false { delay = min(delay, PublishedPorts.scanInterval.nanoseconds) }
@@ -452,14 +452,14 @@ extension LabServer {
   }
 
   /// Persists the lab without blocking the event loop on large blobs, then calls the completion handler.
-  private func persistInBackground(synced: Bool = true, _ resume: @escaping (LabError?) -> Void) {
+  private func persistInBackground(synced: Bool = true, then completion: @escaping (LabError?) -> Void) {
     // A lab whose swarm was never formed is recreated, so nothing needs to be persisted until then.
-    if isForming { return resume(nil) }
-    guard let store, hasBegun else { return resume(persistState(synced: synced)) }
+    if isForming { return completion(nil) }
+    guard let store, hasBegun else { return completion(persistState(synced: synced)) }
     storeClockSettings()
     store.persist(synced: synced, on: loop) { [self] failure in
       if let failure { logStoreError(failure) } else { storeError = nil }
-      resume(failure)
+      completion(failure)
       loop.assumeIsolated().execute { store.releaseMemory() }
     }
   }
@@ -476,7 +476,7 @@ extension LabServer {
     guard case .request(let id, _, _) = input, changes.contains(id), let reply = replies[id] else { return false }
     if let change = pendingChanges[id] { rewinder?.withdrawChange(change) }
     unregisterRequest(id)
-    reply.refuse(500, "nothing was changed, because it could not be stored: \(failure)")
+    reply.respondWithError(status: 500, message: "nothing was changed, because it could not be stored: \(failure)")
     return true
   }
 
@@ -492,7 +492,7 @@ extension LabServer {
 extension LabServer {
   /// Sends a request and simulates at full speed until the response arrives. Returns nil after `timeout`
   /// of virtual time.
-  package func sendRequest(_ node: Int, _ request: EngineRequest, timeout: Duration = .seconds(60)) -> EngineResponse? {
+  package func sendRequest(toNode node: Int, _ request: EngineRequest, timeout: Duration = .seconds(60)) -> EngineResponse? {
     sendRequests([(node, request)], timeout: timeout).first ?? nil
   }
 
@@ -500,7 +500,7 @@ extension LabServer {
   func sendRequests(_ requests: [(node: Int, request: EngineRequest)], timeout: Duration) -> [EngineResponse?] {
     let answers = requests.map { node, request in
       let answer = LocalResponseCollector()
-      inbox.append(.request(registerRequest(.local(answer), request), node: node, request))
+      inbox.append(.request(registerRequest(replyingTo: .local(answer), engineRequest: request), node: node, request))
       return answer
     }
     applyPendingInputs()

@@ -48,11 +48,11 @@ package struct ListenerFactory: Sendable {
   }
 
   /// Binds the control socket and each node's Unix and TCP listeners. It blocks, so do not call it on the event loop.
-  func bindAll(_ folder: LabFolder, _ plan: LabPlan) throws(LabError) -> BoundSockets {
+  func bindAll(in folder: LabFolder, plan: LabPlan) throws(LabError) -> BoundSockets {
     let policies = ListenerPolicies(
       pages: OriginGuard(nodes: plan.nodes.map(\.name)), folder: folder.path, allowsOtherUsers: allowsOtherUsers)
-    let (sockets, control) = try folder.createSocketFolder(plan) { sockets throws(LabError) in
-      try bind(unix: sockets.control, policies.control)
+    let (sockets, control) = try folder.createSocketFolder(for: plan) { sockets throws(LabError) in
+      try bindUnixSocket(at: sockets.control, policy: policies.control)
     }
     var bound = BoundSockets(policies: policies, folder: folder, sockets: sockets)
     let machines = plan.machines
@@ -60,12 +60,12 @@ package struct ListenerFactory: Sendable {
       for (index, machine) in machines.enumerated() {
         // The laptop's Docker gets no TCP port: it can read the user's files, and any local user can reach a port.
         let hasPort = !machine.isLaptop && !plan.isConfined
-        let endpoint = hasPort ? try bindTCP(plan.loopbackAddress(of: index), policies.portPolicy(of: index)) : nil
+        let endpoint = hasPort ? try bindTCP(address: plan.loopbackAddress(of: index), policy: policies.tcpPortPolicy(forNode: index)) : nil
         bound.channels.append(endpoint.map { [$0.0] } ?? [])
-        bound.endpoints.append(NodeEndpoints(socket: sockets.nodeSocketPath(machine.name), tcp: endpoint?.1 ?? ""))
+        bound.endpoints.append(NodeEndpoints(socket: sockets.nodeSocketPath(forNode: machine.name), tcp: endpoint?.1 ?? ""))
       }
       for index in machines.indices {
-        bound.channels[index].append(try bind(unix: bound.endpoints[index].socket, policies.socketPolicy(of: index)))
+        bound.channels[index].append(try bindUnixSocket(at: bound.endpoints[index].socket, policy: policies.unixSocketPolicy(forNode: index)))
       }
       return bound
     } catch {
@@ -74,20 +74,20 @@ package struct ListenerFactory: Sendable {
     }
   }
 
-  private func bind(unix path: String, _ endpoint: ListenerPolicy) throws(LabError) -> any Channel {
+  private func bindUnixSocket(at path: String, policy: ListenerPolicy) throws(LabError) -> any Channel {
     do {
-      return try makeServerBootstrap(endpoint).bind(unixDomainSocketPath: path).wait()
+      return try makeServerBootstrap(policy: policy).bind(unixDomainSocketPath: path).wait()
     } catch {
       throw .cannotListen(path, reason: ListenerFactory.errorMessage(error))
     }
   }
 
   /// Binds port 2375 on the node's own loopback address, or a free port on systems that have only 127.0.0.1.
-  private func bindTCP(_ address: String, _ endpoint: ListenerPolicy) throws(LabError) -> (any Channel, String) {
+  private func bindTCP(address: String, policy: ListenerPolicy) throws(LabError) -> (any Channel, String) {
     let host = address
-    let port = Loopback.portToBind(2_375)
+    let port = LoopbackAddresses.portToBind(wellKnownPort: 2_375)
     do {
-      let channel = try makeServerBootstrap(endpoint).bind(host: host, port: port).wait()
+      let channel = try makeServerBootstrap(policy: policy).bind(host: host, port: port).wait()
       return (channel, "\(host):\(channel.localAddress?.port ?? port)")
     } catch {
       if (error as? IOError)?.errnoCode == EADDRINUSE { throw .addressInUse("\(host):\(port)") }
@@ -95,7 +95,7 @@ package struct ListenerFactory: Sendable {
     }
   }
 
-  package func makeServerBootstrap(_ endpoint: ListenerPolicy) -> ServerBootstrap {
+  package func makeServerBootstrap(policy: ListenerPolicy) -> ServerBootstrap {
     let server = server
     return ServerBootstrap(group: loop)
       // A thousand clients may connect while the loop is busy. Many systems allow no larger backlog.
@@ -104,7 +104,7 @@ package struct ListenerFactory: Sendable {
       .serverChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           try channel.pipeline.syncOperations.addHandler(
-            AcceptCounter(server.value.limiter, staysOpen: endpoint.node == nil))
+            AcceptedConnectionCounter(server.value.limiter, staysOpen: policy.node == nil))
         }
       }
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -113,7 +113,7 @@ package struct ListenerFactory: Sendable {
       .childChannelOption(.writeBufferWaterMark, value: .init(low: 256 << 10, high: 1 << 20))
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          try HTTPConnection.install(on: channel, endpoint: endpoint, service: server.value)
+          try HTTPConnection.install(on: channel, endpoint: policy, service: server.value)
         }
       }
   }
@@ -153,10 +153,10 @@ package final class NodeListeners {
   }
 
   /// Registers the listeners of a newly added machine. They open at the next `setListeners`.
-  package func addMachine(_ name: String, number: Int, _ plan: LabPlan) {
+  package func addMachine(named name: String, number: Int, plan: LabPlan) {
     try? sockets.registerMachineSocket(name, for: folder)
-    let tcp = plan.isConfined ? "" : "\(plan.loopbackAddress(of: number)):\(Loopback.portToBind(2_375))"
-    let place = NodeEndpoints(socket: sockets.nodeSocketPath(name), tcp: tcp)
+    let tcp = plan.isConfined ? "" : "\(plan.loopbackAddress(of: number)):\(LoopbackAddresses.portToBind(wellKnownPort: 2_375))"
+    let place = NodeEndpoints(socket: sockets.nodeSocketPath(forNode: name), tcp: tcp)
     tlsListeners[number] = nil
     // A rewind can cause a node index to be reused.
     if number < nodeEndpoints.count { return nodeEndpoints[number] = place }
@@ -166,7 +166,7 @@ package final class NodeListeners {
   }
 
   /// Opens a node's TLS port 2376, which requires a client certificate from the lab's CA.
-  func openTLSPort(_ node: Int, _ machine: LabMachine, _ plan: LabPlan) -> EventLoopFuture<any Channel>? {
+  func openTLSPort(ofNode node: Int, machine: LabMachine, plan: LabPlan) -> EventLoopFuture<any Channel>? {
     let loopback = plan.loopbackAddress(of: node)
     if tlsListeners[node] != nil || machine.isLaptop || plan.isConfined { return nil }
     let addresses = [machine.address, loopback].compactMap { IPv4Address($0) }
@@ -175,24 +175,24 @@ package final class NodeListeners {
     tlsListeners[node] = TLSListener(on: listeners.loop) {
       DockerCertificateAuthority(source).serverCredentials(names: [machine.name], addresses: addresses)
     }
-    nodeEndpoints[node].tls = "\(loopback):\(Loopback.portToBind(2_376))"
-    return isOpen[node] ? bindTLS(node) : nil
+    nodeEndpoints[node].tls = "\(loopback):\(LoopbackAddresses.portToBind(wellKnownPort: 2_376))"
+    return isOpen[node] ? bindTLS(ofNode: node) : nil
   }
 
-  private func bindTLS(_ node: Int) -> EventLoopFuture<any Channel>? {
+  private func bindTLS(ofNode node: Int) -> EventLoopFuture<any Channel>? {
     // No origin check is needed: clients must present a certificate, which a web page cannot do.
-    var endpoint = policies.socketPolicy(of: node)
+    var endpoint = policies.unixSocketPolicy(forNode: node)
     endpoint.isOwnerOnly = hasGuessableKeys && !policies.allowsOtherUsers
     return tlsListeners[node].map {
-      bind(
-        $0.bootstrap(listeners.makeServerBootstrap(endpoint), endpoint: endpoint, service: listeners.server), at: \.tls,
-        of: node)
+      bindPort(
+        using: $0.addingTLS(to: listeners.makeServerBootstrap(policy: endpoint), policy: endpoint, service: listeners.server), addressField: \.tls,
+        ofNode: node)
     }
   }
 
   /// Binds a node's recorded port, or any free port if that is taken, and records the bound port.
-  private func bind(
-    _ bootstrap: ServerBootstrap, at field: WritableKeyPath<NodeEndpoints, String>, of node: Int
+  private func bindPort(
+    using bootstrap: ServerBootstrap, addressField field: WritableKeyPath<NodeEndpoints, String>, ofNode node: Int
   ) -> EventLoopFuture<any Channel> {
     let parts = nodeEndpoints[node][keyPath: field].split(separator: ":")
     let host = String(parts[0])
@@ -211,17 +211,17 @@ package final class NodeListeners {
   }
 
   /// Closes or reopens a node's listeners. The returned futures complete when the listeners are open.
-  package func setListeners(_ node: Int, isOpen wanted: Bool) -> [EventLoopFuture<any Channel>] {
-    if isOpen[node] == wanted { return [] }
-    isOpen[node] = wanted
+  package func setListeners(ofNode node: Int, isOpen shouldBeOpen: Bool) -> [EventLoopFuture<any Channel>] {
+    if isOpen[node] == shouldBeOpen { return [] }
+    isOpen[node] = shouldBeOpen
     for channel in channels[node] { channel.close(promise: nil) }
     channels[node] = []
-    if !wanted { return [] }
-    let socket = listeners.makeServerBootstrap(policies.socketPolicy(of: node))
+    if !shouldBeOpen { return [] }
+    let socket = listeners.makeServerBootstrap(policy: policies.unixSocketPolicy(forNode: node))
       .bind(unixDomainSocketPath: nodeEndpoints[node].socket, cleanupExistingSocketFile: true)
     let port =
       nodeEndpoints[node].tcp.isEmpty
-      ? nil : bind(listeners.makeServerBootstrap(policies.portPolicy(of: node)), at: \.tcp, of: node)
-    return [trackChannel(socket, of: node), port, bindTLS(node)].compactMap { $0 }
+      ? nil : bindPort(using: listeners.makeServerBootstrap(policy: policies.tcpPortPolicy(forNode: node)), addressField: \.tcp, ofNode: node)
+    return [trackChannel(socket, of: node), port, bindTLS(ofNode: node)].compactMap { $0 }
   }
 }

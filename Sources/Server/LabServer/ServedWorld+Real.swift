@@ -28,7 +28,7 @@ extension ServedSimulation {
   }
 
   /// Decides how the real engine takes part in a request to a node. Returns nil if it takes no part.
-  func realEngineRouting(on request: EngineRequest, to node: Int) -> RealEngineRequest.RequestRouting? {
+  func realEngineRouting(for request: EngineRequest, toNode node: Int) -> RealEngineRequest.RequestRouting? {
     let isPlanned = node < world.plan.nodes.count
     if isPlanned, !world[HostID(node)].isUp { return nil }
     // Logins are checked on the laptop too: its containers are simulated, but its client uses the same config.json.
@@ -37,7 +37,7 @@ extension ServedSimulation {
       return login
     }
     if !isPlanned { return nil }
-    return RealEngineRequest.decideRouting(on: request, at: world.node(HostID(node)).engine)
+    return RealEngineRequest.decideRouting(for: request, at: world.node(HostID(node)).engine)
   }
 }
 

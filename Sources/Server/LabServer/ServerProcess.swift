@@ -32,8 +32,8 @@ public struct ServerProcess: Sendable {
 
   /// Serves the locked lab until SIGTERM, SIGINT or `stop`. `ready` is called once clients can connect.
   /// Blocks the calling thread, which must be the process's first and only one so far.
-  public func run(_ hold: LabLock, allowingOtherUsers: Bool, isForeground: Bool, ready: () -> Void) throws {
-    hold.writeStatus(.starting)
+  public func run(holding labLock: LabLock, allowingOtherUsers: Bool, isForeground: Bool, ready: () -> Void) throws {
+    labLock.writeStatus(.starting)
     let plan = try folder.readPlan()
     StudentLimits.limitProcess(for: plan, isServer: true)
     CurrentProcess.raiseDescriptorLimit()
@@ -51,14 +51,14 @@ public struct ServerProcess: Sendable {
     let (server, isWaking, orphans) = try loop.submit {
       CrashReporter.install(for: folder)
       let lab = try LabOpener(folder, plan, progress: report, remark: remark).open()
-      return (NIOLoopBound(makeServer(of: lab, plan, loop), eventLoop: loop), lab.isBooting, lab.orphans)
+      return (NIOLoopBound(makeServer(of: lab, plan: plan, on: loop), eventLoop: loop), lab.isBooting, lab.orphans)
     }.wait()
     let listeners = ListenerFactory(loop: loop, server: server, allowsOtherUsers: allowingOtherUsers)
-    let bound = try bindAllSockets(listeners, plan)
+    let bound = try bindAllSockets(using: listeners, plan: plan)
     try loop.submit {
       // Close the requests that were open when the previous server died.
       for id in orphans { server.value.applyInputImmediately(.hangUp(id)) }
-      try startServing(server.value, plan, NodeListeners(bound, listeners), isWaking: isWaking)
+      try startServing(server.value, plan: plan, listeners: NodeListeners(bound, listeners), isWaking: isWaking)
       server.value.dashboard?.canRenew = !isForeground
     }.wait()
     CrashReporter.watchForHang(cpuSeconds: 0)
@@ -66,44 +66,44 @@ public struct ServerProcess: Sendable {
     try Files.remove(folder.beforeStartPath)
     for path in [folder.crashesPath, folder.copiedPath] { try Files.removeFile(path) }
     pthread_sigmask(SIG_BLOCK, &signals, nil)
-    hold.writeStatus(.running)
+    labLock.writeStatus(.running)
     ready()
 
     // No command can find a lab whose folder was deleted manually, so its server must notice that and exit.
     loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { _ in
-      if hold.isAbandoned { kill(getpid(), SIGTERM) }
+      if labLock.isAbandoned { kill(getpid(), SIGTERM) }
     }
     var signal: Int32 = 0
     sigwait(&signals, &signal)
-    if !hold.isAbandoned {
-      hold.writeStatus(.stopping)
+    if !labLock.isAbandoned {
+      labLock.writeStatus(.stopping)
       try loop.submit { try server.value.shutDownAndPersist() }.wait()
     }
     try bound.sockets.removeOwnSockets(plan)
-    withExtendedLifetime(hold) {}
+    withExtendedLifetime(labLock) {}
   }
 
   /// Binds all sockets. If the lab's loopback addresses are in use, the lab moves to a free address block, which does
   /// not affect the simulation's events.
-  private func bindAllSockets(_ listeners: ListenerFactory, _ plan: LabPlan) throws(LabError)
+  private func bindAllSockets(using factory: ListenerFactory, plan: LabPlan) throws(LabError)
     -> ListenerFactory.BoundSockets
   {
     var plan = plan
     var taken: Set<Int> = []
     while true {
       do {
-        let bound = try listeners.bindAll(folder, plan)
+        let bound = try factory.bindAll(in: folder, plan: plan)
         if !taken.isEmpty { try folder.savePlan(plan) }
         return bound
       } catch LabError.addressInUse {
         taken.insert(plan.block)
-        plan.block = try folder.folders.findFreeLoopbackBlock(besides: taken)
+        plan.block = try folder.folders.findFreeLoopbackBlock(excluding: taken)
       }
     }
   }
 
   /// Creates the `LabServer` for a lab that has just been opened.
-  private func makeServer(of lab: LabOpener.OpenedLab, _ plan: LabPlan, _ loop: any EventLoop) -> LabServer {
+  private func makeServer(of lab: LabOpener.OpenedLab, plan: LabPlan, on loop: any EventLoop) -> LabServer {
     let server = LabServer(
       plan: plan, world: lab.world, loop: loop, store: lab.store, lastRequest: lab.lastRequest)
     server.laptopFiles.attachToLab(folder, binds: lab.world.mountedPaths())
@@ -112,7 +112,7 @@ public struct ServerProcess: Sendable {
     return server
   }
 
-  private func startServing(_ server: LabServer, _ plan: LabPlan, _ endpoints: NodeListeners, isWaking: Bool) throws {
+  private func startServing(_ server: LabServer, plan: LabPlan, listeners endpoints: NodeListeners, isWaking: Bool) throws {
     server.plan.block = try folder.readPlan().block  // Binding may have moved the lab.
     server.endpoints = endpoints
     server.ports = PublishedPorts(server, beside: endpoints.nodeEndpoints.map(\.tcp), folder: folder.path)

@@ -8,13 +8,13 @@ import Simulation
 struct ServerSwarmSetupClient: SwarmSetupClient {
   let server: LabServer
 
-  func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? { server.sendRequest(node, request) }
+  func sendAndWait(toNode node: Int, request: EngineRequest) -> EngineResponse? { server.sendRequest(toNode: node, request) }
 
   func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
     server.sendRequests(requests, timeout: .seconds(120))
   }
 
-  func pause() { server.runAtFullSpeed(to: server.world.now() + .milliseconds(100)) }
+  func waitBeforeNextPoll() { server.runAtFullSpeed(to: server.world.now() + .milliseconds(100)) }
 }
 
 extension LabServer {

@@ -12,7 +12,7 @@ package protocol PortClient: AnyObject {
   /// Tells the client that the connection was refused or reset.
   func deliverReset()
   /// Tells the client that its data has reached the container, so that it may send more.
-  func resume()
+  func resumeSending()
 }
 
 /// The interface through which published ports and the proxy use the lab's server. Call it on the server's loop.
@@ -30,13 +30,13 @@ package protocol PortForwardingHost: AnyObject {
   var slowReaderCount: Int { get set }
 
   /// Connects a client to a port in the lab, and returns the connection's ID.
-  func connect(_ caller: any PortClient, to port: LabPort) -> RequestID
+  func connect(_ client: any PortClient, to port: LabPort) -> RequestID
   func sendBytes(_ bytes: [UInt8], for id: RequestID)
   /// Reports that the client has closed its side for writing.
   func closeWriting(_ id: RequestID)
   func hangUp(_ id: RequestID)
   /// Calls the client's `resumeSending` once all its data has arrived. A paused clock or a partition delays the call.
-  func waitForDelivery(_ caller: any PortClient, _ id: RequestID)
+  func waitForDelivery(from client: any PortClient, connectionID id: RequestID)
 }
 
 /// The maximum number of bytes that a client may have in flight.

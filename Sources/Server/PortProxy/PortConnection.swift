@@ -43,14 +43,14 @@ final class PortConnection: ChannelInboundHandler, PortClient {
 
   /// Adds a `PortConnection` to a new channel's pipeline.
   static func install(
-    on channel: any Channel, _ lab: any PortForwardingHost, folder: String, to destination: @escaping () -> LabPort?
+    on channel: any Channel, host lab: any PortForwardingHost, bufferFolder folder: String, to destination: @escaping () -> LabPort?
   ) throws {
     let connection = PortConnection(channel, lab, folder: folder, to: destination)
     try channel.pipeline.syncOperations.addHandler(connection)
   }
 
   /// Adds a `PortConnection` behind a `ProxyHandler`, which reads the destination from the client's request.
-  static func installProxy(on channel: any Channel, _ lab: any PortForwardingHost, folder: String) throws {
+  static func installProxy(on channel: any Channel, host lab: any PortForwardingHost, bufferFolder folder: String) throws {
     let connection = PortConnection(channel, lab, folder: folder, to: nil)
     try channel.pipeline.syncOperations.addHandlers(ProxyHandler(connection, lab).handlers + [connection])
   }
@@ -74,7 +74,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
     let bytes = Array(unwrapInboundIn(data).readableBytesView)
     lab.sendBytes(bytes, for: connectionID)
     bytesInFlight += bytes.count
-    if bytesInFlight >= sendWindow { lab.waitForDelivery(self, connectionID) }
+    if bytesInFlight >= sendWindow { lab.waitForDelivery(from: self, connectionID: connectionID) }
     updateAutoRead()
   }
 
@@ -93,7 +93,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
 
   func channelWritabilityChanged(context: ChannelHandlerContext) {
     if channel.isWritable && output.isBehind {
-      performWrite { () throws(LabError) in try output.resume() }
+      performWrite { () throws(LabError) in try output.sendBufferedOutput() }
       if isEnding { closeAfterFlush() }
     }
   }
@@ -131,7 +131,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
     respondAndClose(refusalResponse)
   }
 
-  func resume() {
+  func resumeSending() {
     bytesInFlight = 0
     updateAutoRead()
   }
@@ -157,9 +157,9 @@ final class PortConnection: ChannelInboundHandler, PortClient {
   }
 
   /// Performs a write. If it fails, logs the error and closes the connection.
-  private func performWrite(_ sending: () throws(LabError) -> Void) {
+  private func performWrite(_ writeOperation: () throws(LabError) -> Void) {
     do throws(LabError) {
-      try sending()
+      try writeOperation()
       updateSlowReaderCount(isBehind: output.isBehind)
       updateAutoRead()
     } catch {

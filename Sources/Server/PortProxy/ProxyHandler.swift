@@ -46,7 +46,7 @@ final class ProxyHandler: ChannelInboundHandler {
   private func forwardRequest(_ request: ProxyRequest, _ context: ChannelHandlerContext) throws(ProxyRequest
     .RefusalError)
   {
-    guard let node = nodeIndex(at: request.host) else {
+    guard let node = nodeIndex(forHost: request.host) else {
       throw ProxyRequest.RefusalError(
         status: 403,
         words:
@@ -70,7 +70,7 @@ final class ProxyHandler: ChannelInboundHandler {
   }
 
   /// Returns the index of the node with this name, simulated address or loopback address.
-  private func nodeIndex(at host: String) -> Int? {
+  private func nodeIndex(forHost host: String) -> Int? {
     let known = lab.machines.firstIndex { machine in
       machine.exists && (machine.address == host || machine.name.lowercased() == host)
     }

@@ -28,7 +28,7 @@ struct ProxyRequest: Equatable {
     }
     let target = head.uri.dropFirst(isConnect ? 0 : 7)
     let authority = target.prefix { $0 != "/" && $0 != "?" }
-    guard let place = Self.parseAuthority(authority, usual: isConnect ? 443 : 80) else {
+    guard let place = Self.parseAuthority(authority, defaultPort: isConnect ? 443 : 80) else {
       throw Self.invalidAuthorityError(authority)
     }
     (host, port) = place
@@ -51,11 +51,11 @@ struct ProxyRequest: Equatable {
     RefusalError(status: 400, words: "'\(text)' names no host and port")
   }
 
-  private static func parseAuthority(_ authority: Substring, usual: UInt16) -> (host: String, port: UInt16)? {
+  private static func parseAuthority(_ authority: Substring, defaultPort: UInt16) -> (host: String, port: UInt16)? {
     let authority = authority.split(separator: "@", omittingEmptySubsequences: false).last ?? authority
     let parts = authority.split(separator: ":", omittingEmptySubsequences: false)
     guard let host = parts.first, !host.isEmpty, parts.count <= 2 else { return nil }
-    if parts.count == 1 { return (host.lowercased(), usual) }
+    if parts.count == 1 { return (host.lowercased(), defaultPort) }
     guard let port = UInt16(parts[1]), port > 0 else { return nil }
     return (host.lowercased(), port)
   }

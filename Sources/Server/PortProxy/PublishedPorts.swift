@@ -69,12 +69,12 @@ package final class PublishedPorts {
     self.lab = lab
     self.folder = folder
     // The laptop itself has no address but 127.0.0.1.
-    addresses = endpoints.map { $0.isEmpty ? Loopback.localhost : String($0.prefix { $0 != ":" }) }
+    addresses = endpoints.map { $0.isEmpty ? LoopbackAddresses.localhost : String($0.prefix { $0 != ":" }) }
     ports = Array(repeating: [], count: endpoints.count)
   }
 
   /// Registers a newly added machine and its loopback address.
-  package func addMachine(_ address: String, number: Int) {
+  package func addMachine(address: String, number: Int) {
     if number < addresses.count { return }  // A rewind can cause a node index to be reused.
     addresses.append(address)
     ports.append([])
@@ -102,88 +102,88 @@ package final class PublishedPorts {
   }
 
   /// Scans one node's ports.
-  package func refresh(at node: Int) { updateNodePorts(node, lab.world.beginPortScan()(node)) }
+  package func refreshPorts(ofNode node: Int) { updatePorts(ofNode: node, to: lab.world.beginPortScan()(node)) }
 
   private func refresh(until end: NIODeadline) {
     let mark = lab.world.publishedPortsRevision()
     if mark != self.mark { (self.mark, survey, nodesLeft) = (mark, lab.world.beginPortScan(), ports.count) }
     while nodesLeft > 0 {
-      updateNodePorts(nextNode, survey(nextNode))
+      updatePorts(ofNode: nextNode, to: survey(nextNode))
       nextNode = (nextNode + 1) % ports.count
       nodesLeft -= 1
       if NIODeadline.now() >= end { return }
     }
   }
 
-  private func updateNodePorts(_ node: Int, _ new: [LabPort]) {
+  private func updatePorts(ofNode node: Int, to newPorts: [LabPort]) {
     let old = ports[node]
-    if new == old { return }
-    ports[node] = new
+    if newPorts == old { return }
+    ports[node] = newPorts
     for port in old { portsByKey[ListenerKey(node: node, number: port.number, isUDP: port.isUDP)] = nil }
-    for port in new.reversed() { portsByKey[ListenerKey(node: node, number: port.number, isUDP: port.isUDP)] = port }
+    for port in newPorts.reversed() { portsByKey[ListenerKey(node: node, number: port.number, isUDP: port.isUDP)] = port }
     let before = Set(old)
-    let after = Set(new)
+    let after = Set(newPorts)
     for port in old where !after.contains(port) {
-      closeListener(ListenerKey(node: node, number: port.number, isUDP: port.isUDP))
+      closeListener(for: ListenerKey(node: node, number: port.number, isUDP: port.isUDP))
       let shared = ListenerKey(number: port.number, isUDP: port.isUDP)
       holders[shared, default: 1] -= 1
-      if holders[shared] == 0 { closeListener(shared) }
+      if holders[shared] == 0 { closeListener(for: shared) }
     }
-    for port in new where !before.contains(port) {
+    for port in newPorts where !before.contains(port) {
       let shared = ListenerKey(number: port.number, isUDP: port.isUDP)
       holders[shared, default: 0] += 1
-      openListener(shared, on: Loopback.localhost)
+      openListener(for: shared, on: LoopbackAddresses.localhost)
       // A port bound to the node's own loopback is exposed only on the laptop's 127.0.0.1.
       if !port.isLoopbackOnly && node != lab.plan.nodes.count {
-        openListener(ListenerKey(node: node, number: port.number, isUDP: port.isUDP), on: addresses[node])
+        openListener(for: ListenerKey(node: node, number: port.number, isUDP: port.isUDP), on: addresses[node])
       }
     }
   }
 
   /// Returns the lab port to which a listener forwards, or nil if that port has just closed.
-  private func destination(of spot: ListenerKey) -> LabPort? {
+  private func destination(of listenerKey: ListenerKey) -> LabPort? {
     // Ports of the laptop's own Docker come first, because real Docker would publish them on 127.0.0.1.
     let laptop = lab.plan.nodes.count
-    for node in spot.node.map({ [$0] }) ?? [laptop] + ports.indices.filter({ $0 != laptop }) where lab.world.isUp(node)
+    for node in listenerKey.node.map({ [$0] }) ?? [laptop] + ports.indices.filter({ $0 != laptop }) where lab.world.isUp(node)
     {
-      if let port = portsByKey[ListenerKey(node: node, number: spot.number, isUDP: spot.isUDP)] { return port }
+      if let port = portsByKey[ListenerKey(node: node, number: listenerKey.number, isUDP: listenerKey.isUDP)] { return port }
     }
     return nil
   }
 
   // MARK: Listening
 
-  private func openListener(_ spot: ListenerKey, on address: String) {
-    if listeners[spot] != nil || lab.plan.isConfined { return }
+  private func openListener(for listenerKey: ListenerKey, on address: String) {
+    if listeners[listenerKey] != nil || lab.plan.isConfined { return }
     // Leave half of the file descriptors for client connections.
     if listeners.count >= lab.limiter.fileLimit / 2 {
-      return logOnce(spot, "is not open on \(address): this process may have \(lab.limiter.fileLimit) files open")
+      return logOnce(for: listenerKey, message: "is not open on \(address): this process may have \(lab.limiter.fileLimit) files open")
     }
     do throws(IOError) {
-      let (socket, failure) = try bindWithFallback(spot, on: address)
+      let (socket, failure) = try bindWithFallback(for: listenerKey, on: address)
       let listener = Listener("\(address):\(socket.number)")
-      listeners[spot] = listener
+      listeners[listenerKey] = listener
       if let failure {
-        logOnce(spot, "answers on \(listener.place): \(address):\(spot.number) is not available (\(failure))")
+        logOnce(for: listenerKey, message: "answers on \(listener.place): \(address):\(listenerKey.number) is not available (\(failure))")
       }
-      startForwarding(socket, spot, listener)
+      startForwarding(from: socket, key: listenerKey, listener: listener)
     } catch {
-      logOnce(spot, "is not open on \(address): \(errnoMessage(error.errnoCode))")
+      logOnce(for: listenerKey, message: "is not open on \(address): \(errnoMessage(error.errnoCode))")
     }
   }
 
   /// Binds the port's own number. If that is taken or privileged, tries the number plus 20000 and then any free port.
-  private func bindWithFallback(_ spot: ListenerKey, on address: String) throws(IOError) -> (
+  private func bindWithFallback(for listenerKey: ListenerKey, on address: String) throws(IOError) -> (
     ListeningSocket, failure: String?
   ) {
-    var numbers: [UInt16] = [spot.number, 0]
-    if spot.number < 10_000 { numbers.insert(20_000 + spot.number, at: 1) }
+    var numbers: [UInt16] = [listenerKey.number, 0]
+    if listenerKey.number < 10_000 { numbers.insert(20_000 + listenerKey.number, at: 1) }
     // On 127.0.0.1, the port's own number is reserved for the listener that all nodes share.
-    if spot.node != nil && address == Loopback.localhost { numbers = [0] }
+    if listenerKey.node != nil && address == LoopbackAddresses.localhost { numbers = [0] }
     var failure: IOError?
     for number in numbers {
       do throws(IOError) {
-        return (try ListeningSocket(on: address, number, isUDP: spot.isUDP), failure.map { errnoMessage($0.errnoCode) })
+        return (try ListeningSocket(on: address, port: number, isUDP: listenerKey.isUDP), failure.map { errnoMessage($0.errnoCode) })
       } catch {
         if ![EADDRINUSE, EACCES, EPERM].contains(error.errnoCode) { throw error }
         failure = failure ?? error
@@ -192,41 +192,41 @@ package final class PublishedPorts {
     throw failure ?? IOError(errnoCode: EADDRINUSE, reason: "bind")
   }
 
-  private func startForwarding(_ socket: ListeningSocket, _ spot: ListenerKey, _ listener: Listener) {
+  private func startForwarding(from socket: ListeningSocket, key listenerKey: ListenerKey, listener: Listener) {
     let loop = lab.loop
     let folder = folder
     let bound = NIOLoopBound((ports: self, lab: lab), eventLoop: loop)
     let serving: EventLoopFuture<any Channel>
-    if spot.isUDP {
+    if listenerKey.isUDP {
       serving = DatagramBootstrap(group: loop)
         .channelInitializer { channel in
           channel.eventLoop.makeCompletedFuture {
             let (ports, lab) = bound.value
-            let handler = UDPPortRelay(lab) { [weak ports] in ports?.destination(of: spot) }
+            let handler = UDPPortRelay(lab) { [weak ports] in ports?.destination(of: listenerKey) }
             try channel.pipeline.syncOperations.addHandler(handler)
           }
         }.withBoundSocket(socket.file)
     } else {
       serving = makeServerBootstrap { channel in
         let (ports, lab) = bound.value
-        try PortConnection.install(on: channel, lab, folder: folder) { [weak ports] in ports?.destination(of: spot) }
+        try PortConnection.install(on: channel, host: lab, bufferFolder: folder) { [weak ports] in ports?.destination(of: listenerKey) }
       }.withBoundSocket(socket.file)
     }
     serving.assumeIsolated().whenSuccess { channel in
       if !listener.isWanted { return channel.close(promise: nil) }
       listener.channel = channel
       // NIO has reduced the listen backlog, so restore it.
-      if !spot.isUDP { listen(socket.file, ListeningSocket.backlog) }
+      if !listenerKey.isUDP { listen(socket.file, ListeningSocket.backlog) }
     }
   }
 
-  private func makeServerBootstrap(_ install: @escaping @Sendable (any Channel) throws -> Void) -> ServerBootstrap {
+  private func makeServerBootstrap(installHandlers install: @escaping @Sendable (any Channel) throws -> Void) -> ServerBootstrap {
     let lab = NIOLoopBound(lab, eventLoop: lab.loop)
     return ServerBootstrap(group: lab.value.loop)
       .serverChannelOption(.maxMessagesPerRead, value: 16)
       .serverChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          try channel.pipeline.syncOperations.addHandler(AcceptCounter(lab.value.limiter, staysOpen: false))
+          try channel.pipeline.syncOperations.addHandler(AcceptedConnectionCounter(lab.value.limiter, staysOpen: false))
         }
       }
       .childChannelOption(.allowRemoteHalfClosure, value: true)
@@ -235,28 +235,28 @@ package final class PublishedPorts {
       .childChannelInitializer { channel in channel.eventLoop.makeCompletedFuture { try install(channel) } }
   }
 
-  private func closeListener(_ spot: ListenerKey) {
-    guard let listener = listeners.removeValue(forKey: spot) else { return }
+  private func closeListener(for listenerKey: ListenerKey) {
+    guard let listener = listeners.removeValue(forKey: listenerKey) else { return }
     listener.isWanted = false
     listener.channel?.close(promise: nil)
   }
 
   /// Logs a notice about a port once, rather than once per node.
-  private func logOnce(_ spot: ListenerKey, _ words: String) {
-    if !loggedPorts.insert(ListenerKey(number: spot.number, isUDP: spot.isUDP)).inserted { return }
-    lab.log("port \(spot.number)/\(spot.isUDP ? "udp" : "tcp") of the lab \(words). `swarmlab ports` shows all.")
+  private func logOnce(for listenerKey: ListenerKey, message: String) {
+    if !loggedPorts.insert(ListenerKey(number: listenerKey.number, isUDP: listenerKey.isUDP)).inserted { return }
+    lab.log("port \(listenerKey.number)/\(listenerKey.isUDP ? "udp" : "tcp") of the lab \(message). `swarmlab ports` shows all.")
   }
 
   /// Opens the lab's proxy on an address in the lab's loopback block, or on a free port if only 127.0.0.1 exists.
   package func openProxy() {
-    let address = Loopback.proxyAddress(in: lab.plan.block)
-    let numbers: [UInt16] = Loopback.isSingleAddress ? [0] : [3_128, 0]
+    let address = LoopbackAddresses.proxyAddress(inAddressBlock: lab.plan.block)
+    let numbers: [UInt16] = LoopbackAddresses.isSingleAddress ? [0] : [3_128, 0]
     let folder = folder
     let lab = NIOLoopBound(lab, eventLoop: lab.loop)
     for number in numbers {
-      guard let socket = try? ListeningSocket(on: address, number, isUDP: false) else { continue }
+      guard let socket = try? ListeningSocket(on: address, port: number, isUDP: false) else { continue }
       proxy = "\(address):\(socket.number)"
-      _ = makeServerBootstrap { channel in try PortConnection.installProxy(on: channel, lab.value, folder: folder) }
+      _ = makeServerBootstrap { channel in try PortConnection.installProxy(on: channel, host: lab.value, bufferFolder: folder) }
         .withBoundSocket(socket.file)
       return
     }
@@ -267,7 +267,7 @@ package final class PublishedPorts {
   package func openProxy(at path: String) {
     let folder = folder
     let lab = NIOLoopBound(lab, eventLoop: lab.loop)
-    makeServerBootstrap { channel in try PortConnection.installProxy(on: channel, lab.value, folder: folder) }
+    makeServerBootstrap { channel in try PortConnection.installProxy(on: channel, host: lab.value, bufferFolder: folder) }
       .bind(unixDomainSocketPath: path).whenFailure { lab.value.log("the lab has no proxy: \($0)") }
   }
 
@@ -283,7 +283,7 @@ package final class PublishedPorts {
 
   /// Returns whether a port can be reached from outside its node.
   func isOpen(_ port: LabPort) -> Bool {
-    refresh(at: port.node)
+    refreshPorts(ofNode: port.node)
     return ports[port.node].contains(port)
   }
 

@@ -29,7 +29,7 @@ final class UDPPortRelay: ChannelInboundHandler {
     }
     func deliverEnd() { connectionID = nil }
     func deliverReset() { connectionID = nil }
-    func resume() { bytesInFlight = 0 }
+    func resumeSending() { bytesInFlight = 0 }
   }
 
   private let lab: any PortForwardingHost
@@ -51,7 +51,7 @@ final class UDPPortRelay: ChannelInboundHandler {
       return
     }
     flow.lastActivity = .now()
-    if flow.bytesInFlight >= sendWindow { return lab.waitForDelivery(flow, connectionID) }
+    if flow.bytesInFlight >= sendWindow { return lab.waitForDelivery(from: flow, connectionID: connectionID) }
     let bytes = Array(envelope.data.readableBytesView)
     flow.bytesInFlight += bytes.count
     lab.sendBytes(bytes, for: connectionID)
@@ -65,16 +65,16 @@ final class UDPPortRelay: ChannelInboundHandler {
     let flow = Flow(client, context.channel)
     flow.connectionID = lab.connect(flow, to: port)
     flows[client] = flow
-    if sweep == nil { scheduleIdleFlowCleanup(context.eventLoop) }
+    if sweep == nil { scheduleIdleFlowCleanup(on: context.eventLoop) }
     return flow
   }
 
-  private func scheduleIdleFlowCleanup(_ loop: any EventLoop) {
+  private func scheduleIdleFlowCleanup(on loop: any EventLoop) {
     sweep = loop.assumeIsolated().scheduleTask(in: UDPPortRelay.timeout) { [weak self] in
       guard let self else { return }
       removeIdleFlows()
       sweep = nil
-      if !flows.isEmpty { scheduleIdleFlowCleanup(loop) }
+      if !flows.isEmpty { scheduleIdleFlowCleanup(on: loop) }
     }
   }
 

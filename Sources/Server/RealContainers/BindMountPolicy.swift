@@ -71,14 +71,14 @@ public struct BindMountPolicy: Sendable {
     let shown = [target] + Self.mountPoints.filter { $0.isWithin(target) }
     if shown.compactMap(FileIdentity.init(at:)).contains(where: identities.contains) { return true }
     let linked = protectedPaths.filter(Self.isHardLinkedSocket).compactMap(FileIdentity.init(at:))
-    return !linked.isEmpty && Self.directory(target, holdsAnyOf: linked)
+    return !linked.isEmpty && Self.directoryContainsSocket(at: target, anyOf: linked)
   }
 
   private var protectedPaths: [String] {
-    let runtimeFolders = Files.names(in: "/run/user").map { "/run/user/" + $0 }
-    let runtime = CurrentProcess.environment("XDG_RUNTIME_DIR").map { [$0] } ?? []
+    let runtimeFolders = Files.visibleEntryNames(in: "/run/user").map { "/run/user/" + $0 }
+    let runtime = CurrentProcess.environmentVariable(named: "XDG_RUNTIME_DIR").map { [$0] } ?? []
     let rootless = (runtimeFolders + runtime).flatMap { [$0 + "/docker.sock", $0 + "/podman/podman.sock"] }
-    let home = CurrentProcess.environment("HOME") ?? "/root"
+    let home = CurrentProcess.environmentVariable(named: "HOME") ?? "/root"
     let desktop = [home + "/.docker/run/docker.sock", home + "/.docker/desktop/docker.sock"]
     return ownPaths + Self.systemPaths + (rootless + desktop).filter(Files.exists)
   }
@@ -96,12 +96,12 @@ public struct BindMountPolicy: Sendable {
   }
 
   /// Searches a folder for the sockets. Symbolic links are not followed, since they resolve differently in a container.
-  private static func directory(_ path: String, holdsAnyOf sockets: [FileIdentity]) -> Bool {
+  private static func directoryContainsSocket(at path: String, anyOf sockets: [FileIdentity]) -> Bool {
     var facts = stat()
     if lstat(path, &facts) != 0 { return false }
     if facts.st_mode & S_IFMT == S_IFSOCK { return FileIdentity(at: path).map(sockets.contains) == true }
     if facts.st_mode & S_IFMT != S_IFDIR { return false }
-    return Files.allNames(in: path).contains { directory(path + "/" + $0, holdsAnyOf: sockets) }
+    return Files.allEntryNames(in: path).contains { directoryContainsSocket(at: path + "/" + $0, anyOf: sockets) }
   }
 }
 

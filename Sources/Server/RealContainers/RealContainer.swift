@@ -5,13 +5,13 @@ import SimBase
 /// A lab's container on the real Docker engine, together with the sidecar container whose network namespace it shares.
 ///
 /// Both are created on first use, and remain until the container is removed in the lab.
-@RealActor final class RealContainer {
+@RealContainerActor final class RealContainer {
   let id: ContainerID
   /// Serialises the engine requests for this container.
   let line = SerialWorkQueue()
   unowned let runtime: RealContainerRuntime
   private let nodeNumber: Int
-  private(set) var plan: RealContainerPlan
+  private(set) var plan: RealContainerDesiredState
   private(set) var plug: NetworkSidecar?
   /// The container's ID on the real Docker engine, or nil until it has been created or looked up.
   private(set) var realID: String?
@@ -21,10 +21,10 @@ import SimBase
   private var limits: JSON?
 
   var node: RealNodeSnapshot { runtime.nodes[nodeNumber] }
-  var name: String { engine.resourceName(id.short, on: node.name) }
+  var name: String { engine.resourceName(for: id.short, onNode: node.name) }
   private var engine: RealEngineClient { runtime.engine }
 
-  init(_ plan: RealContainerPlan, on node: Int, _ runtime: RealContainerRuntime) {
+  init(_ plan: RealContainerDesiredState, on node: Int, _ runtime: RealContainerRuntime) {
     id = plan.container.id
     self.plan = plan
     nodeNumber = node
@@ -36,7 +36,7 @@ import SimBase
   // MARK: Desired state
 
   /// Applies a new plan: networks, pause state and resource limits.
-  func update(_ plan: RealContainerPlan) {
+  func update(_ plan: RealContainerDesiredState) {
     self.plan = plan
     plug?.updateNetworkConfig(plan)
     if plan.run != nil { line.add { await self.syncPauseStateAndLimits() } }
@@ -46,12 +46,12 @@ import SimBase
     guard isRunning, let realID else { return }
     do {
       if isPaused != (node.isHalted || plan.container.state.status == .paused) {
-        try await engine.requestJSON("POST", "/containers/\(realID)/\(isPaused ? "unpause" : "pause")")
+        try await engine.requestJSON(method: "POST", target: "/containers/\(realID)/\(isPaused ? "unpause" : "pause")")
         isPaused.toggle()
       }
       if limits != plan.limits {
         limits = plan.limits
-        try await engine.requestJSON("POST", "/containers/\(realID)/update", plan.limits)
+        try await engine.requestJSON(method: "POST", target: "/containers/\(realID)/update", body: plan.limits)
       }
     } catch {
       runtime.log("the real container \(name) is not as \(plan.container.name) is to be: \(error)")
@@ -61,10 +61,10 @@ import SimBase
   // MARK: Running
 
   /// Starts the sidecar and the container, and returns the stream attached to the container's input and output.
-  func start(as run: RealProcessID) async throws -> DuplexStream {
+  func start(as processID: RealProcessID) async throws -> DuplexStream {
     let realID = try await createIfNeeded()
     if let plugID {
-      let plug = NetworkSidecar(try await attachAndStart(plugID), of: self, run: run)
+      let plug = NetworkSidecar(try await attachAndStart(plugID), of: self, run: processID)
       self.plug = plug
       try await plug.configureNetwork(plan)
     }
@@ -74,7 +74,7 @@ import SimBase
     }
     let connection = try await attachAndStart(realID)
     isRunning = true
-    report(.started(run))
+    report(.started(processID))
     plug?.startForwarding()
     await syncPauseStateAndLimits()
     return connection
@@ -83,7 +83,7 @@ import SimBase
   private func attachAndStart(_ id: String) async throws -> DuplexStream {
     let attach = EngineRequest("POST", "/containers/\(id)/attach?stream=1&stdin=1&stdout=1&stderr=1")
     let connection = try await engine.openUpgradedConnection(attach, on: runtime.loop)
-    do { try await engine.requestJSON("POST", "/containers/\(id)/start") } catch {
+    do { try await engine.requestJSON(method: "POST", target: "/containers/\(id)/start") } catch {
       connection.close()
       throw error
     }
@@ -105,7 +105,7 @@ import SimBase
   func killIfStoppedInLab(_ id: String) { line.add { if !self.isRunning { await self.killContainer(id) } } }
 
   private func killContainer(_ id: String) async {
-    do { try await engine.requestJSON("POST", "/containers/\(id)/kill") } catch {
+    do { try await engine.requestJSON(method: "POST", target: "/containers/\(id)/kill") } catch {
       // An error response means that it had already exited. Without a response, sweep again later.
       if (error as? RealEngineError)?.status == nil { runtime.needsSweep = true }
     }
@@ -116,9 +116,9 @@ import SimBase
   /// Returns the container's ID on the real engine, creating the container if needed.
   func createIfNeeded() async throws -> String {
     if let realID { return realID }
-    if let objection = plan.refusalReason(runtime.binds, on: node) { throw RealEngineError(objection) }
+    if let objection = plan.refusalReason(under: runtime.binds, on: node) { throw RealEngineError(objection) }
     if plan.namespace == id {
-      plugID = try await findOrCreateContainer(name + "-plug") {
+      plugID = try await findOrCreateContainer(named: name + "-plug") {
         plan.sidecarCreateBody(image: try await runtime.plugImage.findOrCreateImageID())
       }
     }
@@ -126,11 +126,11 @@ import SimBase
       throw RealEngineError(
         "a real container can share only another real container's network: put both on one network instead")
     }
-    let made = try await findOrCreateContainer(name) {
+    let made = try await findOrCreateContainer(named: name) {
       if plan.image.hasPrefix("sha256:") {
         try await runtime.images.pinImage(plan.image)
       } else {
-        _ = try await runtime.images.fetch(ImageReference(plan.image), login: "")
+        _ = try await runtime.images.fetchImage(ImageReference(plan.image), registryAuth: "")
       }
       limits = plan.limits
       return plan.containerCreateBody(to: engine, on: node, network: network)
@@ -139,23 +139,23 @@ import SimBase
     return made
   }
 
-  private func findOrCreateContainer(_ name: String, _ request: @RealActor () async throws -> JSON) async throws
+  private func findOrCreateContainer(named name: String, makeCreateRequest request: @RealContainerActor () async throws -> JSON) async throws
     -> String
   {
     // If another owner's container has this name, the engine rejects the create request below.
-    if let found = try await engine.requestIgnoringNotFound("GET", "/containers/\(name)/json"),
+    if let found = try await engine.requestIgnoringNotFound(method: "GET", target: "/containers/\(name)/json"),
       let id = found["Id"].string,
       found["Config"]["Labels"][RealEngineClient.ownerLabel].string == engine.owner
     {
       if found["State"]["Running"] == true { await killContainer(id) }
       return id
     }
-    let labels = engine.labels.adding([
+    let labels = engine.labels.addingFields(of: [
       RealEngineClient.containerLabel: .string(id.description), "swarmlab.node": .string(node.name),
       "swarmlab.name": .string(plan.container.name),
     ])
     let made = try await engine.requestJSON(
-      "POST", "/containers/create?name=" + name, request().adding(["Labels": labels]))
+      method: "POST", target: "/containers/create?name=" + name, body: request().addingFields(of: ["Labels": labels]))
     return made["Id"].string ?? name
   }
 }

@@ -9,7 +9,7 @@ public struct RealNodeSnapshot: Sendable {
   let name: String
   let address: IPv4Address?
   let isUp: Bool
-  let plans: [RealContainerPlan]
+  let plans: [RealContainerDesiredState]
   let volumes: [Volume]
   /// Whether the node's processes are frozen, by a fault or because the clock is paused.
   let isHalted: Bool
@@ -31,7 +31,7 @@ public struct RealNodeSnapshot: Sendable {
 ///
 /// It receives one-off actions, and a snapshot of the nodes whenever they change. Anything missing from the snapshot is
 /// removed, which covers removals, node crashes, a killed lab and engine outages alike.
-@RealActor public final class RealContainerRuntime {
+@RealContainerActor public final class RealContainerRuntime {
   let engine: RealEngineClient
   let binds: BindMountPolicy
   let loop: any EventLoop
@@ -48,7 +48,7 @@ public struct RealNodeSnapshot: Sendable {
   private var fetching: [Int: [Int: ImageReference]] = [:]
   private var starting = 0
   private var isClosed = false
-  private let inbox = AsyncStream<@RealActor () -> Void>.makeStream()
+  private let inbox = AsyncStream<@RealContainerActor () -> Void>.makeStream()
 
   /// The maximum number of concurrent container starts. More would only slow the engine down.
   private static let concurrentStartLimit = 6
@@ -63,14 +63,14 @@ public struct RealNodeSnapshot: Sendable {
     (self.engine, self.loop, self.log, self.report) = (engine, loop, log, report)
     binds = BindMountPolicy(engine.settings, labSockets: labSockets)
     plugImage = SidecarImage(engine, build: build)
-    Task { @RealActor in for await work in inbox.stream { work() } }
+    Task { @RealContainerActor in for await work in inbox.stream { work() } }
   }
 
   /// Enqueues work on the actor, after all work that was posted earlier.
-  nonisolated func enqueueWork(_ work: @escaping @RealActor () -> Void) { inbox.continuation.yield(work) }
+  nonisolated func enqueueWork(_ work: @escaping @RealContainerActor () -> Void) { inbox.continuation.yield(work) }
 
   /// Replaces the snapshot of the nodes, which are ordered by index.
-  public nonisolated func updateNodes(_ nodes: [RealNodeSnapshot]) { enqueueWork { self.reconcileContainers(nodes) } }
+  public nonisolated func updateNodes(_ nodes: [RealNodeSnapshot]) { enqueueWork { self.reconcileContainers(with: nodes) } }
 
   /// Enqueues a node's action.
   public nonisolated func submit(_ action: RealEngineAction, of node: Int) {
@@ -82,15 +82,15 @@ public struct RealNodeSnapshot: Sendable {
     try runBlocking { [self] in
       isClosed = true
       for _ in 0..<40 where starting > 0 { await sleepFor(milliseconds: 50) }
-      try await engine.requestForEachContainer(engine.listLabContainers(), "POST", "/stop?t=10")
+      try await engine.sendRequestForEachContainer(in: engine.listLabContainers(), method: "POST", pathSuffix: "/stop?t=10")
     }
   }
 
-  private func reconcileContainers(_ picture: [RealNodeSnapshot]) {
+  private func reconcileContainers(with snapshots: [RealNodeSnapshot]) {
     if nodes.isEmpty { Task { await runCleanupLoop() } }
     let volumesBefore = volumeNames
     let before = containers
-    nodes = picture
+    nodes = snapshots
     containers = [:]
     for (number, node) in nodes.enumerated() {
       for plan in node.plans {
@@ -107,21 +107,21 @@ public struct RealNodeSnapshot: Sendable {
 
   private func perform(_ action: RealEngineAction, of node: Int) {
     switch action {
-    case .fetch(let call, let reference, let login): pullImage(reference, login: login, call: call, for: node)
-    case .start(let id, let container): startProcess(id, in: container, nil)
-    case .exec(let id, let container, let spec): startProcess(id, in: container, spec)
-    case .tell(let id, let input): processes[id]?.send(input)
-    case .carry(let id, let event): processes[id]?.container.plug?.deliver(event)
-    case .offer(let id, let offer): processes[id]?.container.plug?.router.accept(offer)
+    case .fetch(let call, let reference, let login): pullImage(reference, registryAuth: login, callID: call, forNode: node)
+    case .start(let id, let container): startProcess(id, in: container, execSpec: nil)
+    case .exec(let id, let container, let spec): startProcess(id, in: container, execSpec: spec)
+    case .sendInput(let id, let input): processes[id]?.send(input)
+    case .deliverNetworkEvent(let id, let event): processes[id]?.container.plug?.deliver(event)
+    case .offerConnection(let id, let offer): processes[id]?.container.plug?.router.acceptIncomingConnection(offer)
     case .end(let id): endProcess(id)
     }
   }
 
-  private func pullImage(_ reference: ImageReference, login: String, call: Int, for node: Int) {
+  private func pullImage(_ reference: ImageReference, registryAuth login: String, callID call: Int, forNode node: Int) {
     fetching[node, default: [:]][call] = reference
     Task {
       let outcome: RealEngineReport
-      do { outcome = .fetched(call: call, try await images.fetch(reference, login: login)) } catch {
+      do { outcome = .fetched(call: call, try await images.fetchImage(reference, registryAuth: login)) } catch {
         outcome = .notFetched(call: call, "\(error)")
       }
       // A restarted node reuses call numbers, so check that this pull is still the pending one.
@@ -131,7 +131,7 @@ public struct RealNodeSnapshot: Sendable {
     }
   }
 
-  private func startProcess(_ id: RealProcessID, in container: ContainerID, _ spec: ExecSpec?) {
+  private func startProcess(_ id: RealProcessID, in container: ContainerID, execSpec spec: ExecSpec?) {
     guard let container = containers[container], container.plan.run != nil else { return }
     // After an immediate restart of a node, no snapshot showed the container stopped, so end its old processes here.
     if spec == nil { for (id, old) in processes where old.container === container { endProcess(id) } }
@@ -141,7 +141,7 @@ public struct RealNodeSnapshot: Sendable {
   private func endProcess(_ id: RealProcessID) { processes.removeValue(forKey: id)?.end() }
 
   /// Runs `start` once fewer than `concurrentStartLimit` starts are in progress.
-  func withStartSlot<Value>(_ start: @RealActor () async throws -> Value) async throws -> Value {
+  func withStartSlot<Value>(_ start: @RealContainerActor () async throws -> Value) async throws -> Value {
     while starting >= RealContainerRuntime.concurrentStartLimit { await sleepFor(milliseconds: 20) }
     if isClosed { throw RealEngineError("the lab is stopping") }
     starting += 1
@@ -186,7 +186,7 @@ public struct RealNodeSnapshot: Sendable {
     }
     try await engine.remove(containers: strays)
     for name in Set(try await engine.listLabVolumes()).subtracting(volumeNames) {
-      try await engine.requestIgnoringNotFound("DELETE", "/volumes/" + name)
+      try await engine.requestIgnoringNotFound(method: "DELETE", target: "/volumes/" + name)
     }
   }
 }

@@ -48,7 +48,7 @@ public struct RealEngineRequest: Sendable {
   /// Decides how to handle a request to a node. Returns nil if the real engine is not involved.
   ///
   /// For a request about images, the result is valid only after `syncImages` has updated the node.
-  public static func decideRouting(on request: EngineRequest, at engine: Engine) -> RequestRouting? {
+  public static func decideRouting(for request: EngineRequest, at engine: Engine) -> RequestRouting? {
     guard let choice = engine.config.real else { return nil }
     let parts = request.pathParts
     let tail = String(request.target.drop { $0 != "?" })
@@ -56,7 +56,7 @@ public struct RealEngineRequest: Sendable {
     let key = parts.dropFirst().dropLast().joined(separator: "/")
     let verb = parts.last ?? ""
     func forwardToRealEngine(
-      _ subject: TargetResource, _ path: String, using names: [String] = [], making made: [String]? = nil
+      resource subject: TargetResource, path: String, usedImageNames names: [String] = [], createdImageNames made: [String]? = nil
     ) -> RequestRouting {
       let passed = EngineRequest(
         request.method, "/" + path + tail, headers: request.headers.endToEnd, body: request.body)
@@ -78,28 +78,28 @@ public struct RealEngineRequest: Sendable {
       || path == "images/create" && query["fromImage"].isEmpty
     if makesImage, request.method == "POST", choice == .all {
       return forwardToRealEngine(
-        .engine, path, using: ["build", "grpc"].contains(path) ? allNames : [],
-        making: path == "build" ? query.allValues("t") : nil)
+        resource: .engine, path: path, usedImageNames: ["build", "grpc"].contains(path) ? allNames : [],
+        createdImageNames: path == "build" ? query.allValues("t") : nil)
     }
     switch (request.method, parts.first, verb) {
     case ("GET", "containers", "stats"), ("GET", "containers", "top"), ("GET", "containers", "changes"),
       ("GET", "containers", "export"), ("POST", "containers", "resize"), ("GET", "containers", "archive"),
       ("HEAD", "containers", "archive"), ("PUT", "containers", "archive"):
-      return realContainerID(key).map { forwardToRealEngine(.container($0), verb) }
+      return realContainerID(key).map { forwardToRealEngine(resource: .container($0), path: verb) }
     case ("POST", "exec", "resize"):
       guard let exec = try? engine.findExec(key), engine.isReal(exec.container) else { return nil }
-      return forwardToRealEngine(.exec(exec.id), verb)
+      return forwardToRealEngine(resource: .exec(exec.id), path: verb)
     case ("POST", "commit", _) where realContainerID(query["container"]) != nil:
       return .refuse(
         "a lab cannot commit a real container: use `docker build`, or `docker export` and `docker import`")
     case ("GET", "images", "history"):
-      return realImageID(key).map { forwardToRealEngine(.engine, "images/\($0)/history") } ?? .simulate
+      return realImageID(key).map { forwardToRealEngine(resource: .engine, path: "images/\($0)/history") } ?? .simulate
     case ("GET", "images", "get"):
       let asked = key.isEmpty ? query.allValues("names") : [key]
       let familiar = asked.compactMap { try? ImageReference($0).familiar }
       let names = allNames.filter { name in familiar.contains { name == $0 || name.hasPrefix($0 + ":") } }
       return (asked + names).contains { realImageID($0) != nil }
-        ? forwardToRealEngine(.engine, path, using: names) : .simulate
+        ? forwardToRealEngine(resource: .engine, path: path, usedImageNames: names) : .simulate
     case ("POST", "images", "tag"): return realImageID(key).map(RequestRouting.hold) ?? .simulate
     case ("POST", "images", "push"):
       return realImageID(query["tag"].isEmpty ? key : "\(key):\(query["tag"])").map(RequestRouting.hold) ?? .simulate
@@ -142,7 +142,7 @@ extension RealContainerRuntime {
     enqueueWork { [self] in
       images.epoch = epoch
       Task {
-        try? await images.reportImages(nodes.indices.filter { nodes[$0].isUp }, report)
+        try? await images.reportImages(toNodes: nodes.indices.filter { nodes[$0].isUp }, using: report)
         resume()
       }
     }
@@ -161,21 +161,21 @@ extension RealContainerRuntime {
   }
 
   /// Forwards a client's request to the real engine. `input` carries the client's bytes after an upgrade.
-  public nonisolated func forward(
-    _ passed: RealEngineRequest, of node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client
+  public nonisolated func forwardRequest(
+    _ forwardedRequest: RealEngineRequest, ofNode node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client
   ) {
     enqueueWork { [self] in
       Task {
         do {
-          if passed.idsByName.isEmpty {
-            try await relayRequest(passed, of: node, input, client)
+          if forwardedRequest.idsByName.isEmpty {
+            try await relayRequest(forwardedRequest, ofNode: node, input: input, to: client)
           } else {
-            try await images.withAliases(passed.idsByName) { conflicts in
-              try reportTagConflicts(conflicts, for: passed.request)
-              try await relayRequest(passed, of: node, input, client)
+            try await images.withAliases(forwardedRequest.idsByName) { conflicts in
+              try reportTagConflicts(conflicts, for: forwardedRequest.request)
+              try await relayRequest(forwardedRequest, ofNode: node, input: input, to: client)
             }
           }
-          if let names = passed.madeNames { images.markForNextReport(names, on: node) }
+          if let names = forwardedRequest.madeNames { images.markForNextReport(names, on: node) }
           _ = client(.end)
         } catch { _ = client(.failure("\(error)")) }
       }
@@ -193,15 +193,15 @@ extension RealContainerRuntime {
   }
 
   private func relayRequest(
-    _ passed: RealEngineRequest, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client
+    _ forwardedRequest: RealEngineRequest, ofNode node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client
   )
     async throws
   {
-    var request = passed.request
+    var request = forwardedRequest.request
     var renamed: [(real: String, own: String)] = []
-    switch passed.subject {
+    switch forwardedRequest.subject {
     case .engine:
-      if let kind = passed.upgrade { return try await relayUpgraded(request, as: kind, of: node, input, client) }
+      if let kind = forwardedRequest.upgrade { return try await relayUpgradedConnection(request, upgradeProtocol: kind, ofNode: node, input: input, to: client) }
     case .container(let id):
       guard let container = containers[id] else { throw RealEngineError("No such container: \(id)") }
       let real = try await container.line.perform { try await container.createIfNeeded() }
@@ -215,10 +215,10 @@ extension RealContainerRuntime {
     }
     try await runOnNewThread { [self, request, renamed, engine] in
       var hasNames = false
-      try LibCurl.shared.get().transfer(request, to: engine.settings.host, timeoutSeconds: 0) { head in
-        hasNames = !renamed.isEmpty && (head.status >= 400 || passed.request.target.hasPrefix("/stats"))
+      try LibCurl.shared.get().performTransfer(request, to: engine.settings.host, timeoutSeconds: 0) { head in
+        hasNames = !renamed.isEmpty && (head.status >= 400 || forwardedRequest.request.target.hasPrefix("/stats"))
         return (try? client(.head(EngineResponse(status: head.status, headers: head.headers.endToEnd))).wait()) ?? false
-      } body: { bytes in
+      } onBody: { bytes in
         if request.target.hasPrefix("/images/load") {
           let lines = JSON.parseStream(bytes).compactMap { $0["stream"].string }
           let names = lines.compactMap { $0.split(whereSeparator: \.isWhitespace).last.map(String.init) }
@@ -233,12 +233,12 @@ extension RealContainerRuntime {
     }
   }
 
-  private func relayUpgraded(
-    _ request: EngineRequest, as kind: String, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client
+  private func relayUpgradedConnection(
+    _ request: EngineRequest, upgradeProtocol kind: String, ofNode node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client
   )
     async throws
   {
-    let connection = try await engine.openUpgradedConnection(request, to: kind, on: loop)
+    let connection = try await engine.openUpgradedConnection(request, upgradeProtocol: kind, on: loop)
     _ = client(.head(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", kind)])))
     Task {
       let filter =

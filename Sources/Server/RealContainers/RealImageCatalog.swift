@@ -6,7 +6,7 @@ import SimBase
 import Workloads
 
 /// Reports the real engine's images to the simulated nodes. Only metadata is copied; the layers stay on the engine.
-@RealActor final class RealImageCatalog {
+@RealContainerActor final class RealImageCatalog {
   private let engine: RealEngineClient
   private var known: [String: Image] = [:]
   /// For each node, the image ID last reported for each name. An untagged image is keyed by its ID.
@@ -21,8 +21,8 @@ import Workloads
 
   /// Returns an image, pulling it if the engine lacks it. If the reference has no digest, the image's ID serves as the
   /// digest.
-  func fetch(_ reference: ImageReference, login: String) async throws -> Image {
-    let image = try await findOrPull(reference, login: login)
+  func fetchImage(_ reference: ImageReference, registryAuth login: String) async throws -> Image {
+    let image = try await findOrPullImage(reference, registryAuth: login)
     try await pinImage("sha256:\(image.id)")
     return image
   }
@@ -42,7 +42,7 @@ import Workloads
 
   /// Runs a build or save with a node's tags added to the real engine. `body` gets the tags that conflict there.
   func withAliases(
-    _ idsByName: [String: String], _ body: @RealActor (_ conflicts: [String]) async throws -> Void
+    _ idsByName: [String: String], _ body: @RealContainerActor (_ conflicts: [String]) async throws -> Void
   ) async throws {
     aliasUsers += 1
     var failure: (any Error)?
@@ -54,7 +54,7 @@ import Workloads
     if let failure { throw failure }
   }
 
-  private func findOrPull(_ reference: ImageReference, login: String) async throws -> Image {
+  private func findOrPullImage(_ reference: ImageReference, registryAuth login: String) async throws -> Image {
     let name = reference.digest.map { "\(reference.familiarName)@\($0)" } ?? reference.withDefaultTag.familiar
     for key in [reference.digest, name].compactMap(\.self) {
       if let image = try await inspectImage(at: key, digest: reference.digest) { return image }
@@ -69,7 +69,7 @@ import Workloads
   }
 
   /// Reports to the nodes each image name that is new or now refers to another image.
-  func reportImages(_ nodes: [Int], _ report: @Sendable (Int, RealEngineReport) -> Void) async throws {
+  func reportImages(toNodes nodes: [Int], using report: @Sendable (Int, RealEngineReport) -> Void) async throws {
     let choice = engine.settings.choice
     for row in try await engine.listAllImages() where row["Labels"][RealEngineClient.ownerLabel].isNull {
       guard let id = row["Id"].string else { continue }
@@ -87,14 +87,14 @@ import Workloads
   }
 
   private func inspectImage(at key: String, digest: String?) async throws -> Image? {
-    guard let shown = try await engine.requestIgnoringNotFound("GET", "/images/\(key)/json"),
+    guard let shown = try await engine.requestIgnoringNotFound(method: "GET", target: "/images/\(key)/json"),
       let text = shown["Id"].string,
       let id = ImageID(String(text.dropFirst("sha256:".count)))
     else { return nil }
     // Reproducible builds are dated to the year 1 or 1970.
     let date = shown["Created"].string.flatMap { $0.hasPrefix("20") ? Timestamp(rfc3339: $0) : nil }
     return Image(
-      real: id, digest: digest ?? text, config: ImageConfig(shown: shown["Config"]) ?? ImageConfig(),
+      real: id, digest: digest ?? text, config: ImageConfig(inspectOutput: shown["Config"]) ?? ImageConfig(),
       size: UInt64(clamping: shown["Size"].int ?? 0), created: epoch.instant(date ?? Timestamp(unixNanoseconds: 0)))
   }
 }

@@ -5,7 +5,7 @@ import SimBase
 
 /// Builds the create requests for the real engine. Only the settings listed here are passed on, so that a stack file
 /// written for a disposable node cannot gain access to the user's machine.
-extension RealContainerPlan {
+extension RealContainerDesiredState {
   /// The capabilities that affect only the container: Docker's defaults and three more.
   private static let allowedCapabilities = [
     "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "NET_RAW",
@@ -17,14 +17,14 @@ extension RealContainerPlan {
   }
 
   /// Returns why the container may not run on the real engine, or nil if it may.
-  func refusalReason(_ binds: BindMountPolicy, on node: RealNodeSnapshot) -> String? {
+  func refusalReason(under policy: BindMountPolicy, on node: RealNodeSnapshot) -> String? {
     let host = container.host.value
-    let refusals = container.mounts.filter { $0.kind == .bind }.compactMap { binds.refusalReason(toBind: $0.source) }
+    let refusals = container.mounts.filter { $0.kind == .bind }.compactMap { policy.refusalReason(toBind: $0.source) }
     // Prefer a final refusal: the advice to share a folder helps only if nothing else is refused.
     if let refusal = refusals.first(where: \.isFinal) ?? refusals.first { return refusal.message }
     let modes = [host.networkMode, host.pidMode, host.ipcMode, host.utsMode, host.usernsMode, host.cgroupnsMode]
     let added = (host.capAdd ?? []).map { $0.uppercased().replacing("CAP_", with: "") }
-    let capability = added.first { !RealContainerPlan.allowedCapabilities.contains($0) }
+    let capability = added.first { !RealContainerDesiredState.allowedCapabilities.contains($0) }
     let volumes = node.volumes.filter { volume in container.mounts.contains { $0.source == volume.name } }
     let options: [(isAsked: Bool, words: String)] = [
       (host.isPrivileged, "--privileged"), (capability != nil, "--cap-add \(capability ?? "")"),
@@ -35,7 +35,7 @@ extension RealContainerPlan {
       (volumes.contains { $0.options?.isEmpty == false }, "a volume with options for its driver"),
       (host.isReadOnly && !files.isEmpty, "secrets or configs together with --read-only"),
     ]
-    return options.first(where: \.isAsked).map { RealContainerPlan.unsupportedOptionMessage(of: $0.words) }
+    return options.first(where: \.isAsked).map { RealContainerDesiredState.unsupportedOptionMessage(of: $0.words) }
   }
 
   /// Returns the container's create request. Logs, health checks and restarts are left to the simulated node.
@@ -62,7 +62,7 @@ extension RealContainerPlan {
       "Env": JSON(texts: config.env), "User": .string(config.user), "WorkingDir": .string(config.workingDirectory),
       "Tty": .bool(config.tty), "OpenStdin": .bool(config.openStdin), "StdinOnce": .bool(config.stdinOnce),
       "StopSignal": .string(config.stopSignal ?? ""), "Healthcheck": ["Test": ["NONE"]],
-      "HostConfig": machine.adding(limits),
+      "HostConfig": machine.addingFields(of: limits),
     ]
   }
 
@@ -108,10 +108,10 @@ extension RealContainerPlan {
 extension Mount {
   fileprivate func mountJSON(to engine: RealEngineClient, on node: RealNodeSnapshot) -> JSON {
     let mount: JSON = ["Type": .string(kind.text), "Target": .string(target), "ReadOnly": .bool(isReadOnly)]
-    if kind == .bind { return mount.adding(["Source": .string(source)]) }
+    if kind == .bind { return mount.addingFields(of: ["Source": .string(source)]) }
     let name = node.volumes.first { $0.name == source }.map { engine.realVolumeName(of: $0, on: node.name) }
     let options: JSON = ["Labels": engine.labels, "NoCopy": .bool(isNoCopy), "Subpath": .string(details.subpath)]
-    return mount.adding(["Source": .string(name ?? ""), "VolumeOptions": options])
+    return mount.addingFields(of: ["Source": .string(name ?? ""), "VolumeOptions": options])
   }
 
   fileprivate var tmpfsOptions: String {
@@ -126,6 +126,6 @@ extension Mount {
 extension RealEngineClient {
   /// Returns the real engine's name for a node's volume. A volume that is removed and recreated gets a new name.
   func realVolumeName(of volume: Volume, on node: String) -> String {
-    resourceName("\(volume.name)-\(String(volume.created.nanoseconds, radix: 36))", on: node)
+    resourceName(for: "\(volume.name)-\(String(volume.created.nanoseconds, radix: 36))", onNode: node)
   }
 }

@@ -4,7 +4,7 @@ import SimBase
 import Workloads
 
 /// One run of a real container, or an exec in it. It starts the process, forwards input, and reports output and exit.
-@RealActor final class RealProcess {
+@RealContainerActor final class RealProcess {
   let container: RealContainer
   private let id: RealProcessID
   private let exec: ExecSpec?
@@ -41,8 +41,8 @@ import Workloads
       "WorkingDir": .string(exec.workingDirectory), "Tty": .bool(exec.tty), "AttachStdin": .bool(exec.attachStdin),
       "AttachStdout": true, "AttachStderr": true,
     ]
-    if exec.isPrivileged { throw RealEngineError(RealContainerPlan.unsupportedOptionMessage(of: "--privileged")) }
-    let made = try await engine.requestJSON("POST", "/containers/\(container.createIfNeeded())/exec", request)
+    if exec.isPrivileged { throw RealEngineError(RealContainerDesiredState.unsupportedOptionMessage(of: "--privileged")) }
+    let made = try await engine.requestJSON(method: "POST", target: "/containers/\(container.createIfNeeded())/exec", body: request)
     let path = "/exec/\(made["Id"].string ?? "")"
     let start = EngineRequest("POST", path + "/start", json: ["Tty": .bool(exec.tty)])
     connection = try await engine.openUpgradedConnection(start, on: container.runtime.loop)
@@ -60,7 +60,7 @@ import Workloads
         }
       case .signal(let signal):
         // Ignore errors: the process may have just exited.
-        if let path { _ = try? await engine.requestJSON("POST", "\(path)/kill?signal=\(signal.number)") }
+        if let path { _ = try? await engine.requestJSON(method: "POST", target: "\(path)/kill?signal=\(signal.number)") }
       case .wake, .wrote, .wantsInput, .ended, .notFound, .outOfMemory: break
       }
     }
@@ -90,7 +90,7 @@ import Workloads
   private func waitAndReportExit() async throws {
     var pauseMilliseconds = 5
     while let path, !isOver {
-      let shown = try await engine.requestJSON("GET", path + "/json")
+      let shown = try await engine.requestJSON(method: "GET", target: path + "/json")
       let state = exec == nil ? shown["State"] : shown
       if state["Running"] == false, let code = state["ExitCode"].int {
         return container.report(.exited(id, code: Int32(clamping: code), isOutOfMemory: state["OOMKilled"] == true))

@@ -27,8 +27,8 @@ public struct RaftEntry<Payload: Sendable>: Sendable {
   ///
   /// Source: etcd-io/raft `raftpb/raft.proto` (`Entry`), `util.go` (`limitSize`).
   var encodedSize: Int {
-    let head = 2 + 1 + varintSize(term) + 1 + varintSize(index)
-    return size == 0 ? head : head + 1 + varintSize(UInt64(size)) + size
+    let head = 2 + 1 + varintSize(of: term) + 1 + varintSize(of: index)
+    return size == 0 ? head : head + 1 + varintSize(of: UInt64(size)) + size
   }
 }
 
@@ -65,7 +65,7 @@ public struct RaftMembershipChange: Hashable, Sendable {
 }
 
 /// Returns the size in bytes of a number encoded as a varint.
-func varintSize(_ number: UInt64) -> Int { max(1, (64 - number.leadingZeroBitCount + 6) / 7) }
+func varintSize(of number: UInt64) -> Int { max(1, (64 - number.leadingZeroBitCount + 6) / 7) }
 
 extension RaftEntry: Archivable where Payload: Archivable {
   /// Creates a placeholder entry to decode into.
@@ -81,7 +81,7 @@ extension RaftEntry: Archivable where Payload: Archivable {
     a.field(&index)
     a.field(&kind)
     a.field(&size)
-    if size < 0 { a.markBroken() }
+    if size < 0 { a.markCorrupt() }
     a.field(&payload)
     if a.isReading { self = RaftEntry(term: term, index: index, kind: kind, size: size, payload: payload) }
   }
@@ -109,7 +109,7 @@ extension Archive {
       field(&action)
       field(&member)
       kind = .change(RaftMembershipChange(action, member))
-    default: markBroken()
+    default: markCorrupt()
     }
   }
 }

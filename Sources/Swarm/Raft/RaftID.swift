@@ -30,7 +30,7 @@ extension Archive {
   public mutating func field(_ id: inout RaftID) {
     var raw = id.raw
     field(&raw)
-    if raw == 0 { markBroken() } else { id = RaftID(raw) }
+    if raw == 0 { markCorrupt() } else { id = RaftID(raw) }
   }
 
   /// Encodes or decodes an optional Raft ID; nil is encoded as zero.
@@ -41,5 +41,5 @@ extension Archive {
   }
 
   /// Encodes or decodes a list of Raft IDs.
-  public mutating func field(_ ids: inout [RaftID]) { list(&ids, RaftID(1)) { $0.field(&$1) } }
+  public mutating func field(_ ids: inout [RaftID]) { list(&ids, blank: RaftID(1)) { $0.field(&$1) } }
 }

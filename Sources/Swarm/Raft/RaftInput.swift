@@ -23,7 +23,7 @@ public enum RaftInput<Payload: Sendable>: Sendable {
 /// The immediate result of passing a `RaftInput` to `RaftNode.step`.
 public enum RaftStepResult: Hashable, Sendable {
   /// The input was accepted; its effects arrive in a `RaftReady`.
-  case noted
+  case accepted
   /// The proposal was appended to the leader's log at this index. It succeeded if the entry that is eventually
   /// applied at that index has the same term.
   case appended(index: UInt64, term: UInt64)

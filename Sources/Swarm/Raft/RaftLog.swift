@@ -67,11 +67,11 @@ struct RaftLog<Payload: Sendable>: Sendable {
   var lastTerm: UInt64 { term(at: lastIndex) ?? 0 }
 
   /// Whether the log has an entry of this index and term.
-  func hasEntry(_ index: UInt64, _ term: UInt64) -> Bool { self.term(at: index) == term }
+  func hasEntry(at index: UInt64, term: UInt64) -> Bool { self.term(at: index) == term }
 
   /// Returns whether a candidate's log with this last index and term is at least as current as ours (Raft §5.4.1).
-  func isUpToDate(lastIndex theirs: UInt64, lastTerm: UInt64) -> Bool {
-    (lastTerm, theirs) >= (self.lastTerm, lastIndex)
+  func isCandidateUpToDate(lastIndex candidateLastIndex: UInt64, lastTerm: UInt64) -> Bool {
+    (lastTerm, candidateLastIndex) >= (self.lastTerm, lastIndex)
   }
 
   /// Returns entries `start...end`, limited to `maxBytes` but at least one. Returns nil if `start` was compacted.
@@ -149,25 +149,25 @@ struct RaftLog<Payload: Sendable>: Sendable {
   ///
   /// Returns the last index that is now known to agree, or nil if the logs differ before the entries.
   mutating func appendIfMatching(
-    after previousIndex: UInt64, _ previousTerm: UInt64, _ entries: [RaftEntry<Payload>], commit: UInt64
+    previousIndex: UInt64, previousTerm: UInt64, entries: [RaftEntry<Payload>], leaderCommit commit: UInt64
   ) -> UInt64? {
-    if !hasEntry(previousIndex, previousTerm) { return nil }
+    if !hasEntry(at: previousIndex, term: previousTerm) { return nil }
     // Entries that are there already stay: a late, shorter append must not cut off what followed it (Raft §5.3).
-    if let first = entries.firstIndex(where: { !hasEntry($0.index, $0.term) }) { append(entries[first...]) }
+    if let first = entries.firstIndex(where: { !hasEntry(at: $0.index, term: $0.term) }) { append(entries[first...]) }
     let lastAgreed = previousIndex + UInt64(entries.count)
-    commitUp(to: min(commit, lastAgreed))
+    raiseCommitIndex(to: min(commit, lastAgreed))
     return lastAgreed
   }
 
   /// Raises the commit index to `index`. Does nothing if the commit index is already that high.
-  mutating func commitUp(to index: UInt64) {
+  mutating func raiseCommitIndex(to index: UInt64) {
     if index <= committed { return }
     precondition(index <= lastIndex, "commit index \(index) is beyond the log's end \(lastIndex): was the log lost?")
     committed = index
   }
 
   /// Records that the entries up to `index` have been applied to the state machine.
-  mutating func markAppliedUp(to index: UInt64) {
+  mutating func markApplied(upTo index: UInt64) {
     precondition(index >= applied && index <= committed, "applied \(index) is not in \(applied)...\(committed)")
     applied = index
   }
@@ -194,12 +194,12 @@ struct RaftLog<Payload: Sendable>: Sendable {
 
   /// Stores a local snapshot and drops the entries that it covers, except for the last `entryCount` of them. Returns
   /// false if the snapshot is outdated.
-  mutating func compact(to snapshot: RaftSnapshot<Payload>, keeping kept: UInt64) -> Bool {
+  mutating func compact(to snapshot: RaftSnapshot<Payload>, keepingEntries entryCount: UInt64) -> Bool {
     if isSnapshotPending || snapshot.index <= self.snapshot?.index ?? 0 { return false }
     precondition(snapshot.index <= applied, "a snapshot at \(snapshot.index) of a state machine at \(applied)")
     self.snapshot = snapshot
-    if snapshot.index <= kept { return true }
-    let cut = snapshot.index - kept
+    if snapshot.index <= entryCount { return true }
+    let cut = snapshot.index - entryCount
     guard cut >= firstIndex, let term = term(at: cut) else { return true }
     termBeforeFirst = term
     firstIndex = cut + 1

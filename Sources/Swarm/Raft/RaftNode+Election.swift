@@ -7,10 +7,10 @@ extension RaftNode {
   // MARK: Roles
 
   /// Resets the election and replication state, at the start of every change of role or term.
-  private mutating func resetElectionState(term new: UInt64, _ rng: inout SeededRNG) {
-    if term != new {
-      precondition(new > term, "terms do not go back from \(term) to \(new)")
-      term = new
+  private mutating func resetElectionState(term newTerm: UInt64, rng: inout SeededRNG) {
+    if term != newTerm {
+      precondition(newTerm > term, "terms do not go back from \(term) to \(newTerm)")
+      term = newTerm
       vote = nil
     }
     leader = nil
@@ -26,22 +26,22 @@ extension RaftNode {
     pendingChangeIndex = 0
   }
 
-  mutating func becomeFollower(term: UInt64, of leader: RaftID?, _ rng: inout SeededRNG) {
-    resetElectionState(term: term, &rng)
+  mutating func becomeFollower(term: UInt64, leader: RaftID?, rng: inout SeededRNG) {
+    resetElectionState(term: term, rng: &rng)
     role = .follower
     self.leader = leader
   }
 
-  private mutating func becomeCandidate(_ rng: inout SeededRNG) {
+  private mutating func becomeCandidate(rng: inout SeededRNG) {
     precondition(role != .leader, "a leader does not campaign")
-    resetElectionState(term: term + 1, &rng)
+    resetElectionState(term: term + 1, rng: &rng)
     role = .candidate
     vote = id
   }
 
-  private mutating func becomeLeader(_ rng: inout SeededRNG) {
+  private mutating func becomeLeader(rng: inout SeededRNG) {
     precondition(role == .candidate, "only a candidate is elected")
-    resetElectionState(term: term, &rng)
+    resetElectionState(term: term, rng: &rng)
     role = .leader
     leader = id
     if let own = peerIndex(of: id) {
@@ -51,16 +51,16 @@ extension RaftNode {
     // Uncommitted entries may include a membership change, so no new change is allowed until they are applied.
     pendingChangeIndex = log.lastIndex
     // Entries of earlier terms are committed by way of this one (Raft §5.4.2, §8).
-    appendEntry(.empty, nil, size: 0)
+    appendEntry(kind: .empty, payload: nil, size: 0)
   }
 
   // MARK: Campaigning
 
   /// Starts an election, unless this member is already the leader or is not eligible. No election starts while a
   /// membership change is unapplied either, because the member would count votes against an outdated set of voters.
-  mutating func campaignIfAllowed(isTransfer: Bool, _ rng: inout SeededRNG) {
+  mutating func campaignIfAllowed(isLeadershipTransfer isTransfer: Bool, rng: inout SeededRNG) {
     if role == .leader || !isPromotable || log.hasUnappliedChange { return }
-    becomeCandidate(&rng)
+    becomeCandidate(rng: &rng)
     for peer in peers {
       if peer.id == id {
         // Its own vote counts when it is durable, like any other.
@@ -72,16 +72,16 @@ extension RaftNode {
   }
 
   /// Records a response to this candidate's vote request, and ends the election once it is won or lost.
-  mutating func recordVote(_ isGranted: Bool, from voter: RaftID, _ rng: inout SeededRNG) {
+  mutating func recordVote(isGranted: Bool, from voter: RaftID, rng: inout SeededRNG) {
     if !votes.contains(where: { $0.voter == voter }) { votes.append((voter, isGranted)) }
     let counted = votes.filter { peerIndex(of: $0.voter) != nil }
     let granted = counted.count { $0.isGranted }
     switch RaftQuorum.tallyVotes(voters: peers.count, granted: granted, refused: counted.count - granted) {
     case .pending: break
     case .won:
-      becomeLeader(&rng)
+      becomeLeader(rng: &rng)
       broadcastAppend()
-    case .lost: becomeFollower(term: term, of: nil, &rng)
+    case .lost: becomeFollower(term: term, leader: nil, rng: &rng)
     }
   }
 
@@ -91,9 +91,9 @@ extension RaftNode {
   ///
   /// A member votes for one candidate per term, and for none if it knows the term's leader. A candidate whose log is
   /// behind this member's log may lack committed entries, and is rejected.
-  mutating func handleVoteRequest(of candidate: RaftID, lastIndex: UInt64, lastTerm: UInt64) {
+  mutating func handleVoteRequest(from candidate: RaftID, lastIndex: UInt64, lastTerm: UInt64) {
     let isFree = vote == candidate || (vote == nil && leader == nil)
-    let isGranted = isFree && log.isUpToDate(lastIndex: lastIndex, lastTerm: lastTerm)
+    let isGranted = isFree && log.isCandidateUpToDate(lastIndex: lastIndex, lastTerm: lastTerm)
     send(.voteReply(isGranted: isGranted), to: candidate)
     if isGranted {
       electionElapsedTicks = 0
@@ -104,9 +104,9 @@ extension RaftNode {
   // MARK: Keeping and handing over leadership
 
   /// Makes the leader step down if no majority of voters has responded since the last check.
-  mutating func checkQuorum(_ rng: inout SeededRNG) {
+  mutating func checkQuorum(rng: inout SeededRNG) {
     let active = peers.count { $0.progress.isRecentlyActive }
-    if active < RaftQuorum.majority(of: peers.count) { becomeFollower(term: term, of: nil, &rng) }
+    if active < RaftQuorum.majority(of: peers.count) { becomeFollower(term: term, leader: nil, rng: &rng) }
     for place in peers.indices where peers[place].id != id { peers[place].progress.isRecentlyActive = false }
   }
 
@@ -128,7 +128,7 @@ extension RaftNode {
     if peers[place].progress.match == log.lastIndex {
       send(.timeoutNow, to: member)
     } else {
-      sendAppend(to: place)
+      sendAppend(toPeerAt: place)
     }
   }
 }

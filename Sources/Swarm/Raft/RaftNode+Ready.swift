@@ -65,31 +65,31 @@ extension RaftNode {
     outstanding = nil
     if let snapshot = done.snapshot { loadMembership(snapshot) }
     for entry in done.committed {
-      if case .change(let change) = entry.kind { applyMembershipChange(change, entry.payload) }
+      if case .change(let change) = entry.kind { applyMembershipChange(change, payload: entry.payload) }
     }
     let applied = done.committed.last?.index ?? log.applied
     if reportedSoftState.role == .leader && applied >= done.lastIndex { isReadyToLead = true }
     for promise in done.ownPromises where promise.term == term {
       if let index = promise.index {
-        handleAppendReply(index, by: id)
+        handleAppendReply(matchIndex: index, from: id)
       } else if role == .candidate {
-        recordVote(true, from: id, &rng)
+        recordVote(isGranted: true, from: id, rng: &rng)
       }
     }
     if let snapshot = done.snapshot { log.markSnapshotApplied(at: snapshot.index) }
-    if let last = done.committed.last { log.markAppliedUp(to: max(last.index, log.applied)) }
-    campaignIfAlone(&rng)
+    if let last = done.committed.last { log.markApplied(upTo: max(last.index, log.applied)) }
+    campaignIfAlone(rng: &rng)
   }
 
   /// Starts an election immediately if this is the only member, at the first start or after a restart.
   ///
   /// As in swarmkit, this is checked only once, after the first `RaftReady` that names any member. If a membership
   /// change is still unapplied then, no election starts until the election timeout.
-  private mutating func campaignIfAlone(_ rng: inout SeededRNG) {
+  private mutating func campaignIfAlone(rng: inout SeededRNG) {
     if !campaignsIfAlone || membership.members.isEmpty { return }
     campaignsIfAlone = false
     if membership.members.count == 1 && membership.members[0].id == id {
-      campaignIfAllowed(isTransfer: false, &rng)
+      campaignIfAllowed(isLeadershipTransfer: false, rng: &rng)
     }
   }
 
@@ -102,7 +102,7 @@ extension RaftNode {
   }
 
   /// Applies a committed membership change.
-  private mutating func applyMembershipChange(_ change: RaftMembershipChange, _ payload: Shared<Payload>?) {
+  private mutating func applyMembershipChange(_ change: RaftMembershipChange, payload: Shared<Payload>?) {
     switch change.action {
     case .add:
       membership.addOrUpdate(RaftMember(id: change.member, payload: payload))
@@ -119,7 +119,7 @@ extension RaftNode {
       // A smaller cluster needs fewer copies.
       broadcastAppend()
     } else {
-      for place in peers.indices where peers[place].id != id { sendAppend(to: place, evenEmpty: false) }
+      for place in peers.indices where peers[place].id != id { sendAppend(toPeerAt: place, evenIfEmpty: false) }
     }
     if let member = transferee, peerIndex(of: member) == nil { transferee = nil }
   }
@@ -145,7 +145,7 @@ extension RaftNode {
   /// Returns false, and does nothing, if a newer snapshot has arrived from the leader meanwhile.
   @discardableResult
   public mutating func compact(to snapshot: RaftSnapshot<Payload>) -> Bool {
-    log.compact(to: snapshot, keeping: config.keptEntries)
+    log.compact(to: snapshot, keepingEntries: config.keptEntries)
   }
 }
 

@@ -9,7 +9,7 @@ extension RaftNode {
 
   /// Appends an entry to the leader's log and returns its index. It counts towards the quorum once it is persisted.
   @discardableResult
-  mutating func appendEntry(_ kind: RaftEntryKind, _ payload: Shared<Payload>?, size: Int) -> UInt64 {
+  mutating func appendEntry(kind: RaftEntryKind, payload: Shared<Payload>?, size: Int) -> UInt64 {
     let entry = RaftEntry(term: term, index: log.lastIndex + 1, kind: kind, size: size, payload: payload)
     log.append(CollectionOfOne(entry))
     selfAcknowledgements.append(SelfAcknowledgement(term: term, index: entry.index))
@@ -19,75 +19,75 @@ extension RaftNode {
   /// Whether this member accepts proposals: it is the leader, is still a voter and is not transferring leadership.
   var mayPropose: Bool { role == .leader && peerIndex(of: id) != nil && transferee == nil }
 
-  mutating func propose(_ kind: RaftEntryKind, _ payload: Shared<Payload>?, size: Int) -> RaftStepResult {
+  mutating func proposeEntry(kind: RaftEntryKind, payload: Shared<Payload>?, size: Int) -> RaftStepResult {
     precondition(size >= 0, "a proposal of \(size) bytes")
     if !mayPropose { return .dropped }
-    let index = appendEntry(kind, payload, size: size)
+    let index = appendEntry(kind: kind, payload: payload, size: size)
     broadcastAppend()
     return .appended(index: index, term: term)
   }
 
-  mutating func propose(_ change: RaftMembershipChange, _ payload: Shared<Payload>?, size: Int) -> RaftStepResult {
+  mutating func proposeMembershipChange(_ change: RaftMembershipChange, payload: Shared<Payload>?, size: Int) -> RaftStepResult {
     if !mayPropose { return .dropped }
     // Two majorities that are one member apart overlap; two changes at once could make them disjoint.
     if pendingChangeIndex > log.applied {
-      _ = propose(.empty, nil, size: 0)
+      _ = proposeEntry(kind: .empty, payload: nil, size: 0)
       return .replaced(index: log.lastIndex, term: term)
     }
     // The last voter stays: etcd would stop with a panic where it applies such a change.
     if change.action == .remove && peers.count == 1 && peerIndex(of: change.member) != nil { return .dropped }
     pendingChangeIndex = log.lastIndex + 1
-    return propose(.change(change), payload, size: size)
+    return proposeEntry(kind: .change(change), payload: payload, size: size)
   }
 
   // MARK: Sending
 
   mutating func broadcastAppend() {
-    for place in peers.indices where peers[place].id != id { sendAppend(to: place) }
+    for place in peers.indices where peers[place].id != id { sendAppend(toPeerAt: place) }
   }
 
-  mutating func sendHeartbeat(to place: Int) {
+  mutating func sendHeartbeat(toPeerAt peerPosition: Int) {
     // Not beyond what the follower is known to have: it could not tell whether its entries there are the right ones.
-    let commit = min(peers[place].progress.match, log.committed)
-    send(.heartbeat(commit: commit), to: peers[place].id)
-    peers[place].progress.sentCommit = commit
+    let commit = min(peers[peerPosition].progress.match, log.committed)
+    send(.heartbeat(commit: commit), to: peers[peerPosition].id)
+    peers[peerPosition].progress.sentCommit = commit
   }
 
   /// Sends a follower its missing entries, or a snapshot if they were compacted. If `evenIfEmpty` is true, an append
   /// without entries is sent to carry the commit index. Returns whether anything was sent.
   @discardableResult
-  mutating func sendAppend(to place: Int, evenEmpty: Bool = true) -> Bool {
-    if peers[place].progress.isPaused { return false }
-    let next = peers[place].progress.next
+  mutating func sendAppend(toPeerAt peerPosition: Int, evenIfEmpty: Bool = true) -> Bool {
+    if peers[peerPosition].progress.isPaused { return false }
+    let next = peers[peerPosition].progress.next
     let previous = next - 1
-    guard let previousTerm = log.term(at: previous) else { return sendSnapshot(to: place) }
+    guard let previousTerm = log.term(at: previous) else { return sendSnapshot(toPeerAt: peerPosition) }
     var entries: [RaftEntry<Payload>] = []
     // With the window full only an empty append goes out: its answer frees the window if all that was in it got lost.
-    let isWindowFull = peers[place].progress.inflight.count >= config.maxInflightMessages
-    if !(isWindowFull && peers[place].progress.state == .replicate) {
+    let isWindowFull = peers[peerPosition].progress.inflight.count >= config.maxInflightMessages
+    if !(isWindowFull && peers[peerPosition].progress.state == .replicate) {
       guard let found = log.entries(from: next, through: log.lastIndex, maxBytes: config.maxBytesPerMessage) else {
-        return sendSnapshot(to: place)
+        return sendSnapshot(toPeerAt: peerPosition)
       }
       entries = found
     }
-    if entries.isEmpty && !evenEmpty { return false }
+    if entries.isEmpty && !evenIfEmpty { return false }
     let commit = log.committed
     send(
       .append(previousIndex: previous, previousTerm: previousTerm, entries: entries, commit: commit),
-      to: peers[place].id)
-    peers[place].progress.recordSent(entries.count, window: config.maxInflightMessages)
-    peers[place].progress.sentCommit = commit
+      to: peers[peerPosition].id)
+    peers[peerPosition].progress.recordSentEntries(count: entries.count, maxInflightMessages: config.maxInflightMessages)
+    peers[peerPosition].progress.sentCommit = commit
     return true
   }
 
   /// Sends the latest snapshot to a follower, but only if that follower has responded recently.
-  private mutating func sendSnapshot(to place: Int) -> Bool {
-    if !peers[place].progress.isRecentlyActive { return false }
+  private mutating func sendSnapshot(toPeerAt peerPosition: Int) -> Bool {
+    if !peers[peerPosition].progress.isRecentlyActive { return false }
     guard var snapshot = log.snapshot else { preconditionFailure("a log that was compacted has a snapshot") }
     // The snapshot may be older than the follower's membership, and would then not make it a voter.
     snapshot.voters = peers.map { $0.id }
-    peers[place].progress.becomeSnapshot(at: snapshot.index)
-    send(.snapshot(snapshot), to: peers[place].id)
+    peers[peerPosition].progress.becomeSnapshot(at: snapshot.index)
+    send(.snapshot(snapshot), to: peers[peerPosition].id)
     return true
   }
 
@@ -97,18 +97,18 @@ extension RaftNode {
   /// term (Raft §5.4.2). Returns whether the commit index advanced.
   @discardableResult
   mutating func advanceCommitIndex() -> Bool {
-    guard let agreed = RaftQuorum.committedIndex(peers.lazy.map { $0.progress.match }), agreed > log.committed else {
+    guard let agreed = RaftQuorum.committedIndex(matchIndexes: peers.lazy.map { $0.progress.match }), agreed > log.committed else {
       return false
     }
     if log.term(at: agreed) != term { return false }
-    log.commitUp(to: agreed)
+    log.raiseCommitIndex(to: agreed)
     return true
   }
 
-  mutating func handleAppendReply(_ index: UInt64, by follower: RaftID) {
+  mutating func handleAppendReply(matchIndex index: UInt64, from follower: RaftID) {
     guard role == .leader, let place = peerIndex(of: follower) else { return }
     peers[place].progress.isRecentlyActive = true
-    let didAdvance = peers[place].progress.recordAcknowledgement(index)
+    let didAdvance = peers[place].progress.recordAcknowledgement(upTo: index)
     let match = peers[place].progress.match
     let state = peers[place].progress.state
     // A probed follower that confirms its known match index also leaves the probe state: it was only unreachable.
@@ -126,32 +126,32 @@ extension RaftNode {
     if advanceCommitIndex() {
       broadcastAppend()
     } else if follower != id && peers[place].progress.canRaiseCommit(to: log.committed) {
-      sendAppend(to: place)
+      sendAppend(toPeerAt: place)
     }
     if follower == id { return }
     // The window may have room for several appends now.
-    while sendAppend(to: place, evenEmpty: false) {}
+    while sendAppend(toPeerAt: place, evenIfEmpty: false) {}
     if follower == transferee && peers[place].progress.match == log.lastIndex { send(.timeoutNow, to: follower) }
   }
 
-  mutating func handleAppendRejection(_ index: UInt64, _ hintIndex: UInt64, _ hintTerm: UInt64, by follower: RaftID) {
+  mutating func handleAppendRejection(rejectedIndex index: UInt64, hintIndex: UInt64, hintTerm: UInt64, from follower: RaftID) {
     guard role == .leader, let place = peerIndex(of: follower) else { return }
     peers[place].progress.isRecentlyActive = true
     // Where this log's term is above the hint's, the logs cannot agree: one probe per term, not one per entry.
     let hint = hintTerm > 0 ? log.findConflictByTerm(upTo: hintIndex, termAtMost: hintTerm).index : hintIndex
     if !peers[place].progress.recordRejection(at: index, hint: hint) { return }
     if peers[place].progress.state == .replicate { peers[place].progress.becomeProbe() }
-    sendAppend(to: place)
+    sendAppend(toPeerAt: place)
   }
 
-  mutating func handleHeartbeatReply(_ follower: RaftID) {
+  mutating func handleHeartbeatReply(from follower: RaftID) {
     guard role == .leader, let place = peerIndex(of: follower) else { return }
     peers[place].progress.isRecentlyActive = true
     peers[place].progress.isFlowPaused = false
-    if peers[place].progress.match < log.lastIndex || peers[place].progress.state == .probe { sendAppend(to: place) }
+    if peers[place].progress.match < log.lastIndex || peers[place].progress.state == .probe { sendAppend(toPeerAt: place) }
   }
 
-  mutating func handleUnreachable(_ follower: RaftID) {
+  mutating func handleUnreachableFollower(_ follower: RaftID) {
     guard role == .leader, let place = peerIndex(of: follower) else { return }
     // Of the appends sent ahead, some are most likely lost.
     if peers[place].progress.state == .replicate { peers[place].progress.becomeProbe() }
@@ -168,18 +168,18 @@ extension RaftNode {
   // MARK: Follower message handling
 
   /// Handles an append, heartbeat or snapshot from the leader of the current term.
-  mutating func handleLeaderMessage(_ message: RaftMessage<Payload>, _ rng: inout SeededRNG) {
+  mutating func handleLeaderMessage(_ message: RaftMessage<Payload>, rng: inout SeededRNG) {
     // A term has two leaders only if a disk lost a vote. etcd's leader ignores such a message too.
     if role == .leader { return }
-    if role == .candidate { becomeFollower(term: term, of: message.from, &rng) }
+    if role == .candidate { becomeFollower(term: term, leader: message.from, rng: &rng) }
     electionElapsedTicks = 0
     leader = message.from
     switch message.kind {
     case .append(let previousIndex, let previousTerm, let entries, let commit):
-      handleAppendEntries(entries, after: previousIndex, previousTerm, commit: commit, from: message.from)
+      handleAppendEntries(entries, previousIndex: previousIndex, previousTerm: previousTerm, leaderCommit: commit, from: message.from)
     case .heartbeat(let commit):
       // The leader may have confused this member with another and overestimated its log; that must not trap.
-      log.commitUp(to: min(commit, log.lastIndex))
+      log.raiseCommitIndex(to: min(commit, log.lastIndex))
       send(.heartbeatReply, to: message.from)
     case .snapshot(let snapshot):
       let isRestored = restoreSnapshot(snapshot)
@@ -190,13 +190,13 @@ extension RaftNode {
   }
 
   private mutating func handleAppendEntries(
-    _ entries: [RaftEntry<Payload>], after previousIndex: UInt64, _ previousTerm: UInt64, commit: UInt64,
+    _ entries: [RaftEntry<Payload>], previousIndex: UInt64, previousTerm: UInt64, leaderCommit commit: UInt64,
     from leader: RaftID
   ) {
     if previousIndex < log.committed {
       // An old append. What is committed is known to agree.
       send(.appendReply(index: log.committed), to: leader)
-    } else if let agreed = log.appendIfMatching(after: previousIndex, previousTerm, entries, commit: commit) {
+    } else if let agreed = log.appendIfMatching(previousIndex: previousIndex, previousTerm: previousTerm, entries: entries, leaderCommit: commit) {
       send(.appendReply(index: agreed), to: leader)
     } else {
       // All of the leader's log before its append is of that term or earlier: later terms here cannot match.
@@ -208,8 +208,8 @@ extension RaftNode {
   /// Replaces the log with the leader's snapshot, unless the log already covers it. Returns whether it was replaced.
   private mutating func restoreSnapshot(_ snapshot: RaftSnapshot<Payload>) -> Bool {
     if snapshot.index <= log.committed || !snapshot.voters.contains(id) { return false }
-    if log.hasEntry(snapshot.index, snapshot.term) {
-      log.commitUp(to: snapshot.index)
+    if log.hasEntry(at: snapshot.index, term: snapshot.term) {
+      log.raiseCommitIndex(to: snapshot.index)
       return false
     }
     log.restore(snapshot)

@@ -39,7 +39,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   var role = RaftRole.follower
   var leader: RaftID?
   /// The voting members in ascending order of ID, each with its replication progress as tracked by the leader.
-  var peers: [Peer] = []
+  var peers: [VotingPeer] = []
   /// The responses to this candidate's vote request. Only each voter's first response counts.
   var votes: [(voter: RaftID, isGranted: Bool)] = []
   /// The ticks since the last leader message or granted vote; for a leader, since its last quorum check.
@@ -68,7 +68,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// Whether this member is the leader and has applied its whole log, so that proposals may be made.
   var isReadyToLead = false
 
-  struct Peer: Sendable {
+  struct VotingPeer: Sendable {
     let id: RaftID
     var progress: RaftProgress
   }
@@ -111,10 +111,10 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   ) -> RaftNode {
     let membership = RaftMembership(members: [RaftMember(id: id, payload: payload)])
     var node = RaftNode(RaftPersistedState(owner: id), membership: membership, config, now, &rng)
-    node.becomeFollower(term: 1, of: nil, &rng)
+    node.becomeFollower(term: 1, leader: nil, rng: &rng)
     let change = RaftMembershipChange(.add, id)
     node.log.append([RaftEntry(term: 1, index: 1, kind: .change(change), size: size, payload: payload)])
-    node.log.commitUp(to: 1)
+    node.log.raiseCommitIndex(to: 1)
     node.addVoter(id)
     node.campaignsIfAlone = true
     return node
@@ -143,8 +143,8 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     for voter in durable.snapshot?.voters ?? [] { addVoter(voter) }
     savedHardState = durable.hardState
     savedHardState.commit = durable.commit
-    log.commitUp(to: durable.commit)
-    becomeFollower(term: durable.hardState.term, of: nil, &rng)
+    log.raiseCommitIndex(to: durable.commit)
+    becomeFollower(term: durable.hardState.term, leader: nil, rng: &rng)
     vote = durable.hardState.vote
     // Load the removed members now, so that the caller does not contact them while the log is replayed.
     if log.committed >= log.firstIndex {
@@ -165,74 +165,74 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   @discardableResult
   public mutating func step(_ input: RaftInput<Payload>, at now: Instant, rng: inout SeededRNG) -> RaftStepResult {
     switch input {
-    case .wake: tickIfDue(at: now, &rng)
-    case .message(let message): handleMessage(message, &rng)
-    case .propose(let payload, let size): return propose(.normal, payload, size: size)
-    case .proposeChange(let change, let payload, let size): return propose(change, payload, size: size)
+    case .wake: tickIfDue(at: now, rng: &rng)
+    case .message(let message): handleMessage(message, rng: &rng)
+    case .propose(let payload, let size): return proposeEntry(kind: .normal, payload: payload, size: size)
+    case .proposeChange(let change, let payload, let size): return proposeMembershipChange(change, payload: payload, size: size)
     case .transferLeadership(let member): transferLeadership(to: member)
-    case .campaign: campaignIfAllowed(isTransfer: false, &rng)
-    case .unreachable(let member): handleUnreachable(member)
+    case .campaign: campaignIfAllowed(isLeadershipTransfer: false, rng: &rng)
+    case .unreachable(let member): handleUnreachableFollower(member)
     case .snapshotSent(let member, let succeeded): handleSnapshotSent(to: member, succeeded: succeeded)
     }
-    return .noted
+    return .accepted
   }
 
   // MARK: Ticks
 
-  private mutating func tickIfDue(at now: Instant, _ rng: inout SeededRNG) {
+  private mutating func tickIfDue(at now: Instant, rng: inout SeededRNG) {
     if now < nextTick { return }
     let missed = (now - nextTick).nanoseconds / config.tick.nanoseconds
     nextTick += config.tick * (missed + 1)
-    tick(&rng)
+    tick(rng: &rng)
     ticksWithoutLeader = leader == nil ? ticksWithoutLeader + 1 : 0
   }
 
-  private mutating func tick(_ rng: inout SeededRNG) {
+  private mutating func tick(rng: inout SeededRNG) {
     electionElapsedTicks += 1
     if role == .leader {
-      tickLeader(&rng)
+      tickLeader(rng: &rng)
     } else if isPromotable && electionElapsedTicks >= electionTimeoutTicks {
       electionElapsedTicks = 0
-      campaignIfAllowed(isTransfer: false, &rng)
+      campaignIfAllowed(isLeadershipTransfer: false, rng: &rng)
     }
   }
 
-  private mutating func tickLeader(_ rng: inout SeededRNG) {
+  private mutating func tickLeader(rng: inout SeededRNG) {
     heartbeatElapsedTicks += 1
     if electionElapsedTicks >= config.electionTicks {
       electionElapsedTicks = 0
-      checkQuorum(&rng)
+      checkQuorum(rng: &rng)
       transferee = nil
     }
     if role == .leader && heartbeatElapsedTicks >= config.heartbeatTicks {
       heartbeatElapsedTicks = 0
-      for place in peers.indices where peers[place].id != id { sendHeartbeat(to: place) }
+      for place in peers.indices where peers[place].id != id { sendHeartbeat(toPeerAt: place) }
     }
   }
 
   // MARK: Messages
 
   /// Handles a message: first compares its term with the current term, then dispatches on its kind.
-  private mutating func handleMessage(_ message: RaftMessage<Payload>, _ rng: inout SeededRNG) {
+  private mutating func handleMessage(_ message: RaftMessage<Payload>, rng: inout SeededRNG) {
     if message.isReply && peerIndex(of: message.from) == nil { return }
     if message.term > term {
       if case .vote(_, _, let isTransfer) = message.kind, !isTransfer, isInLease { return }
-      becomeFollower(term: message.term, of: message.isFromLeader ? message.from : nil, &rng)
+      becomeFollower(term: message.term, leader: message.isFromLeader ? message.from : nil, rng: &rng)
     } else if message.term < term {
       replyToStaleLeader(message)
       return
     }
     switch message.kind {
     case .vote(let lastIndex, let lastTerm, _):
-      handleVoteRequest(of: message.from, lastIndex: lastIndex, lastTerm: lastTerm)
+      handleVoteRequest(from: message.from, lastIndex: lastIndex, lastTerm: lastTerm)
     case .voteReply(let isGranted):
-      if role == .candidate { recordVote(isGranted, from: message.from, &rng) }
-    case .append, .heartbeat, .snapshot: handleLeaderMessage(message, &rng)
-    case .appendReply(let index): handleAppendReply(index, by: message.from)
+      if role == .candidate { recordVote(isGranted: isGranted, from: message.from, rng: &rng) }
+    case .append, .heartbeat, .snapshot: handleLeaderMessage(message, rng: &rng)
+    case .appendReply(let index): handleAppendReply(matchIndex: index, from: message.from)
     case .appendRejection(let index, let hintIndex, let hintTerm):
-      handleAppendRejection(index, hintIndex, hintTerm, by: message.from)
-    case .heartbeatReply: handleHeartbeatReply(message.from)
-    case .timeoutNow: if role == .follower { campaignIfAllowed(isTransfer: true, &rng) }
+      handleAppendRejection(rejectedIndex: index, hintIndex: hintIndex, hintTerm: hintTerm, from: message.from)
+    case .heartbeatReply: handleHeartbeatReply(from: message.from)
+    case .timeoutNow: if role == .follower { campaignIfAllowed(isLeadershipTransfer: true, rng: &rng) }
     case .transferLeadership(let member): transferLeadership(to: member)
     }
   }
@@ -255,8 +255,8 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   // MARK: Sending
 
   /// Queues a message in the current term. Votes and acknowledgements are held until the state is persisted.
-  mutating func send(_ kind: RaftMessage<Payload>.Kind, to other: RaftID) {
-    let message = RaftMessage(from: id, to: other, term: term, kind: kind)
+  mutating func send(_ kind: RaftMessage<Payload>.Kind, to recipient: RaftID) {
+    let message = RaftMessage(from: id, to: recipient, term: term, kind: kind)
     switch kind {
     case .voteReply, .appendReply, .appendRejection: messagesAfterPersist.append(message)
     case .vote, .append, .heartbeat, .heartbeatReply, .snapshot, .timeoutNow, .transferLeadership:
@@ -277,7 +277,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     // quorum check does not depose the leader before the voter has had time to respond.
     var progress = RaftProgress(next: max(log.lastIndex, 1))
     progress.isRecentlyActive = true
-    peers.insert(Peer(id: voter, progress: progress), at: index)
+    peers.insert(VotingPeer(id: voter, progress: progress), at: index)
   }
 
   /// Whether this member may become leader: it is a voter and its log is not waiting for a snapshot.

@@ -22,7 +22,7 @@ public struct RaftHardState: Hashable, Sendable {
 }
 
 /// A record in the write-ahead log.
-public enum RaftRecord<Payload: Sendable>: Sendable {
+public enum RaftWALRecord<Payload: Sendable>: Sendable {
   /// The ID of the member that owns the log. This is always the first record.
   case owner(RaftID)
   /// A new term, vote and commit index, which replace those of earlier records.
@@ -60,7 +60,7 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
   public var commit: UInt64 { max(min(hardState.commit, lastIndex), snapshot?.index ?? 0) }
 
   /// Applies a record. Returns false and changes nothing if the record cannot follow the previous records.
-  public mutating func applyRecord(_ record: RaftRecord<Payload>) -> Bool {
+  public mutating func applyRecord(_ record: RaftWALRecord<Payload>) -> Bool {
     switch record {
     case .owner(let id): return id == owner
     case .hardState(let state): hardState = state
@@ -87,7 +87,7 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
   }
 
   /// Applies the write-ahead log records of a `RaftReady` to this state.
-  public mutating func persist(_ records: [RaftRecord<Payload>]) {
+  public mutating func persist(_ records: [RaftWALRecord<Payload>]) {
     for record in records {
       let isKnown = applyRecord(record)
       precondition(isKnown, "a member's records follow each other")
@@ -95,8 +95,8 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
   }
 
   /// The minimal records that reproduce this state. A new WAL file starts with them after a snapshot.
-  public var records: [RaftRecord<Payload>] {
-    var records: [RaftRecord<Payload>] = [.owner(owner)]
+  public var records: [RaftWALRecord<Payload>] {
+    var records: [RaftWALRecord<Payload>] = [.owner(owner)]
     if let snapshot { records.append(.snapshot(snapshot)) }
     records.append(.hardState(hardState))
     records += entries.map { .entry($0) }
@@ -112,8 +112,8 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
   /// **Differs from Docker:** swarmkit adds the owner last, and etcd panics on a change that leaves no voter.
   ///
   /// Source: moby/swarmkit `manager/state/raft/storage.go`, `manager/state/raft/raft.go` (`createConfigChangeEnts`).
-  public mutating func forceNewCluster(payload: Shared<Payload>?, size: Int) -> [RaftRecord<Payload>] {
-    var records: [RaftRecord<Payload>] = [.truncation(after: commit)]
+  public mutating func forceNewCluster(payload: Shared<Payload>?, size: Int) -> [RaftWALRecord<Payload>] {
+    var records: [RaftWALRecord<Payload>] = [.truncation(after: commit)]
     truncate(after: commit)
     var others = Set(snapshot?.voters ?? [])
     for case .change(let change) in entries.map(\.kind) {
@@ -124,14 +124,14 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
       }
     }
     let isMember = others.remove(owner) != nil
-    func append(_ change: RaftMembershipChange, _ payload: Shared<Payload>?, _ size: Int) {
+    func appendMembershipChange(_ change: RaftMembershipChange, payload: Shared<Payload>?, size: Int) {
       let entry = RaftEntry(
         term: hardState.term, index: lastIndex + 1, kind: .change(change), size: size, payload: payload)
       entries.append(entry)
       records.append(.entry(entry))
     }
-    if !isMember { append(RaftMembershipChange(.add, owner), payload, size) }
-    for other in others.sorted() { append(RaftMembershipChange(.remove, other), nil, 0) }
+    if !isMember { appendMembershipChange(RaftMembershipChange(.add, owner), payload: payload, size: size) }
+    for other in others.sorted() { appendMembershipChange(RaftMembershipChange(.remove, other), payload: nil, size: 0) }
     hardState.commit = lastIndex
     records.append(.hardState(hardState))
     return records
@@ -146,19 +146,19 @@ extension RaftHardState: Archivable {
   }
 }
 
-extension RaftRecord: Archivable where Payload: Archivable {
+extension RaftWALRecord: Archivable where Payload: Archivable {
   /// Creates a placeholder record to decode into.
   public init() { self = .truncation(after: 0) }
 
   /// Encodes or decodes a tag for the record's kind, followed by its value.
   public mutating func archive(_ a: inout Archive) {
-    if a.isReading { self = RaftRecord.read(from: &a) } else { write(to: &a) }
+    if a.isReading { self = RaftWALRecord.read(from: &a) } else { write(to: &a) }
   }
 
   private func write(to a: inout Archive) {
-    func writeTag(_ number: UInt64) {
-      var number = number
-      a.field(&number)
+    func writeTag(_ tag: UInt64) {
+      var tag = tag
+      a.field(&tag)
     }
     switch self {
     case .owner(var owner):
@@ -179,9 +179,9 @@ extension RaftRecord: Archivable where Payload: Archivable {
     }
   }
 
-  private static func read(from a: inout Archive) -> RaftRecord {
-    func decodeField<Field: Archivable>(_ blank: Field) -> Field {
-      var field = blank
+  private static func read(from a: inout Archive) -> RaftWALRecord {
+    func decodeField<Field: Archivable>(into placeholder: Field) -> Field {
+      var field = placeholder
       a.field(&field)
       return field
     }
@@ -192,16 +192,16 @@ extension RaftRecord: Archivable where Payload: Archivable {
       var owner = RaftID(1)
       a.field(&owner)
       return .owner(owner)
-    case 2: return .hardState(decodeField(RaftHardState()))
-    case 3: return .entry(decodeField(RaftEntry()))
-    case 4: return .snapshot(decodeField(RaftSnapshot()))
+    case 2: return .hardState(decodeField(into: RaftHardState()))
+    case 3: return .entry(decodeField(into: RaftEntry()))
+    case 4: return .snapshot(decodeField(into: RaftSnapshot()))
     case 5:
       var index: UInt64 = 0
       a.field(&index)
       return .truncation(after: index)
     default:
-      a.markBroken()
-      return RaftRecord()
+      a.markCorrupt()
+      return RaftWALRecord()
     }
   }
 }

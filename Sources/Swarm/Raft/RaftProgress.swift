@@ -9,7 +9,7 @@
 /// Source: etcd-io/raft `tracker/progress.go`, `tracker/inflights.go`.
 public struct RaftProgress: Hashable, Sendable {
   /// The replication mode for a follower.
-  public enum State: Hashable, Sendable {
+  public enum ReplicationMode: Hashable, Sendable {
     /// One append at a time, to find where the logs agree.
     case probe
     /// Appends are pipelined, up to the in-flight limit.
@@ -18,7 +18,7 @@ public struct RaftProgress: Hashable, Sendable {
     case snapshot
   }
 
-  public internal(set) var state = State.probe
+  public internal(set) var state = ReplicationMode.probe
   /// The highest entry known to be in the member's log.
   public internal(set) var match: UInt64 = 0
   /// The next entry to send. Invariant: `match < next`.
@@ -40,7 +40,7 @@ public struct RaftProgress: Hashable, Sendable {
   /// Whether sending to the follower is paused.
   public var isPaused: Bool { state == .snapshot || isFlowPaused }
 
-  private mutating func resetState(_ state: State) {
+  private mutating func resetState(_ state: ReplicationMode) {
     isFlowPaused = false
     pendingSnapshot = 0
     self.state = state
@@ -70,7 +70,7 @@ public struct RaftProgress: Hashable, Sendable {
   }
 
   /// Records that `count` entries were sent, starting at `next`.
-  mutating func recordSent(_ count: Int, window: Int) {
+  mutating func recordSentEntries(count: Int, maxInflightMessages window: Int) {
     switch state {
     case .replicate:
       if count > 0 {
@@ -89,7 +89,7 @@ public struct RaftProgress: Hashable, Sendable {
   func canRaiseCommit(to commit: UInt64) -> Bool { commit > sentCommit && sentCommit < next - 1 }
 
   /// Records that the follower's log matches up to `index`. Returns false if that was already known.
-  mutating func recordAcknowledgement(_ index: UInt64) -> Bool {
+  mutating func recordAcknowledgement(upTo index: UInt64) -> Bool {
     if index <= match { return false }
     match = index
     next = max(next, index + 1)

@@ -22,7 +22,7 @@ enum RaftQuorum {
   }
 
   /// Returns the highest log index that a majority of voters has replicated; nil if there are no voters.
-  static func committedIndex(_ matches: some Collection<UInt64>) -> UInt64? {
+  static func committedIndex(matchIndexes matches: some Collection<UInt64>) -> UInt64? {
     // Voters are few: to count for each of them is quicker than to sort a list of them.
     let needed = majority(of: matches.count)
     var highest: UInt64?

@@ -41,8 +41,8 @@ public struct RaftReady<Payload: Sendable>: Sendable {
   /// **Differs from Docker:** etcd writes the entries before the hard state; here the hard state comes first. So a torn
   /// write cannot keep a membership change while losing the commit index of the previous change, which would leave a
   /// restarted member two changes behind.
-  public var records: [RaftRecord<Payload>] {
-    var records: [RaftRecord<Payload>] = []
+  public var records: [RaftWALRecord<Payload>] {
+    var records: [RaftWALRecord<Payload>] = []
     if let snapshot { records.append(.snapshot(snapshot)) }
     if let hardState { records.append(.hardState(hardState)) }
     for entry in entries { records.append(.entry(entry)) }

@@ -113,7 +113,7 @@ extension RaftSnapshot: Archivable where Payload: Archivable {
     a.field(&members)
     a.field(&removed)
     a.field(&size)
-    if size < 0 { a.markBroken() }
+    if size < 0 { a.markCorrupt() }
     a.field(&payload)
     if a.isReading {
       let membership = RaftMembership(members: members, removed: removed)

@@ -32,19 +32,19 @@ public enum RaftWAL {
   }
 
   /// Encodes records as a complete WAL file.
-  public static func encodeFile<Payload: Archivable>(_ records: [RaftRecord<Payload>]) -> [UInt8] {
+  public static func encodeFile<Payload: Archivable>(_ records: [RaftWALRecord<Payload>]) -> [UInt8] {
     var bytes = magic
     append(records, to: &bytes)
     return bytes
   }
 
   /// Appends encoded records to a WAL file's bytes, or to a buffer that will be appended to the file.
-  public static func append<Payload: Archivable>(_ records: [RaftRecord<Payload>], to bytes: inout [UInt8]) {
+  public static func append<Payload: Archivable>(_ records: [RaftWALRecord<Payload>], to bytes: inout [UInt8]) {
     for piece in encodedChunks(of: records) { bytes += piece }
   }
 
   /// Encodes records as chunks to append in order. Large payloads share their storage instead of being copied.
-  public static func encodedChunks<Payload: Archivable>(of records: [RaftRecord<Payload>]) -> [[UInt8]] {
+  public static func encodedChunks<Payload: Archivable>(of records: [RaftWALRecord<Payload>]) -> [[UInt8]] {
     var file = Archive()
     for var record in records {
       var archive = Archive()
@@ -53,7 +53,7 @@ public enum RaftWAL {
       let length = UInt32(body.reduce(0) { $0 + $1.count })
       var head: [UInt8] = []
       head.reserveCapacity(headSize)
-      for word in [length, ~length, checkSum(body)] {
+      for word in [length, ~length, checksum(ofChunks: body)] {
         for shift in stride(from: UInt32(0), to: 32, by: 8) { head.append(UInt8(truncatingIfNeeded: word >> shift)) }
       }
       file.append(head)
@@ -64,21 +64,21 @@ public enum RaftWAL {
 
   /// Replays a WAL file. Also returns the length of its intact part, where a torn tail must be truncated before
   /// appending.
-  public static func read<Payload: Archivable>(
-    _ bytes: [UInt8], of payload: Payload.Type = Payload.self
+  public static func replay<Payload: Archivable>(
+    _ bytes: [UInt8], payloadType payload: Payload.Type = Payload.self
   ) throws(ReadError) -> (durable: RaftPersistedState<Payload>, wholeBytes: Int) {
     if bytes.count < magic.count && magic.starts(with: bytes) { throw .noOwner }
     guard bytes.starts(with: magic) else { throw .notAWAL }
     var durable: RaftPersistedState<Payload>?
     var offset = magic.count
     while bytes.count - offset >= headSize {
-      let length = readUInt32(bytes, offset)
-      guard readUInt32(bytes, offset + 4) == ~length else { throw .corrupt(offset: offset) }
+      let length = readUInt32(from: bytes, at: offset)
+      guard readUInt32(from: bytes, at: offset + 4) == ~length else { throw .corrupt(offset: offset) }
       let start = offset + headSize
       if bytes.count - start < Int(length) { break }
       let end = start + Int(length)
       let body = Array(bytes[start..<end])
-      guard readUInt32(bytes, offset + 8) == checkSum([body]), let record = RaftRecord<Payload>(archived: body) else {
+      guard readUInt32(from: bytes, at: offset + 8) == checksum(ofChunks: [body]), let record = RaftWALRecord<Payload>(archived: body) else {
         // The last record's bytes may have reached the disk in part and out of order.
         if end == bytes.count { break }
         throw .corrupt(offset: offset)
@@ -91,11 +91,11 @@ public enum RaftWAL {
     return (durable, offset)
   }
 
-  private static func readUInt32(_ bytes: [UInt8], _ offset: Int) -> UInt32 {
+  private static func readUInt32(from bytes: [UInt8], at offset: Int) -> UInt32 {
     (0..<4).reduce(0) { $0 | UInt32(bytes[offset + $1]) << UInt32(8 * $1) }
   }
 
-  private static func checkSum(_ body: [[UInt8]]) -> UInt32 {
+  private static func checksum(ofChunks body: [[UInt8]]) -> UInt32 {
     let hash = body.reduce(FNV.start) { FNV.hash($1, after: $0) }
     return UInt32(truncatingIfNeeded: hash ^ hash >> 32)
   }

@@ -14,7 +14,7 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/manager.go` (`becomeLeader`), `manager/state/store/memory.go` (`Batch`).
 public protocol LeaderComponent: Sendable {
   /// Initializes the component from the whole store when this manager becomes the leader.
-  mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG)
+  mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG)
   /// Handles one change of a commit; `store` already contains the whole commit.
   mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG)
   /// Called after all changes of a commit have been observed.

@@ -18,7 +18,7 @@ public struct SwarmBootstrap: Sendable {
   public init() {}
 
   /// Creates those initial objects that are not in the store yet.
-  public func createInitialObjects(node id: NodeID, _ tx: inout Transaction, rng: inout SeededRNG) {
+  public func createInitialObjects(node id: NodeID, in tx: inout Transaction, rng: inout SeededRNG) {
     if let cluster, tx.store.cluster == nil { tx.put(cluster) }
     if let certificate, !tx.store.nodes.contains(id), tx.store.nodes.isEmpty {
       var node = Node()
@@ -36,7 +36,7 @@ public struct SwarmBootstrap: Sendable {
       ingress.id = NetworkID(drawnFrom: &rng)
       ingress.spec.annotations = Annotations(name: "ingress")
       ingress.spec.isIngress = true
-      ingress.spec.driver = Driver()
+      ingress.spec.driver = DriverSpec()
       ingress.spec.ipam = IPAMOptions()
       tx.put(ingress)
     }
@@ -44,7 +44,7 @@ public struct SwarmBootstrap: Sendable {
       var network = Network()
       network.id = NetworkID(drawnFrom: &rng)
       network.spec.annotations = Annotations(name: name, labels: [Network.predefinedLabel: "true"])
-      network.spec.driver = Driver(name: name)
+      network.spec.driver = DriverSpec(name: name)
       tx.put(network)
     }
   }

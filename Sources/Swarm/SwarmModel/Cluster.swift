@@ -71,7 +71,7 @@ public struct ClusterSpec: Sendable, Equatable, Archivable {
   /// The PEM key for `signingCACert`. Never shown to clients.
   public var signingCAKey = ""
   /// The default log driver for tasks whose spec names none; nil if absent.
-  public var taskLogDriver: Driver?
+  public var taskLogDriver: DriverSpec?
   /// Whether managers need the unlock key after a restart.
   public var autoLockManagers = false
 

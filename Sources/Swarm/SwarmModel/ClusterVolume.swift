@@ -34,13 +34,13 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
   /// The volume group's name. A mount with the source `group:NAME` may use any volume of that group.
   public var group = ""
   /// The CSI plugin.
-  public var driver = Driver()
+  public var driver = DriverSpec()
   /// How tasks may access the volume; nil if absent.
   public var accessMode: AccessMode?
   /// The secrets that are passed to the plugin.
-  public var secrets: [Credential] = []
+  public var secrets: [CSISecret] = []
   /// The volume's topology requirements; nil if absent.
-  public var topology: Topology?
+  public var topology: TopologyRequirements?
   /// The volume's capacity range; nil if absent.
   public var capacity: Capacity?
   /// Whether tasks may use the volume.
@@ -74,7 +74,7 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
     /// Whether tasks on several nodes may use the volume.
     public var isMultiNode = false
     /// How tasks may share the volume.
-    public var sharing = Sharing.none
+    public var sharing = SharingMode.none
     /// The access type: a file system mount or a block device.
     public var form = AccessType.unnamed
     /// The file system type; if empty, the CSI plugin chooses it.
@@ -95,7 +95,7 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
   }
 
   /// How tasks may share a volume.
-  public enum Sharing: UInt8, Sendable {
+  public enum SharingMode: UInt8, Sendable {
     /// Only one task may use the volume.
     case none = 0
     /// Any number of tasks may read the volume.
@@ -106,7 +106,7 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
     case all = 3
 
     /// The sharing mode's name in the Engine API.
-    public var word: String {
+    public var apiName: String {
       switch self {
       case .none: "none"
       case .readonly: "readonly"
@@ -117,7 +117,7 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
   }
 
   /// A swarm secret that is passed to a CSI plugin under a key.
-  public struct Credential: Sendable, Equatable, Archivable {
+  public struct CSISecret: Sendable, Equatable, Archivable {
     /// The key under which the plugin receives the secret.
     public var key = ""
     /// The secret's ID.
@@ -132,7 +132,7 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
   }
 
   /// The topologies from which a volume must or should be accessible.
-  public struct Topology: Sendable, Equatable, Archivable {
+  public struct TopologyRequirements: Sendable, Equatable, Archivable {
     /// The volume must be accessible from at least one of these topologies.
     public var requisite: [TopologySegments] = []
     /// The topologies to prefer.

@@ -57,7 +57,7 @@ public enum AssignmentChange: Sendable {
 }
 
 /// The dispatcher's list of a node's tasks, secrets and configs: either complete or incremental.
-public struct Assignments: Sendable {
+public struct AssignmentsMessage: Sendable {
   /// Whether the list is complete, so that the agent must drop everything that is not listed.
   public var isComplete: Bool
   /// The changes: secrets, then configs, then tasks, each in ID order.
@@ -109,9 +109,9 @@ public enum DispatcherReply: Sendable {
   /// When to send the next heartbeat.
   case heartbeat(period: Duration)
   /// The next assignments; the stream stays open.
-  case assignments(Assignments)
+  case assignments(AssignmentsMessage)
   /// Acknowledges task statuses or log lines.
-  case taken
+  case acknowledged
   /// A new log subscription; the stream stays open.
   case subscription(LogSubscription)
   /// The end of a log subscription; the stream stays open.

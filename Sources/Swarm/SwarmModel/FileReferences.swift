@@ -1,7 +1,7 @@
 import SimBase
 
 /// The file in a container at which a secret or config is mounted.
-public struct FileTarget: Sendable, Equatable, Archivable {
+public struct SecretOrConfigFileTarget: Sendable, Equatable, Archivable {
   /// A name below `/run/secrets`, or a path.
   public var name = ""
   /// The file's owner.
@@ -28,7 +28,7 @@ public struct SecretReference: Sendable, Equatable, Archivable {
   /// The secret's name, which must match the ID.
   public var secretName = ""
   /// The file in which the secret is mounted.
-  public var file: FileTarget?
+  public var file: SecretOrConfigFileTarget?
 
   public init() {}
 
@@ -46,7 +46,7 @@ public struct ConfigReference: Sendable, Equatable, Archivable {
   /// The config's name, which must match the ID.
   public var configName = ""
   /// The file in which the config is mounted; nil for a runtime target.
-  public var file: FileTarget?
+  public var file: SecretOrConfigFileTarget?
   /// Whether the runtime uses the config (as a credential spec) instead of mounting it as a file.
   public var isRuntime = false
 

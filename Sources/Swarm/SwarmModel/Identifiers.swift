@@ -1,7 +1,7 @@
 import SimBase
 
 /// Phantom types that give each kind of object its own ID type.
-public enum ObjectTag {
+public enum IDPhantomTypes {
   public enum Cluster {}
   public enum Node {}
   public enum Service {}
@@ -15,23 +15,23 @@ public enum ObjectTag {
 }
 
 /// A cluster's ID; also the organisation in its certificates.
-public typealias ClusterID = ID<ObjectTag.Cluster>
+public typealias ClusterID = ID<IDPhantomTypes.Cluster>
 /// A node's ID; also the common name in its certificate.
-public typealias NodeID = ID<ObjectTag.Node>
+public typealias NodeID = ID<IDPhantomTypes.Node>
 /// A service's ID.
-public typealias ServiceID = ID<ObjectTag.Service>
+public typealias ServiceID = ID<IDPhantomTypes.Service>
 /// A task's ID.
-public typealias TaskID = ID<ObjectTag.Task>
+public typealias TaskID = ID<IDPhantomTypes.Task>
 /// A swarm network's ID.
-public typealias NetworkID = ID<ObjectTag.Network>
+public typealias NetworkID = ID<IDPhantomTypes.Network>
 /// A secret's ID.
-public typealias SecretID = ID<ObjectTag.Secret>
+public typealias SecretID = ID<IDPhantomTypes.Secret>
 /// A config's ID.
-public typealias ConfigID = ID<ObjectTag.Config>
+public typealias ConfigID = ID<IDPhantomTypes.Config>
 /// A cluster volume's ID.
-public typealias VolumeID = ID<ObjectTag.Volume>
+public typealias VolumeID = ID<IDPhantomTypes.Volume>
 /// A session's ID.
-public typealias SessionID = ID<ObjectTag.Session>
+public typealias SessionID = ID<IDPhantomTypes.Session>
 
 /// Labels or options: a string-to-string map, sorted by key as in Go's JSON output.
 public typealias Labels = SortedMap<String, String>

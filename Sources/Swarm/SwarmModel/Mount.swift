@@ -40,7 +40,7 @@ public struct Mount: Sendable, Equatable, Archivable {
   /// Mode of a temporary file system.
   public var tmpfsMode: Int64 = 0
   /// Further options of a temporary file system.
-  public var details = MountDetails()
+  public var details = AdvancedMountOptions()
 
   /// A volume's options.
   public struct VolumeOptions: Sendable, Equatable, Archivable {
@@ -49,7 +49,7 @@ public struct Mount: Sendable, Equatable, Archivable {
     /// The labels to give the volume if it has to be created.
     public var labels = Labels()
     /// The volume's driver; nil for `local`.
-    public var driver: Driver?
+    public var driver: DriverSpec?
     /// A path below the volume's root.
     public var subpath = ""
 

@@ -22,7 +22,7 @@ public struct IPAMConfig: Sendable, Equatable, Archivable {
 }
 
 /// The name and options of a driver, such as a network, volume, log or secret driver.
-public struct Driver: Sendable, Equatable, Archivable {
+public struct DriverSpec: Sendable, Equatable, Archivable {
   public var name = ""
   /// The driver's options; nil if none were given.
   public var options: Labels?
@@ -35,14 +35,14 @@ public struct Driver: Sendable, Equatable, Archivable {
 
   public mutating func archive(_ a: inout Archive) {
     a.field(&name)
-    a.optional(&options, Labels()) { $0.field(&$1) }
+    a.optional(&options, blank: Labels()) { $0.field(&$1) }
   }
 }
 
 /// A network's IP address management (IPAM) driver and subnets.
 public struct IPAMOptions: Sendable, Equatable, Archivable {
   /// The IPAM driver; an empty name means `default`.
-  public var driver = Driver()
+  public var driver = DriverSpec()
   /// The network's subnets.
   public var configs: [IPAMConfig] = []
 
@@ -59,7 +59,7 @@ public struct NetworkSpec: Sendable, Equatable, Archivable {
   /// Name and labels.
   public var annotations = Annotations()
   /// The driver; nil means overlay.
-  public var driver: Driver?
+  public var driver: DriverSpec?
   /// Whether IPv6 is on.
   public var ipv6Enabled = false
   /// Whether the network has no external connectivity.
@@ -93,7 +93,7 @@ public struct Network: StoreObject {
   public var meta = ObjectMeta()
   public var spec = NetworkSpec()
   /// The driver in use and its state (VXLAN ids); nil until allocated.
-  public var driverState: Driver?
+  public var driverState: DriverSpec?
   /// The subnets in use; nil until allocated.
   public var ipam: IPAMOptions?
 

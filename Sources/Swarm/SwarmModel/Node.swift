@@ -8,7 +8,7 @@ public enum NodeRole: UInt8, Sendable {
   case manager = 1
 
   /// The role's name in the Engine API.
-  public var word: String { self == .manager ? "manager" : "worker" }
+  public var apiName: String { self == .manager ? "manager" : "worker" }
 }
 
 /// A node's availability for scheduling: active, paused or drained.
@@ -21,7 +21,7 @@ public enum Availability: UInt8, Sendable {
   case drain = 2
 
   /// The availability's name in the Engine API.
-  public var word: String {
+  public var apiName: String {
     switch self {
     case .active: "active"
     case .pause: "pause"
@@ -31,7 +31,7 @@ public enum Availability: UInt8, Sendable {
 }
 
 /// Whether a node has been accepted into the swarm. Only the `membership` filter and pending certificates use it.
-public enum Membership: UInt8, Sendable {
+public enum NodeMembership: UInt8, Sendable {
   /// Not accepted yet. Any node update through the Engine API also resets the membership to this value.
   case pending = 0
   /// The node has been accepted.
@@ -50,7 +50,7 @@ public enum NodeState: UInt8, Sendable {
   case disconnected = 3
 
   /// The state's name in the Engine API.
-  public var word: String {
+  public var apiName: String {
     switch self {
     case .unknown: "unknown"
     case .down: "down"
@@ -66,7 +66,7 @@ public struct NodeSpec: Sendable, Equatable, Archivable {
   public var annotations = Annotations()
   public var desiredRole = NodeRole.worker
   /// Whether the node has been accepted into the swarm.
-  public var membership = Membership.pending
+  public var membership = NodeMembership.pending
   /// Whether the node accepts tasks.
   public var availability = Availability.active
 
@@ -116,7 +116,7 @@ public struct NodeDescription: Sendable, Equatable, Archivable {
   /// The engine's plugins, sorted by type and name.
   public var plugins: [EnginePlugin] = []
   /// The root certificate that the node trusts, and the issuer of the node's own certificate.
-  public var trust = TrustInfo()
+  public var trust = NodeTLSInfo()
 
   public init() {}
 
@@ -174,7 +174,7 @@ public struct Node: StoreObject {
   /// Whether the node is down or drained, so that its tasks must move elsewhere. False for an unknown or paused node.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/task.go` (`InvalidNode`).
-  public var isInvalid: Bool { status.state == .down || spec.availability == .drain }
+  public var isDownOrDrained: Bool { status.state == .down || spec.availability == .drain }
 
   public mutating func archive(_ a: inout Archive) {
     a.field(&id)

@@ -1,7 +1,7 @@
 import SimBase
 
 /// The root certificate that a node trusts, and the CA that issued the node's own certificate.
-public struct TrustInfo: Sendable, Equatable, Archivable {
+public struct NodeTLSInfo: Sendable, Equatable, Archivable {
   /// The root certificate's PEM.
   public var trustRoot = ""
   /// The subject name of the CA that issued the node's certificate, DER-encoded.
@@ -31,7 +31,7 @@ public struct TrustInfo: Sendable, Equatable, Archivable {
 }
 
 /// The state of a node's certificate request.
-public enum IssuanceState: UInt8, Sendable {
+public enum CertificateIssuanceState: UInt8, Sendable {
   /// No certificate has been requested.
   case unknown = 0
   /// An existing node has requested a renewal.
@@ -52,7 +52,7 @@ public struct NodeCertificate: Sendable, Equatable, Archivable {
   public var role = NodeRole.worker
   /// The certificate signing request. A node accepts only a certificate for its own request.
   public var csr: [UInt8] = []
-  public var state = IssuanceState.unknown
+  public var state = CertificateIssuanceState.unknown
   /// The reason why the request failed.
   public var error = ""
   /// The signed certificate.

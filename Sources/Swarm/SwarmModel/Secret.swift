@@ -9,9 +9,9 @@ public struct Secret: StoreObject {
   /// The secret's content: 1 to 511,999 bytes, or empty if a driver provides it.
   public var data: [UInt8] = []
   /// The template engine that expands the data; nil for none.
-  public var templating: Driver?
+  public var templating: DriverSpec?
   /// The plugin that holds the data; nil for the swarm itself.
-  public var driver: Driver?
+  public var driver: DriverSpec?
   /// Whether the swarm created the secret itself and hides it from lists.
   public var isInternal = false
 
@@ -37,7 +37,7 @@ public struct Config: StoreObject {
   /// The config's content: 1 to 1,023,999 bytes.
   public var data: [UInt8] = []
   /// The template engine that expands the data; nil for none.
-  public var templating: Driver?
+  public var templating: DriverSpec?
 
   public init() {}
 

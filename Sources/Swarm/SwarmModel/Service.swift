@@ -31,7 +31,7 @@ public enum ServiceMode: Sendable, Equatable, Archivable {
   }
 
   /// The mode's name in filters and lists.
-  public var word: String {
+  public var apiName: String {
     switch self {
     case .replicated: "replicated"
     case .global: "global"
@@ -56,7 +56,7 @@ public enum ServiceMode: Sendable, Equatable, Archivable {
     case 1: self = .global
     case 2: self = .replicatedJob(maxConcurrent: first, totalCompletions: second)
     case 3: self = .globalJob
-    default: a.markBroken()
+    default: a.markCorrupt()
     }
   }
 }
@@ -129,7 +129,7 @@ public struct Service: StoreObject {
   public var previousSpec: Shared<ServiceSpec>?
   public var previousSpecVersion: UInt64 = 0
   /// The allocated ports and virtual IPs; nil until allocated.
-  public var endpoint: Endpoint?
+  public var endpoint: ServiceEndpoint?
   /// The status of the last update; nil if no update has replaced a task.
   public var updateStatus: UpdateStatus?
   /// The current iteration of a job; nil for other services.
@@ -144,7 +144,7 @@ public struct Service: StoreObject {
     a.field(&meta)
     a.field(&spec)
     a.field(&specVersion)
-    a.optional(&previousSpec, Shared(ServiceSpec())) { $0.field(&$1) }
+    a.optional(&previousSpec, blank: Shared(ServiceSpec())) { $0.field(&$1) }
     a.field(&previousSpecVersion)
     a.field(&endpoint)
     a.field(&updateStatus)

@@ -81,9 +81,9 @@ public struct SwarmTask: StoreObject {
   /// The task's network attachments, with the ingress network first.
   public var networks: [NetworkAttachment] = []
   /// The service's ports and virtual IPs at the time of the task's allocation.
-  public var endpoint: Endpoint?
+  public var endpoint: ServiceEndpoint?
   /// The log driver from the task spec, or else the cluster's default.
-  public var logDriver: Driver?
+  public var logDriver: DriverSpec?
   /// The generic resources that the task holds on its node.
   public var assignedGenericResources: [GenericResource] = []
   /// The job iteration that the task belongs to; nil if it is not part of a job.

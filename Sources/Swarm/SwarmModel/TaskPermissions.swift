@@ -45,7 +45,7 @@ public struct TaskPermissions: Sendable {
   }
 
   /// Which tasks may be deleted.
-  enum Deletion: Sendable {
+  enum DeletionPermission: Sendable {
     case none
     /// Tasks that have ended, and those that are desired to stop.
     case ended
@@ -59,7 +59,7 @@ public struct TaskPermissions: Sendable {
   var raisesDesiredState = false
   var setsAddresses = false
   var setsNode = false
-  var deletes = Deletion.none
+  var deletes = DeletionPermission.none
 
   /// The permissions of each `TaskWriter`, in the order of its cases.
   static let table: [TaskPermissions] = [
@@ -84,17 +84,17 @@ public struct TaskPermissions: Sendable {
   }
 
   /// Returns why this writer may not create the task, or nil if it may.
-  public func denialReason(toMaking task: SwarmTask) -> String? {
+  public func denialReason(forCreating task: SwarmTask) -> String? {
     if !makes { return "it may not create tasks" }
-    return task.status.state == .new ? nil : "a task must be created as new, not \(task.status.state.word)"
+    return task.status.state == .new ? nil : "a task must be created as new, not \(task.status.state.apiName)"
   }
 
   /// Returns why this writer may not make this change to the task, or nil if it may.
-  public func denialReason(toChanging old: SwarmTask, into new: SwarmTask) -> String? {
+  public func denialReason(forChanging old: SwarmTask, to new: SwarmTask) -> String? {
     if let broken = Self.violatedRule(from: old, to: new) { return broken }
     let from = old.status.state
     let to = new.status.state
-    if !allowsTransition(from: from, to: to) { return "it may not move a task from \(from.word) to \(to.word)" }
+    if !allowsTransition(from: from, to: to) { return "it may not move a task from \(from.apiName) to \(to.apiName)" }
     if to == .shutdown && from == .pending && old.desiredState < .shutdown { return "the task is still desired to run" }
     if new.desiredState != old.desiredState && !raisesDesiredState { return "it may not change the desired state" }
     if new.nodeID != old.nodeID && !setsNode { return "it may not assign nodes" }
@@ -111,10 +111,10 @@ public struct TaskPermissions: Sendable {
   /// or nil if the change is valid.
   public static func violatedRule(from old: SwarmTask, to new: SwarmTask) -> String? {
     if new.status.state < old.status.state {
-      return "its state went back from \(old.status.state.word) to \(new.status.state.word)"
+      return "its state went back from \(old.status.state.apiName) to \(new.status.state.apiName)"
     }
     if new.desiredState < old.desiredState {
-      return "it was desired \(old.desiredState.word), then \(new.desiredState.word)"
+      return "it was desired \(old.desiredState.apiName), then \(new.desiredState.apiName)"
     }
     if old.nodeID != nil && new.nodeID != old.nodeID { return "it moved to another node" }
     if new.serviceID != old.serviceID || new.slot != old.slot || new.specVersion != old.specVersion
@@ -126,17 +126,17 @@ public struct TaskPermissions: Sendable {
   }
 
   /// Returns why this writer may not delete the task, or nil if it may.
-  public func denialReason(toDeleting task: SwarmTask, hasService: Bool, hasNode: Bool) -> String? {
+  public func denialReason(forDeleting task: SwarmTask, serviceExists hasService: Bool, nodeExists hasNode: Bool) -> String? {
     switch deletes {
     case .none: "it may not delete tasks"
     case .any: nil
     // The reaper decides a quarter of a second before it writes: a task may have got a node meanwhile.
     case .ended:
       task.hasEnded || task.desiredState > .complete
-        ? nil : "the task is \(task.status.state.word), desired \(task.desiredState.word)"
+        ? nil : "the task is \(task.status.state.apiName), desired \(task.desiredState.apiName)"
     case .unwanted:
       task.desiredState > .complete || !hasService || !hasNode
-        ? nil : "the task is desired \(task.desiredState.word)"
+        ? nil : "the task is desired \(task.desiredState.apiName)"
     }
   }
 }

@@ -10,7 +10,7 @@ public enum RestartCondition: UInt8, Sendable {
   case any = 2
 
   /// The condition's name in the Engine API.
-  public var word: String {
+  public var apiName: String {
     switch self {
     case .none: "none"
     case .onFailure: "on-failure"
@@ -158,7 +158,7 @@ public struct TaskSpec: Sendable, Equatable, Archivable {
   /// Placement; nil means anywhere.
   public var placement: Placement?
   /// The task's log driver; nil means the cluster's default, or else the engine's default.
-  public var logDriver: Driver?
+  public var logDriver: DriverSpec?
   /// Networks to join.
   public var networks: [NetworkAttachmentConfig] = []
   /// A counter whose change forces all tasks to be replaced (`--force`).

@@ -37,7 +37,7 @@ public enum TaskState: UInt16, Sendable, Comparable, CaseIterable {
   public static func < (a: TaskState, b: TaskState) -> Bool { a.rawValue < b.rawValue }
 
   /// The state's name in the Engine API.
-  public var word: String {
+  public var apiName: String {
     switch self {
     case .new: "new"
     case .pending: "pending"

@@ -66,63 +66,63 @@ public struct TaskTemplateContext: Sendable {
       let entry = result.env[index]
       guard let equals = entry.firstIndex(of: "=") else { continue }
       let value = try expand(
-        String(entry[entry.index(after: equals)...]), of: { "expanding env failed: expanding env \(entry.goQuoted)" })
+        String(entry[entry.index(after: equals)...]), errorPrefix: { "expanding env failed: expanding env \(entry.goQuoted)" })
       result.env[index] = entry[...equals] + value
     }
     for index in result.mounts.indices { try expandMount(&result.mounts[index]) }
-    result.hostname = try expand(result.hostname, of: { "expanding hostname failed" })
+    result.hostname = try expand(result.hostname, errorPrefix: { "expanding hostname failed" })
     return result
   }
 
   private func expandMount(_ mount: inout Mount) throws(TemplateError) {
     let source = mount.source
     let target = mount.target
-    mount.source = try expand(source, of: { "expanding mounts failed: expanding mount source \(source.goQuoted)" })
-    mount.target = try expand(target, of: { "expanding mounts failed: expanding mount target \(target.goQuoted)" })
+    mount.source = try expand(source, errorPrefix: { "expanding mounts failed: expanding mount source \(source.goQuoted)" })
+    mount.target = try expand(target, errorPrefix: { "expanding mounts failed: expanding mount target \(target.goQuoted)" })
     guard var options = mount.volumeOptions else { return }
-    options.labels = try expandLabels(options.labels, of: "expanding mounts failed: expanding volume labels")
+    options.labels = try expandLabels(options.labels, errorPrefix: "expanding mounts failed: expanding volume labels")
     if let driver = options.driver, let settings = driver.options {
       options.driver?.options = try expandLabels(
-        settings, of: "expanding mounts failed: expanding volume driver config")
+        settings, errorPrefix: "expanding mounts failed: expanding volume driver config")
     }
     mount.volumeOptions = options
   }
 
-  private func expandLabels(_ map: Labels, of place: String) throws(TemplateError) -> Labels {
+  private func expandLabels(_ map: Labels, errorPrefix: String) throws(TemplateError) -> Labels {
     var result = map
     for (key, value) in map {
-      result[key] = try expand(value, of: { "\(place): expanding map entry \(key.goQuoted)=\(value.goQuoted)" })
+      result[key] = try expand(value, errorPrefix: { "\(errorPrefix): expanding map entry \(key.goQuoted)=\(value.goQuoted)" })
     }
     return result
   }
 
   /// Expands the templates in a string. An error's message is prefixed with the result of `errorPrefix`.
-  private func expand(_ text: String, of place: () -> String) throws(TemplateError) -> String {
+  private func expand(_ text: String, errorPrefix: () -> String) throws(TemplateError) -> String {
     if !text.includes("{{") { return text }
     do throws(TemplateError) {
       return try expand(text)
     } catch {
-      throw TemplateError(message: "\(place()): \(error.message)")
+      throw TemplateError(message: "\(errorPrefix()): \(error.message)")
     }
   }
 
   /// Expands the templates in a string.
   func expand(_ text: String) throws(TemplateError) -> String {
     return try Template(text, name: "expansion", functions: TaskTemplateFunctions())
-      .run(on: .pointer(.structure(Self.context), makeRootValue(Self.context)), missingKeyIsError: true)
+      .execute(on: .pointer(.structure(Self.context), makeTemplateRootValue(ofType: Self.context)), missingKeyIsError: true)
   }
 
   /// Expands the templates in a secret's or config's data, which may also read the task's secrets, configs and
   /// variables.
-  public func expand(_ data: [UInt8], payload: SecretTemplateFunctions) throws(TemplateError) -> [UInt8] {
+  public func expand(_ data: [UInt8], functions payload: SecretTemplateFunctions) throws(TemplateError) -> [UInt8] {
     let text = String(decoding: data, as: UTF8.self)
     let template = try Template(text, name: "expansion", functions: payload)
-    let dot = GoValue.pointer(.structure(Self.payloadContext), makeRootValue(Self.payloadContext))
-    return Array(try template.run(on: dot, missingKeyIsError: true).utf8)
+    let dot = GoValue.pointer(.structure(Self.payloadContext), makeTemplateRootValue(ofType: Self.payloadContext))
+    return Array(try template.execute(on: dot, missingKeyIsError: true).utf8)
   }
 
   /// Builds the Go value that a template sees as `.`, with the service, node and task fields.
-  private func makeRootValue(_ type: GoStruct) -> GoValue {
+  private func makeTemplateRootValue(ofType type: GoStruct) -> GoValue {
     let platform = GoValue.record(Self.platform, [.string(architecture), .string(os)])
     return .record(
       type,
@@ -155,9 +155,9 @@ public struct TaskTemplateContext: Sendable {
 private struct TaskTemplateFunctions: TemplateFunctions {
   let names = ["join"]
 
-  func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
+  func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue {
     var texts: [String] = []
-    for index in call.arguments.indices { texts.append(try call.stringArgument(index)) }
+    for index in call.arguments.indices { texts.append(try call.stringArgument(at: index)) }
     guard let separator = texts.first else {
       throw TemplateFunctionError(message: "runtime error: slice bounds out of range [1:0]")
     }
@@ -181,7 +181,7 @@ public struct SecretTemplateFunctions: TemplateFunctions {
   public let names = ["join", "secret", "config", "env"]
 
   /// Evaluates a call: returns a secret's or config's data, or a variable's value (empty if it is not set).
-  public func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
+  public func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue {
     if call.name == "join" { return try TaskTemplateFunctions().result(of: call) }
     _ = try call.singleArgument()
     let name = try call.stringArgument()

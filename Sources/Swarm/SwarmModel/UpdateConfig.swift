@@ -10,7 +10,7 @@ public enum UpdateFailureAction: UInt8, Sendable {
   case rollback = 2
 
   /// The action's name in the Engine API.
-  public var word: String {
+  public var apiName: String {
     switch self {
     case .pause: "pause"
     case .continue: "continue"
@@ -27,7 +27,7 @@ public enum UpdateOrder: UInt8, Sendable {
   case startFirst = 1
 
   /// The order's name in the Engine API.
-  public var word: String { self == .startFirst ? "start-first" : "stop-first" }
+  public var apiName: String { self == .startFirst ? "start-first" : "stop-first" }
 }
 
 /// How tasks are replaced when a service changes.
@@ -76,7 +76,7 @@ public enum UpdateState: UInt8, Sendable {
   case rollbackCompleted = 6
 
   /// The state's name in the Engine API.
-  public var word: String {
+  public var apiName: String {
     switch self {
     case .unknown: "unknown"
     case .updating: "updating"

@@ -39,12 +39,12 @@ public struct Store: Sendable {
 
   /// Tasks of a service, ascending by ID.
   public func tasks(of service: ServiceID) -> [Shared<SwarmTask>] {
-    scanIndex(tasksByService, IndexKey(service, TaskID(raw: 0))) { $0.major == service }
+    scanIndex(tasksByService, from: IndexKey(service, TaskID(raw: 0))) { $0.major == service }
   }
 
   /// Tasks on a node, ascending by ID.
   public func tasks(on node: NodeID) -> [Shared<SwarmTask>] {
-    scanIndex(tasksByNode, IndexKey(node, TaskID(raw: 0))) { $0.major == node }
+    scanIndex(tasksByNode, from: IndexKey(node, TaskID(raw: 0))) { $0.major == node }
   }
 
   /// Returns the service with this name, ignoring case.
@@ -81,11 +81,11 @@ public struct Store: Sendable {
       defer { cluster = new }
       return .cluster(old: cluster, new: new)
     case .putNode(let new):
-      return .node(old: nodes.replaceValue(new.value.id, new), new: new)
+      return .node(old: nodes.replaceValue(forKey: new.value.id, with: new), new: new)
     case .removeNode(let id):
       return nodes.removeValue(id).map { .node(old: $0, new: nil) }
     case .putService(let new):
-      let old = services.replaceValue(new.value.id, new)
+      let old = services.replaceValue(forKey: new.value.id, with: new)
       serviceNames[new.value.name.lowercased()] = new.value.id
       return .service(old: old, new: new)
     case .removeService(let id):
@@ -99,28 +99,28 @@ public struct Store: Sendable {
       return .task(old: old, new: nil)
     case .putNetwork(let new):
       networkNames[new.value.spec.annotations.name.lowercased()] = new.value.id
-      return .network(old: networks.replaceValue(new.value.id, new), new: new)
+      return .network(old: networks.replaceValue(forKey: new.value.id, with: new), new: new)
     case .removeNetwork(let id):
       guard let old = networks.removeValue(id) else { return nil }
       networkNames[old.value.spec.annotations.name.lowercased()] = nil
       return .network(old: old, new: nil)
     case .putSecret(let new):
       secretNames[new.value.annotations.name.lowercased()] = new.value.id
-      return .secret(old: secrets.replaceValue(new.value.id, new), new: new)
+      return .secret(old: secrets.replaceValue(forKey: new.value.id, with: new), new: new)
     case .removeSecret(let id):
       guard let old = secrets.removeValue(id) else { return nil }
       secretNames[old.value.annotations.name.lowercased()] = nil
       return .secret(old: old, new: nil)
     case .putConfig(let new):
       configNames[new.value.annotations.name.lowercased()] = new.value.id
-      return .config(old: configs.replaceValue(new.value.id, new), new: new)
+      return .config(old: configs.replaceValue(forKey: new.value.id, with: new), new: new)
     case .removeConfig(let id):
       guard let old = configs.removeValue(id) else { return nil }
       configNames[old.value.annotations.name.lowercased()] = nil
       return .config(old: old, new: nil)
     case .putVolume(let new):
       volumeNames[new.value.spec.annotations.name.lowercased()] = new.value.id
-      return .volume(old: volumes.replaceValue(new.value.id, new), new: new)
+      return .volume(old: volumes.replaceValue(forKey: new.value.id, with: new), new: new)
     case .removeVolume(let id):
       guard let old = volumes.removeValue(id) else { return nil }
       volumeNames[old.value.spec.annotations.name.lowercased()] = nil
@@ -149,7 +149,7 @@ public struct Store: Sendable {
 
   private mutating func putTask(_ new: Shared<SwarmTask>) -> StoreEvent {
     let task = new.value
-    let old = tasks.replaceValue(task.id, new)
+    let old = tasks.replaceValue(forKey: task.id, with: new)
     // Most writes change neither service nor node: replacing the entry spares the index two shifts.
     if let service = old?.value.serviceID, service != task.serviceID {
       tasksByService[IndexKey(service, task.id)] = nil
@@ -166,11 +166,11 @@ public struct Store: Sendable {
   }
 
   private func scanIndex<Key: Comparable, Value>(
-    _ index: SortedMap<Key, Value>, _ start: Key, while belongs: (Key) -> Bool
+    _ index: SortedMap<Key, Value>, from start: Key, while isInRange: (Key) -> Bool
   ) -> [Value] {
     var found: [Value] = []
-    for (key, value) in index.from(start) {
-      if !belongs(key) { break }
+    for (key, value) in index.entries(from: start) {
+      if !isInRange(key) { break }
       found.append(value)
     }
     return found
@@ -194,7 +194,7 @@ struct IndexKey<Major: Comparable & Sendable, Minor: Comparable & Sendable>: Com
 
 extension SortedMap {
   /// Sets the value for a key, and returns the previous value, if any.
-  mutating func replaceValue(_ key: Key, _ value: Value) -> Value? {
+  mutating func replaceValue(forKey key: Key, with value: Value) -> Value? {
     let old = self[key]
     self[key] = value
     return old

@@ -41,7 +41,7 @@ public enum StoreChange: Sendable, Archivable {
   public mutating func archive(_ a: inout Archive) {
     var kind = number
     a.field(&kind)
-    if a.isReading { self = StoreChange.read(kind, from: &a) } else { write(to: &a) }
+    if a.isReading { self = StoreChange.decodeChange(tag: kind, from: &a) } else { write(to: &a) }
   }
 
   private func write(to a: inout Archive) {
@@ -64,35 +64,35 @@ public enum StoreChange: Sendable, Archivable {
     }
   }
 
-  private static func read(_ kind: UInt64, from a: inout Archive) -> StoreChange {
-    func decodePut<T: Archivable>(_ blank: T, _ make: (Shared<T>) -> StoreChange) -> StoreChange {
-      var object = blank
+  private static func decodeChange(tag kind: UInt64, from a: inout Archive) -> StoreChange {
+    func decodePut<T: Archivable>(into placeholder: T, makeChange: (Shared<T>) -> StoreChange) -> StoreChange {
+      var object = placeholder
       a.field(&object)
-      return make(Shared(object))
+      return makeChange(Shared(object))
     }
-    func decodeRemoval<Tag>(_ make: (ID<Tag>) -> StoreChange) -> StoreChange {
+    func decodeRemoval<Tag>(makeChange: (ID<Tag>) -> StoreChange) -> StoreChange {
       var id = ID<Tag>(raw: 0)
       a.field(&id)
-      return make(id)
+      return makeChange(id)
     }
     switch kind {
-    case 0: return decodePut(Cluster(), StoreChange.putCluster)
-    case 1: return decodePut(Node(), StoreChange.putNode)
-    case 2: return decodeRemoval(StoreChange.removeNode)
-    case 3: return decodePut(Service(), StoreChange.putService)
-    case 4: return decodeRemoval(StoreChange.removeService)
-    case 5: return decodePut(SwarmTask(), StoreChange.putTask)
-    case 6: return decodeRemoval(StoreChange.removeTask)
-    case 7: return decodePut(Network(), StoreChange.putNetwork)
-    case 8: return decodeRemoval(StoreChange.removeNetwork)
-    case 9: return decodePut(Secret(), StoreChange.putSecret)
-    case 10: return decodeRemoval(StoreChange.removeSecret)
-    case 11: return decodePut(Config(), StoreChange.putConfig)
-    case 12: return decodeRemoval(StoreChange.removeConfig)
-    case 13: return decodePut(ClusterVolume(), StoreChange.putVolume)
-    case 14: return decodeRemoval(StoreChange.removeVolume)
+    case 0: return decodePut(into: Cluster(), makeChange: StoreChange.putCluster)
+    case 1: return decodePut(into: Node(), makeChange: StoreChange.putNode)
+    case 2: return decodeRemoval(makeChange: StoreChange.removeNode)
+    case 3: return decodePut(into: Service(), makeChange: StoreChange.putService)
+    case 4: return decodeRemoval(makeChange: StoreChange.removeService)
+    case 5: return decodePut(into: SwarmTask(), makeChange: StoreChange.putTask)
+    case 6: return decodeRemoval(makeChange: StoreChange.removeTask)
+    case 7: return decodePut(into: Network(), makeChange: StoreChange.putNetwork)
+    case 8: return decodeRemoval(makeChange: StoreChange.removeNetwork)
+    case 9: return decodePut(into: Secret(), makeChange: StoreChange.putSecret)
+    case 10: return decodeRemoval(makeChange: StoreChange.removeSecret)
+    case 11: return decodePut(into: Config(), makeChange: StoreChange.putConfig)
+    case 12: return decodeRemoval(makeChange: StoreChange.removeConfig)
+    case 13: return decodePut(into: ClusterVolume(), makeChange: StoreChange.putVolume)
+    case 14: return decodeRemoval(makeChange: StoreChange.removeVolume)
     default:
-      a.markBroken()
+      a.markCorrupt()
       return StoreChange()
     }
   }

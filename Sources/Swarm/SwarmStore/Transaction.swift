@@ -67,8 +67,8 @@ public struct Transaction: Sendable {
   public mutating func put(_ task: SwarmTask, by writer: TaskWriter) {
     let old = store.tasks[task.id]
     let objection =
-      old.map { writer.permissions.denialReason(toChanging: $0.value, into: task) }
-      ?? writer.permissions.denialReason(toMaking: task)
+      old.map { writer.permissions.denialReason(forChanging: $0.value, to: task) }
+      ?? writer.permissions.denialReason(forCreating: task)
     if let objection {
       refused.append(RejectedTaskWrite(writer, task.id, objection))
     } else {
@@ -84,8 +84,8 @@ public struct Transaction: Sendable {
   public mutating func remove(_ id: TaskID, by writer: TaskWriter) {
     guard let task = store.tasks[id]?.value else { return }
     let objection = writer.permissions.denialReason(
-      toDeleting: task, hasService: task.serviceID.map { store.services.contains($0) } ?? true,
-      hasNode: task.nodeID.map { store.nodes.contains($0) } ?? true)
+      forDeleting: task, serviceExists: task.serviceID.map { store.services.contains($0) } ?? true,
+      nodeExists: task.nodeID.map { store.nodes.contains($0) } ?? true)
     if let objection {
       refused.append(RejectedTaskWrite(writer, id, objection))
     } else {

@@ -16,7 +16,7 @@ extension Agent {
   }
 
   /// Builds the engine's container spec for a task whose templates have been expanded.
-  func makeEngineContainerSpec(for task: SwarmTask, _ spec: TaskContainerSpec) -> EngineContainerSpec {
+  func makeEngineContainerSpec(for task: SwarmTask, expandedSpec spec: TaskContainerSpec) -> EngineContainerSpec {
     var config = ContainerConfig()
     config.image = spec.image
     config.labels = spec.labels
@@ -36,7 +36,7 @@ extension Agent {
     let hostPorts = (task.endpoint?.ports ?? []).filter { $0.mode == .host }.map(\.containerPort)
     config.exposedPorts = Set(config.exposedPorts + hostPorts).sorted()
     let name = task.name
-    var container = EngineContainerSpec(name: name, config: config, host: makeHostConfig(for: task, spec))
+    var container = EngineContainerSpec(name: name, config: config, host: makeHostConfig(for: task, expandedSpec: spec))
     for attachment in task.networks {
       let network = attachment.network.value
       // The predefined `bridge` and `host` networks map to the engine's own networks.
@@ -57,7 +57,7 @@ extension Agent {
     return container
   }
 
-  private func makeHostConfig(for task: SwarmTask, _ spec: TaskContainerSpec) -> HostConfig {
+  private func makeHostConfig(for task: SwarmTask, expandedSpec spec: TaskContainerSpec) -> HostConfig {
     var host = HostConfig()
     host.isReadOnly = spec.readOnly
     host.usesInit = spec.initProcess
@@ -130,22 +130,22 @@ extension Agent {
   /// `daemon/cluster/executor/container/executor.go` (`Controller`); moby/swarmkit `template/getter.go`, `expand.go`.
   func secretAndConfigFiles(for task: SwarmTask) throws(TemplateError) -> [InjectedFile] {
     guard let spec = task.spec.container else { return [] }
-    func notFoundError(_ kind: String, _ id: String) -> TemplateError {
+    func notFoundError(objectKind kind: String, id: String) -> TemplateError {
       TemplateError(message: "unable to get \(kind) from \(kind) store: \(kind) \(id) not found")
     }
-    var secrets: [(target: FileTarget, object: Secret)] = []
+    var secrets: [(target: SecretOrConfigFileTarget, object: Secret)] = []
     for reference in spec.secrets {
       guard let file = reference.file else { continue }
       guard let secret = SecretID(reference.secretID).flatMap({ self.secrets[$0] }) else {
-        throw notFoundError("secret", reference.secretID)
+        throw notFoundError(objectKind: "secret", id: reference.secretID)
       }
       secrets.append((file, secret.value))
     }
-    var configs: [(target: FileTarget, object: Config)] = []
+    var configs: [(target: SecretOrConfigFileTarget, object: Config)] = []
     for reference in spec.configs {
       guard let file = reference.file else { continue }
       guard let config = ConfigID(reference.configID).flatMap({ self.configs[$0] }) else {
-        throw notFoundError("config", reference.configID)
+        throw notFoundError(objectKind: "config", id: reference.configID)
       }
       configs.append((file, config.value))
     }
@@ -155,12 +155,12 @@ extension Agent {
     payload.configs = configs.map { ($0.target.name, $0.object.data) }
     let template = TaskTemplateContext(task, on: nil)
     func expandIfTemplated(
-      _ data: [UInt8], _ engine: Driver?, _ kind: String, _ id: String
+      _ data: [UInt8], templateDriver: DriverSpec?, objectKind kind: String, id: String
     ) throws(TemplateError) -> [UInt8] {
-      guard let engine else { return data }
+      guard let templateDriver else { return data }
       do throws(TemplateError) {
-        if engine.name != "golang" { throw TemplateError(message: "unrecognized template type") }
-        return try template.expand(data, payload: payload)
+        if templateDriver.name != "golang" { throw TemplateError(message: "unrecognized template type") }
+        return try template.expand(data, functions: payload)
       } catch {
         let prefix = "unable to get \(kind) from \(kind) store: failed to expand templated \(kind) \(id)"
         throw TemplateError(message: "\(prefix): \(error.message)")
@@ -168,21 +168,21 @@ extension Agent {
     }
     var files: [InjectedFile] = []
     for (target, secret) in secrets {
-      let bytes = try expandIfTemplated(secret.data, secret.templating, "secret", secret.id.description)
+      let bytes = try expandIfTemplated(secret.data, templateDriver: secret.templating, objectKind: "secret", id: secret.id.description)
       // A secret is one file however often it is mounted, so the last reference sets its owner and mode.
       let last = secrets.last { $0.object.id == secret.id }?.target ?? target
-      files.append(try InjectedFile(target, in: "/run/secrets/", bytes, as: last))
+      files.append(try InjectedFile(target: target, in: "/run/secrets/", contents: bytes, ownerAndModeFrom: last))
     }
     for (target, config) in configs {
-      let bytes = try expandIfTemplated(config.data, config.templating, "config", config.id.description)
+      let bytes = try expandIfTemplated(config.data, templateDriver: config.templating, objectKind: "config", id: config.id.description)
       let last = configs.last { $0.object.id == config.id }?.target ?? target
-      files.append(try InjectedFile(target, in: "/", bytes, as: last))
+      files.append(try InjectedFile(target: target, in: "/", contents: bytes, ownerAndModeFrom: last))
     }
     return files
   }
 
   /// Returns why a task's container spec is invalid, or nil if it is valid.
-  func validationError(to task: SwarmTask, _ spec: TaskContainerSpec) -> String? {
+  func validationError(for task: SwarmTask, spec: TaskContainerSpec) -> String? {
     if spec.image.isEmpty { return "dockerexec: image required" }
     for mount in spec.mounts {
       if !mount.target.hasPrefix("/") { return "invalid mount target, must be an absolute path: \(mount.target)" }
@@ -223,7 +223,7 @@ extension InjectedFile {
   /// Creates the file that holds a secret or config in a container. A relative target path is resolved below `folder`,
   /// and the file's owner and mode are taken from `permissionsTarget`.
   init(
-    _ target: FileTarget, in folder: String, _ bytes: [UInt8], as look: FileTarget
+    target: SecretOrConfigFileTarget, in folder: String, contents bytes: [UInt8], ownerAndModeFrom permissionsTarget: SecretOrConfigFileTarget
   ) throws(TemplateError) {
     func parseOwnerID(_ text: String) throws(TemplateError) -> UInt32 {
       guard let number = UInt32(text) else {
@@ -233,8 +233,8 @@ extension InjectedFile {
     }
     self.init(
       target.name.hasPrefix("/") ? target.name : folder + target.name, bytes,
-      mode: UInt16(truncatingIfNeeded: look.mode & 0o7777), user: try parseOwnerID(look.uid),
-      group: try parseOwnerID(look.gid))
+      mode: UInt16(truncatingIfNeeded: permissionsTarget.mode & 0o7777), user: try parseOwnerID(permissionsTarget.uid),
+      group: try parseOwnerID(permissionsTarget.gid))
   }
 }
 
@@ -272,7 +272,7 @@ extension TaskContainerSpec {
 extension PortConfig {
   /// The port within the container.
   fileprivate var containerPort: ContainerPort {
-    ContainerPort(UInt16(targetPort), ContainerPort.Transport(name: `protocol`.word) ?? .tcp)
+    ContainerPort(UInt16(targetPort), ContainerPort.Transport(name: `protocol`.apiName) ?? .tcp)
   }
 }
 

@@ -15,14 +15,14 @@ extension Agent {
     guard let runner = tasks[id] else { return }
     guard let spec = runner.task.value.spec.container else {
       // A standalone container's network attachment has nothing to run.
-      transitionTask(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
+      transitionTask(id, to: .ready, message: "prepared", at: now, engine: engine, into: &out)
       return
     }
     if runner.container != nil {
-      transitionTask(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
+      transitionTask(id, to: .ready, message: "prepared", at: now, engine: engine, into: &out)
       return
     }
-    if let text = validationError(to: runner.task.value, spec) {
+    if let text = validationError(for: runner.task.value, spec: spec) {
       updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
         status.message = "resolving controller failed"
         status.state = .rejected
@@ -30,14 +30,14 @@ extension Agent {
       }
       return
     }
-    if !hasAddresses(for: runner.task.value) { return awaitAddresses(id, at: now, engine: engine, into: &out) }
+    if !nodeHasRequiredAddresses(for: runner.task.value) { return waitForNodeAddresses(for: id, at: now, engine: engine, into: &out) }
     networkWaits[id] = nil
     guard let reference = try? ImageReference(spec.image) else {
-      failTask(id, "invalid reference format", at: now, engine: engine, into: &out)
+      failTask(id, error: "invalid reference format", at: now, engine: engine, into: &out)
       return
     }
     if engine.config.daemon.hosted?.prefersOfflineImages == true {
-      return createContainer(id, at: now, engine: &engine, into: &out)
+      return createContainer(for: id, at: now, engine: &engine, into: &out)
     }
     let pull = engine.beginPull(reference, login: spec.registryAuth, at: now)
     byPull[pull] = id
@@ -45,15 +45,15 @@ extension Agent {
   }
 
   /// Polls until the node has an address on each of the task's networks, and fails the task after a timeout.
-  private mutating func awaitAddresses(
-    _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
+  private mutating func waitForNodeAddresses(
+    for id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
   ) {
     let since = networkWaits[id] ?? now
     networkWaits[id] = since
     if now - since >= Agent.networkTimeout {
       networkWaits[id] = nil
       let text = "node is missing network attachments, ip addresses may be exhausted"
-      failTask(id, text, at: now, engine: engine, into: &out)
+      failTask(id, error: text, at: now, engine: engine, into: &out)
       return
     }
     tasks.update(id) { $0.work = .awaitingNetworks(since: since) }
@@ -62,7 +62,7 @@ extension Agent {
 
   /// Creates the task's container after the pull. A failed pull matters only if the image is missing locally.
   mutating func createContainer(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    for id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let task = tasks[id]?.task.value else { return }
     tasks.update(id) { $0.work = .idle }
@@ -70,27 +70,27 @@ extension Agent {
     do throws(TemplateError) {
       spec = try expandedSpec(of: task)
     } catch {
-      return failTask(id, error.message, at: now, engine: engine, into: &out)
+      return failTask(id, error: error.message, at: now, engine: engine, into: &out)
     }
-    if let error = spec.credentialSpecError { return failTask(id, error, at: now, engine: engine, into: &out) }
+    if let error = spec.credentialSpecError { return failTask(id, error: error, at: now, engine: engine, into: &out) }
     var notices = Outbox<EngineNotice>()
     do throws(EngineError) {
       for attachment in task.networks where !attachment.network.value.isPredefined {
         try engine.addSwarmNetwork(NetworkRecord(attachment.network.value), at: now, into: &notices)
       }
-      let container = try engine.createContainer(makeEngineContainerSpec(for: task, spec), at: now, into: &notices)
+      let container = try engine.createContainer(makeEngineContainerSpec(for: task, expandedSpec: spec), at: now, into: &notices)
       tasks.update(id) { $0.container = container }
       byContainer[container] = id
       followLogs(of: id, engine: &engine, into: &out)
-      dispatchNotices(&notices, at: now, engine: &engine, into: &out)
-      transitionTask(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
+      dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
+      transitionTask(id, to: .ready, message: "prepared", at: now, engine: engine, into: &out)
     } catch {
-      dispatchNotices(&notices, at: now, engine: &engine, into: &out)
-      failTask(id, error.message, at: now, engine: engine, into: &out)
+      dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
+      failTask(id, error: error.message, at: now, engine: engine, into: &out)
     }
   }
 
-  private func hasAddresses(for task: SwarmTask) -> Bool {
+  private func nodeHasRequiredAddresses(for task: SwarmTask) -> Bool {
     guard let node = nodeObject?.value else { return task.networks.isEmpty }
     return task.networks.allSatisfy { attachment in
       attachment.network.value.isNodeLocal
@@ -101,7 +101,7 @@ extension Agent {
   /// Creates the ingress network and the gateway bridge on the engine once the node has an ingress address, before any
   /// task needs them. Removes an unused ingress network if the node has no address on it any more.
   mutating func syncIngressNetwork(
-    _ node: Node, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    with node: Node, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     let meshes = node.attachments.filter { $0.network.value.spec.isIngress }.map(\.network.value.id.description)
     for record in engine.networks where record.isIngress && !meshes.contains(record.id.description) {
@@ -113,7 +113,7 @@ extension Agent {
       // An overlapping subnet leaves the node without the routing mesh, as in Docker.
       try? engine.addSwarmNetwork(NetworkRecord(attachment.network.value), at: now, into: &notices)
       engine.ensureGatewayBridge(at: now, into: &notices)
-      dispatchNotices(&notices, at: now, engine: &engine, into: &out)
+      dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
     }
   }
 }

@@ -17,15 +17,15 @@ extension Agent {
       switch step {
       case .none:
         if runner.isRemoved {
-          removeContainer(id, at: now, engine: &engine, into: &out)
+          removeContainer(of: id, at: now, engine: &engine, into: &out)
         } else if runner.status.state == .shutdown, runner.container != nil {
           releaseNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
         }
         return
-      case .move(let state, let message): transitionTask(id, to: state, message, at: now, engine: engine, into: &out)
+      case .move(let state, let message): transitionTask(id, to: state, message: message, at: now, engine: engine, into: &out)
       case .prepare: prepareTask(id, at: now, engine: &engine, into: &out)
-      case .start: startContainer(id, at: now, engine: &engine, into: &out)
-      case .wait: waitForContainerExit(id, at: now, engine: &engine, into: &out)
+      case .start: startContainer(of: id, at: now, engine: &engine, into: &out)
+      case .wait: waitForContainerExit(of: id, at: now, engine: &engine, into: &out)
       case .shutdown: shutDownTask(id, at: now, engine: &engine, into: &out)
       }
     }
@@ -33,7 +33,7 @@ extension Agent {
 
   /// Advances a task's state after a successful step, and clears its error.
   mutating func transitionTask(
-    _ id: TaskID, to state: TaskState, _ message: String, at now: Instant, engine: Engine,
+    _ id: TaskID, to state: TaskState, message: String, at now: Instant, engine: Engine,
     into out: inout Outbox<AgentAction>
   ) {
     updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
@@ -45,7 +45,7 @@ extension Agent {
 
   /// Marks a task as REJECTED (before the start) or FAILED (after it), and keeps its status message.
   mutating func failTask(
-    _ id: TaskID, _ error: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
+    _ id: TaskID, error: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
   ) {
     out.post(.log(LoggedError("fatal task error", cause: error, fields: " task.id=\(id)")))
     updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
@@ -80,25 +80,25 @@ extension Agent {
   // MARK: Start and wait
 
   private mutating func startContainer(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    of id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let container = tasks[id]?.container, let known = engine.container(container) else {
       if tasks[id]?.task.value.spec.container == nil {
-        transitionTask(id, to: .running, "started", at: now, engine: engine, into: &out)
+        transitionTask(id, to: .running, message: "started", at: now, engine: engine, into: &out)
       } else {
-        failTask(id, "dockerexec: container destroyed", at: now, engine: engine, into: &out)
+        failTask(id, error: "dockerexec: container destroyed", at: now, engine: engine, into: &out)
       }
       return
     }
     if known.state.isRunning {
-      handleContainerStarted(id, at: now, engine: &engine, into: &out)
+      handleContainerStarted(for: id, at: now, engine: &engine, into: &out)
       return
     }
     if let task = tasks[id]?.task.value {
       do throws(TemplateError) {
         engine.injectFiles(try secretAndConfigFiles(for: task), to: container)
       } catch {
-        return failTask(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
+        return failTask(id, error: "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
       }
     }
     tasks.update(id) { $0.work = .starting }
@@ -107,14 +107,14 @@ extension Agent {
       try engine.startContainer(.id(container), at: now, into: &notices)
     } catch {
       tasks.update(id) { $0.work = .idle }
-      failTask(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
+      failTask(id, error: "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
     }
-    dispatchNotices(&notices, at: now, engine: &engine, into: &out)
+    dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
   }
 
   /// Marks a task as RUNNING once its container runs. With a health check, it stays STARTING until the first success.
   mutating func handleContainerStarted(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    for id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let container = tasks[id]?.container.flatMap({ engine.container($0) }) else { return }
     if let health = container.health, health.status != .healthy {
@@ -124,11 +124,11 @@ extension Agent {
     // Enable service discovery before the task is reported as running.
     if let task = tasks[id]?.task.value { engine.activateServiceBinding(container.id, as: task.endpointServices) }
     tasks.update(id) { $0.work = .idle }
-    transitionTask(id, to: .running, "started", at: now, engine: engine, into: &out)
+    transitionTask(id, to: .running, message: "started", at: now, engine: engine, into: &out)
   }
 
   private mutating func waitForContainerExit(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    of id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id] else { return }
     if runner.task.value.spec.container == nil {
@@ -136,18 +136,18 @@ extension Agent {
       return
     }
     guard let container = runner.container.flatMap({ engine.container($0) }) else {
-      failTask(id, "No such container: \(runner.task.value.name)", at: now, engine: engine, into: &out)
+      failTask(id, error: "No such container: \(runner.task.value.name)", at: now, engine: engine, into: &out)
       return
     }
     if container.state.isRunning {
       tasks.update(id) { $0.work = .running }
     } else {
-      reportExit(id, code: container.state.exitCode, cause: "", at: now, engine: engine, into: &out)
+      reportContainerExit(of: id, exitCode: container.state.exitCode, cause: "", at: now, engine: engine, into: &out)
     }
   }
 
-  mutating func reportExit(
-    _ id: TaskID, code: Int32, cause: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
+  mutating func reportContainerExit(
+    of id: TaskID, exitCode code: Int32, cause: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
   ) {
     tasks.update(id) { $0.work = .idle }
     if code == 0 && cause.isEmpty {
@@ -158,7 +158,7 @@ extension Agent {
       }
     } else {
       let text = cause.isEmpty ? "task: non-zero exit (\(code))" : "task: non-zero exit (\(code)): \(cause)"
-      failTask(id, text, at: now, engine: engine, into: &out)
+      failTask(id, error: text, at: now, engine: engine, into: &out)
     }
   }
 
@@ -169,22 +169,22 @@ extension Agent {
   ) {
     guard let runner = tasks[id] else { return }
     if runner.container.flatMap({ engine.container($0) }) == nil {
-      finishShutdown(id, at: now, engine: engine, into: &out)
+      finishTaskShutdown(id, at: now, engine: engine, into: &out)
     } else {
-      drainAndStop(id, isUnhealthy: false, at: now, engine: &engine, into: &out)
+      drainAndStopContainer(of: id, isUnhealthy: false, at: now, engine: &engine, into: &out)
     }
   }
 
   /// Removes a task's container from load balancing and service discovery, waits for the other nodes to learn of the
   /// removal by gossip, and then stops the container.
-  mutating func drainAndStop(
-    _ id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+  mutating func drainAndStopContainer(
+    of id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id], let container = runner.container.flatMap({ engine.container($0) }) else { return }
     // A container that is still starting must be stopped too.
     let isHurried = isUnhealthy && engine.config.behavesAsInFormat1
     if runner.task.value.networks.isEmpty || !container.state.isRunning || isHurried {
-      stopContainer(id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
+      stopContainer(of: id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
       return
     }
     engine.deactivateServiceBinding(container.id)
@@ -194,7 +194,7 @@ extension Agent {
   }
 
   mutating func stopContainer(
-    _ id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    of id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id], let container = runner.container else { return }
     tasks.update(id) { $0.work = .stopping(isUnhealthy: isUnhealthy) }
@@ -205,30 +205,30 @@ extension Agent {
     } catch {
       // The container has already exited, so no notification will follow.
       let code = engine.container(container)?.state.exitCode ?? 0
-      handleContainerStopped(id, code: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
+      handleContainerStopped(for: id, exitCode: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
     }
-    dispatchNotices(&notices, at: now, engine: &engine, into: &out)
+    dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
   }
 
   mutating func handleContainerStopped(
-    _ id: TaskID, code: Int32, isUnhealthy: Bool, at now: Instant, engine: Engine,
+    for id: TaskID, exitCode code: Int32, isUnhealthy: Bool, at now: Instant, engine: Engine,
     into out: inout Outbox<AgentAction>
   ) {
     if isUnhealthy && (tasks[id]?.desired ?? .remove) < .shutdown {
       if code == 0 && tasks[id]?.status.state == .starting {
         // An unhealthy container that exits with code 0 counts as started, and then as finished.
-        transitionTask(id, to: .running, "started", at: now, engine: engine, into: &out)
-        reportExit(id, code: 0, cause: "", at: now, engine: engine, into: &out)
+        transitionTask(id, to: .running, message: "started", at: now, engine: engine, into: &out)
+        reportContainerExit(of: id, exitCode: 0, cause: "", at: now, engine: engine, into: &out)
       } else {
-        reportExit(id, code: code, cause: "dockerexec: unhealthy container", at: now, engine: engine, into: &out)
+        reportContainerExit(of: id, exitCode: code, cause: "dockerexec: unhealthy container", at: now, engine: engine, into: &out)
       }
       return
     }
     tasks.update(id) { $0.work = .idle }
-    finishShutdown(id, at: now, engine: engine, into: &out)
+    finishTaskShutdown(id, at: now, engine: engine, into: &out)
   }
 
-  private mutating func finishShutdown(
+  private mutating func finishTaskShutdown(
     _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
   ) {
     updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
@@ -240,7 +240,7 @@ extension Agent {
 
   /// Removes the stopped container of an unassigned task, and any networks that are no longer used.
   private mutating func removeContainer(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    of id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks.removeValue(id) else { return }
     deadlines.cancel(id)
@@ -252,7 +252,7 @@ extension Agent {
       // A container that a user has removed is gone already.
       try? engine.removeContainer(.id(container), force: true, withVolumes: true, at: now, into: &notices)
     }
-    dispatchNotices(&notices, at: now, engine: &engine, into: &out)
+    dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
     releaseNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
   }
 
@@ -263,6 +263,6 @@ extension Agent {
     for attachment in task.networks {
       engine.releaseSwarmNetwork(EngineNetworkID(attachment.network.value.id), at: now, into: &notices)
     }
-    dispatchNotices(&notices, at: now, engine: &engine, into: &out)
+    dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
   }
 }

@@ -69,7 +69,7 @@ public struct Agent: Sendable {
 
   /// Returns a description of a task's state and current work for reports, or nil for an unknown task.
   public func summary(of task: TaskID) -> String? {
-    tasks[task].map { "\($0.status.state.word), desired \($0.desired.word), \($0.work), session \(session.isActive)" }
+    tasks[task].map { "\($0.status.state.apiName), desired \($0.desired.apiName), \($0.work), session \(session.isActive)" }
   }
 
   /// The IDs of the secrets that the agent holds. Invariant checks verify that each is needed by one of the agent's
@@ -86,7 +86,7 @@ public struct Agent: Sendable {
     at now: Instant, engine: inout Engine, rng: inout SeededRNG, into out: inout Outbox<AgentAction>
   ) {
     compactTaskRecords(into: &out)
-    for (id, runner) in tasks { withSession(into: &out) { $0.enqueueStatus(id, runner.status, at: now, into: &$1) } }
+    for (id, runner) in tasks { withSession(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) } }
     for id in tasks.keys { advanceTask(id, at: now, engine: &engine, into: &out) }
     withSession(into: &out) { $0.start(at: now, into: &$1) }
   }
@@ -111,11 +111,11 @@ public struct Agent: Sendable {
   /// Passes a dispatcher's reply to the session. The caller passes any resulting actions to `performSessionActions`.
   ///
   /// The two steps are separate because only the second needs the engine, and most replies produce no actions.
-  public mutating func handleReply(
-    _ activity: AgentSession.CallKind, _ reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
+  public mutating func handleDispatcherReply(
+    to callKind: AgentSession.CallKind, reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
     into actions: inout Outbox<AgentSession.Action>
   ) {
-    session.handleReply(activity, reply, at: now, rng: &rng, into: &actions)
+    session.handleDispatcherReply(to: callKind, reply: reply, at: now, rng: &rng, into: &actions)
   }
 
   /// Performs the session's actions that resulted from a dispatcher's reply.
@@ -128,10 +128,10 @@ public struct Agent: Sendable {
       case .assignments(let assignments): applyAssignments(assignments, at: now, engine: &engine, into: &out)
       case .message(let message):
         nodeObject = message.node
-        syncIngressNetwork(message.node.value, at: now, engine: &engine, into: &out)
+        syncIngressNetwork(with: message.node.value, at: now, engine: &engine, into: &out)
         out.post(.message(message))
       case .subscription(let subscription):
-        let lines = logs.beginSubscription(subscription, tasks, node: node, engine: &engine)
+        let lines = logs.beginSubscription(subscription, tasks: tasks, node: node, engine: &engine)
         publishLogLines(lines, isDone: !subscription.selector.follow, for: subscription.id, into: &out)
       case .unsubscription(let id): logs.endSubscription(id, engine: &engine)
       case .registered:
@@ -157,8 +157,8 @@ public struct Agent: Sendable {
   }
 
   /// Publishes a container's new log lines to the subscriptions that follow it.
-  mutating func publishNewLogLines(_ container: ContainerID, engine: Engine, into out: inout Outbox<AgentAction>) {
-    for (subscription, lines) in logs.readNewLines(container, tasks, node: node, engine: engine) {
+  mutating func publishNewLogLines(of container: ContainerID, engine: Engine, into out: inout Outbox<AgentAction>) {
+    for (subscription, lines) in logs.readNewLines(of: container, tasks: tasks, node: node, engine: engine) {
       publishLogLines(lines, isDone: false, for: subscription, into: &out)
     }
   }
@@ -166,7 +166,7 @@ public struct Agent: Sendable {
   /// Adds a task's new container to the log subscriptions that match the task.
   mutating func followLogs(of id: TaskID, engine: inout Engine, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id] else { return }
-    for (subscription, lines) in logs.followNewContainer(runner, node: node, engine: &engine) {
+    for (subscription, lines) in logs.followLogsOfNewContainer(of: runner, node: node, engine: &engine) {
       publishLogLines(lines, isDone: false, for: subscription, into: &out)
     }
   }
@@ -184,7 +184,7 @@ public struct Agent: Sendable {
         }
       }
       if case .leavingNetworks(_, let isUnhealthy)? = tasks[id]?.work {
-        stopContainer(id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
+        stopContainer(of: id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
       }
       advanceTask(id, at: now, engine: &engine, into: &out)
     }
@@ -220,7 +220,7 @@ public struct Agent: Sendable {
   // MARK: Assignments
 
   private mutating func applyAssignments(
-    _ assignments: Assignments, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    _ assignments: AssignmentsMessage, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     var listed = SortedMap<TaskID, Bool>()
     if assignments.isComplete {
@@ -250,7 +250,7 @@ public struct Agent: Sendable {
     guard let known = tasks[id] else {
       tasks[id] = TaskRunner(task, status: task.value.status)
       persistTask(id, into: &out)
-      withSession(into: &out) { $0.enqueueStatus(id, task.value.status, at: now, into: &$1) }
+      withSession(into: &out) { $0.enqueueStatus(of: id, status: task.value.status, at: now, into: &$1) }
       advanceTask(id, at: now, engine: &engine, into: &out)
       return
     }
@@ -326,7 +326,7 @@ public struct Agent: Sendable {
     appendTaskRecord(record, into: &out)
   }
 
-  mutating func persistStatus(_ id: TaskID, into out: inout Outbox<AgentAction>) {
+  mutating func persistTaskStatus(_ id: TaskID, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id] else { return }
     var record = PersistedTaskRecord()
     record.id = id
@@ -356,7 +356,7 @@ public struct Agent: Sendable {
   /// Persists a task's status and reports it to the dispatcher, unless the task is no longer assigned.
   mutating func reportTaskStatus(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id], !runner.isRemoved else { return }
-    persistStatus(id, into: &out)
-    withSession(into: &out) { $0.enqueueStatus(id, runner.status, at: now, into: &$1) }
+    persistTaskStatus(id, into: &out)
+    withSession(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
   }
 }

@@ -20,7 +20,7 @@ public enum AgentAction: Sendable {
   case rewriteRecords([[UInt8]])
   /// Forward an engine notification that resulted from the agent's own engine call, because API clients may wait for
   /// it.
-  case noticed(EngineNotice)
+  case forwardEngineNotice(EngineNotice)
   /// Write this to the engine's log.
   case log(LoggedError)
 }

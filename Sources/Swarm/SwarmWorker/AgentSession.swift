@@ -45,14 +45,14 @@ public struct AgentSession: Sendable {
     /// A session message with the node object, the managers and the trust root.
     case message(SessionMessage)
     /// New assignments from the dispatcher.
-    case assignments(Assignments)
+    case assignments(AssignmentsMessage)
     /// A new log subscription.
     case subscription(LogSubscription)
     /// The end of a log subscription.
     case unsubscription(UInt64)
   }
 
-  private enum Phase: Sendable, Equatable {
+  private enum SessionPhase: Sendable, Equatable {
     case idle
     case waiting
     case connecting
@@ -64,7 +64,7 @@ public struct AgentSession: Sendable {
   static let initialBackoff = Duration.milliseconds(100)
   static let maxBackoff = Duration.seconds(8)
 
-  private var phase = Phase.idle
+  private var phase = SessionPhase.idle
   private var session: SessionID?
   public private(set) var backoff = Duration.zero
   /// The end of the backoff, or the timeout for connecting or registering.
@@ -125,8 +125,8 @@ public struct AgentSession: Sendable {
   }
 
   /// Processes a dispatcher's reply: a session message, heartbeat, assignments, log subscription or error.
-  public mutating func handleReply(
-    _ activity: CallKind, _ reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
+  public mutating func handleDispatcherReply(
+    to callKind: CallKind, reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<Action>
   ) {
     if phase != .registering && phase != .active { return }
@@ -145,8 +145,8 @@ public struct AgentSession: Sendable {
       out.post(.assignments(assignments))
     case .subscription(let subscription): out.post(.subscription(subscription))
     case .unsubscription(let id): out.post(.unsubscription(id))
-    case .taken:
-      if activity != .status { return }
+    case .acknowledged:
+      if callKind != .status { return }
       reportTimeout = nil
       reporting = nil
       sendNextStatus(at: now, into: &out)
@@ -159,7 +159,7 @@ public struct AgentSession: Sendable {
 
   /// Queues a task's new status for reporting. A state older than the last known state is ignored.
   public mutating func enqueueStatus(
-    _ task: TaskID, _ status: TaskStatus, at now: Instant, into out: inout Outbox<Action>
+    of task: TaskID, status: TaskStatus, at now: Instant, into out: inout Outbox<Action>
   ) {
     if let last = known[task], last.state > status.state || last == status { return }
     known[task] = status

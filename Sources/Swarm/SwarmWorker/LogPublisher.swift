@@ -8,42 +8,42 @@ import Workloads
 /// Source: moby/swarmkit `agent/worker.go` (`Subscribe`); moby/moby `daemon/cluster/executor/container/controller.go`
 /// (`ComposeLogsCommand`).
 struct LogPublisher: Sendable {
-  private struct Follower: Sendable {
+  private struct ContainerLogFollower: Sendable {
     var subscription: UInt64
     var task: TaskID
     var next: Int
   }
 
   private var subscriptions = SortedMap<UInt64, LogSelector>()
-  private var followers = SortedMap<ContainerID, [Follower]>()
+  private var followers = SortedMap<ContainerID, [ContainerLogFollower]>()
 
   /// Starts serving a subscription, and returns the existing log lines.
   mutating func beginSubscription(
-    _ subscription: LogSubscription, _ tasks: SortedMap<TaskID, TaskRunner>, node: NodeID, engine: inout Engine
+    _ subscription: LogSubscription, tasks: SortedMap<TaskID, TaskRunner>, node: NodeID, engine: inout Engine
   ) -> [TaskLogLine] {
     if subscription.selector.follow { subscriptions[subscription.id] = subscription.selector }
     var lines: [TaskLogLine] = []
     for (_, runner) in tasks where subscription.selector.matches(runner.task.value) {
-      lines += readTaskLog(subscription.id, subscription.selector, runner, node: node, engine: &engine)
+      lines += readTaskLog(subscriptionID: subscription.id, selector: subscription.selector, runner: runner, node: node, engine: &engine)
     }
     return lines
   }
 
   /// Adds a task's new container to the matching log subscriptions. Returns the container's existing log lines for each
   /// of those subscriptions.
-  mutating func followNewContainer(
-    _ runner: TaskRunner, node: NodeID, engine: inout Engine
+  mutating func followLogsOfNewContainer(
+    of runner: TaskRunner, node: NodeID, engine: inout Engine
   ) -> [(subscription: UInt64, lines: [TaskLogLine])] {
     var published: [(subscription: UInt64, lines: [TaskLogLine])] = []
     for (id, selector) in subscriptions where selector.matches(runner.task.value) {
-      published.append((id, readTaskLog(id, selector, runner, node: node, engine: &engine)))
+      published.append((id, readTaskLog(subscriptionID: id, selector: selector, runner: runner, node: node, engine: &engine)))
     }
     return published
   }
 
   /// Returns a container's new log lines for each subscription that follows it.
   mutating func readNewLines(
-    _ container: ContainerID, _ tasks: SortedMap<TaskID, TaskRunner>, node: NodeID, engine: Engine
+    of container: ContainerID, tasks: SortedMap<TaskID, TaskRunner>, node: NodeID, engine: Engine
   ) -> [(subscription: UInt64, lines: [TaskLogLine])] {
     var published: [(subscription: UInt64, lines: [TaskLogLine])] = []
     guard var list = followers[container] else { return [] }
@@ -52,9 +52,9 @@ struct LogPublisher: Sendable {
         continue
       }
       let fresh = engine.logLines(of: container, from: list[index].next)
-      list[index].next = engine.logEnd(of: container)
+      list[index].next = engine.nextLogLineNumber(of: container)
       published.append(
-        (list[index].subscription, makeTaskLogLines(fresh, selector, runner, node, engine.logAttributes(of: container)))
+        (list[index].subscription, makeTaskLogLines(from: fresh, selector: selector, runner: runner, node: node, attributes: engine.logAttributes(of: container)))
       )
     }
     followers[container] = list
@@ -66,7 +66,7 @@ struct LogPublisher: Sendable {
     subscriptions[id] = nil
     for container in followers.keys {
       let kept = followers[existing: container].filter { $0.subscription != id }
-      for _ in kept.count..<followers[existing: container].count { engine.unfollowLog(of: container) }
+      for _ in kept.count..<followers[existing: container].count { engine.removeLogFollower(of: container) }
       followers[container] = kept.isEmpty ? nil : kept
     }
   }
@@ -77,7 +77,7 @@ struct LogPublisher: Sendable {
   }
 
   private mutating func readTaskLog(
-    _ id: UInt64, _ selector: LogSelector, _ runner: TaskRunner, node: NodeID, engine: inout Engine
+    subscriptionID id: UInt64, selector: LogSelector, runner: TaskRunner, node: NodeID, engine: inout Engine
   ) -> [TaskLogLine] {
     guard let container = runner.container else { return [] }
     var selection = LogSelection()
@@ -85,18 +85,18 @@ struct LogPublisher: Sendable {
     selection.error = selector.error
     selection.tail = selector.tail
     selection.since = selector.since
-    guard let log = try? engine.readLog(of: .id(container), selection) else { return [] }
+    guard let log = try? engine.readLog(of: .id(container), selection: selection) else { return [] }
     if selector.follow {
-      engine.followLog(of: container)
-      let follower = Follower(subscription: id, task: runner.task.value.id, next: log.next)
+      engine.addLogFollower(of: container)
+      let follower = ContainerLogFollower(subscription: id, task: runner.task.value.id, next: log.next)
       followers[container, default: []].append(follower)
     }
-    return makeTaskLogLines(log.lines, selector, runner, node, engine.logAttributes(of: container))
+    return makeTaskLogLines(from: log.lines, selector: selector, runner: runner, node: node, attributes: engine.logAttributes(of: container))
   }
 
   private func makeTaskLogLines(
-    _ lines: [LogLine], _ selector: LogSelector, _ runner: TaskRunner, _ node: NodeID,
-    _ attributes: Labels
+    from lines: [LogLine], selector: LogSelector, runner: TaskRunner, node: NodeID,
+    attributes: Labels
   ) -> [TaskLogLine] {
     lines.filter { $0.stream == .output ? selector.output : selector.error }.map { line in
       var published = TaskLogLine(

@@ -27,20 +27,20 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
   public var peers: [ManagerPeer] { entries.map(\.peer) }
 
   /// Raises the weight of a manager that the dispatcher listed, adding the manager if it is new.
-  public mutating func recordListedManager(_ peer: ManagerPeer) { updateWeight(peer, ManagerPicker.observation) }
+  public mutating func recordListedManager(_ peer: ManagerPeer) { updateWeight(of: peer, towards: ManagerPicker.observation) }
 
   /// Lowers a manager's weight after a failed connection or session.
   public mutating func recordFailure(_ peer: ManagerPeer) {
-    if entries.contains(where: { $0.peer.addr == peer.addr }) { updateWeight(peer, -ManagerPicker.observation) }
+    if entries.contains(where: { $0.peer.addr == peer.addr }) { updateWeight(of: peer, towards: -ManagerPicker.observation) }
   }
 
   /// Removes the managers that are not among `peers`.
-  public mutating func keepOnly(_ peers: [ManagerPeer]) {
+  public mutating func removeManagers(notIn peers: [ManagerPeer]) {
     entries.removeAll { entry in !peers.contains { $0.addr == entry.peer.addr } }
   }
 
   /// Picks a random manager by weight, except the one at the `excluded` address. Returns nil if there is none.
-  public func select(rng: inout SeededRNG, excluding excluded: String? = nil) -> ManagerPeer? {
+  public func pickManager(rng: inout SeededRNG, excludingAddress excluded: String? = nil) -> ManagerPeer? {
     let candidates = entries.filter { $0.peer.addr != excluded }
     // Weights are in thousandths, plus one, so that a manager with a negative weight can still be picked.
     let weights = candidates.map { UInt64(max($0.weight, 0)) * 1000 + 1 }
@@ -55,7 +55,7 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
   }
 
   /// Sets a manager's weight to the mean of its old weight and `weight`, rounded up and limited to ±256.
-  private mutating func updateWeight(_ peer: ManagerPeer, _ weight: Int64) {
+  private mutating func updateWeight(of peer: ManagerPeer, towards weight: Int64) {
     let index = entries.firstIndex { $0.peer.addr >= peer.addr } ?? entries.count
     if index < entries.count && entries[index].peer.addr == peer.addr {
       if peer.node != nil { entries[index].peer.node = peer.node }

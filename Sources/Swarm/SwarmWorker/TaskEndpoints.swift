@@ -27,7 +27,7 @@ extension SwarmTask {
     (endpoint?.ports ?? []).filter { $0.mode == .ingress }.map { port in
       MeshPort(
         published: UInt16(clamping: port.publishedPort), target: UInt16(clamping: port.targetPort),
-        transport: TransportProtocol(name: port.protocol.word) ?? .tcp)
+        transport: TransportProtocol(name: port.protocol.apiName) ?? .tcp)
     }
   }
 }

@@ -30,7 +30,7 @@ struct TaskRunner: Sendable {
   }
 
   /// The next step to take for a task.
-  enum Step: Sendable, Equatable {
+  enum LifecycleStep: Sendable, Equatable {
     case none
     case shutdown
     case prepare
@@ -56,7 +56,7 @@ struct TaskRunner: Sendable {
   /// The next step, derived from the observed and desired state.
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
-  var nextStep: Step {
+  var nextStep: LifecycleStep {
     let state = status.state
     let desired = desired
     if desired >= .shutdown { return state >= .complete ? .none : .shutdown }
@@ -88,7 +88,7 @@ struct PersistedTaskRecord: Sendable, Archivable {
 
   mutating func archive(_ a: inout Archive) {
     a.field(&id)
-    a.optional(&task, Shared(SwarmTask())) { $0.field(&$1) }
+    a.optional(&task, blank: Shared(SwarmTask())) { $0.field(&$1) }
     a.field(&status)
     a.field(&isRemoved)
   }

@@ -51,11 +51,11 @@ struct ScriptedRaftCluster {
     case "logs": rewriteLog(ids[0], words[2...].compactMap { UInt64($0) })
     case "found":
       let node = Node.bootstrap(ids[0], payload: Shared(TextPayload(words[1])), config: config, at: .zero, rng: &rng)
-      members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<TextPayload>.owner(ids[0])]))
+      members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftWALRecord<TextPayload>.owner(ids[0])]))
     case "join":
       let list = members[existing: ids[1]].node?.members.members ?? []
       let node = Node.makeJoiningMember(ids[0], members: list, config: config, at: .zero, rng: &rng)
-      members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<TextPayload>.owner(ids[0])]))
+      members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftWALRecord<TextPayload>.owner(ids[0])]))
     case "tick": for _ in 0..<(Int(words.count > 2 ? words[2] : "1") ?? 1) { tick(ids[0]) }
     case "timeout": change(ids[0]) { node, _ in node.electionTimeoutTicks = Int(words[2]) ?? 0 }
     case "campaign": step(ids[0], .campaign)
@@ -132,8 +132,8 @@ struct ScriptedRaftCluster {
 
   /// Gives the member a log after the first snapshot whose entries have these terms, and restarts it in the last one.
   private mutating func rewriteLog(_ id: RaftID, _ terms: [UInt64]) {
-    guard let durable = try? RaftWAL.read(members[existing: id].file, of: TextPayload.self).durable else { return }
-    var records: [RaftRecord<TextPayload>] = durable.snapshot.map { [.owner(id), .snapshot($0)] } ?? []
+    guard let durable = try? RaftWAL.replay(members[existing: id].file, payloadType: TextPayload.self).durable else { return }
+    var records: [RaftWALRecord<TextPayload>] = durable.snapshot.map { [.owner(id), .snapshot($0)] } ?? []
     records.append(.hardState(RaftHardState(term: terms.last ?? 1, vote: nil, commit: 1)))
     for (place, term) in terms.enumerated() { records.append(.entry(Entry(UInt64(place) + 2, term))) }
     members.update(id) { $0.file = RaftWAL.encodeFile(records) }
@@ -142,7 +142,7 @@ struct ScriptedRaftCluster {
 
   private mutating func restart(_ id: RaftID) {
     do {
-      let (durable, whole) = try RaftWAL.read(members[existing: id].file, of: TextPayload.self)
+      let (durable, whole) = try RaftWAL.replay(members[existing: id].file, payloadType: TextPayload.self)
       members.update(id) {
         $0.file.removeSubrange(whole...)
         $0.node = Node(restarting: durable, config: config, at: .zero, rng: &rng)
@@ -152,7 +152,7 @@ struct ScriptedRaftCluster {
   }
 
   private mutating func forceNewCluster(_ id: RaftID) {
-    guard var durable = try? RaftWAL.read(members[existing: id].file, of: TextPayload.self).durable else { return }
+    guard var durable = try? RaftWAL.replay(members[existing: id].file, payloadType: TextPayload.self).durable else { return }
     let records = durable.forceNewCluster(payload: Shared(TextPayload(name(id))), size: 10)
     for record in records {
       switch record {
@@ -185,7 +185,7 @@ struct ScriptedRaftCluster {
     case .appended(let index, let term)?: lines.append("\(name(id)) appended \(index)/\(term)")
     case .replaced(let index, let term)?: lines.append("\(name(id)) put an empty entry at \(index)/\(term)")
     case .dropped?: lines.append("\(name(id)) dropped it")
-    case .noted?, nil: break
+    case .accepted?, nil: break
     }
   }
 

@@ -19,7 +19,7 @@ struct SingleMemberRig {
   ) {
     durable = Durable(owner: 1)
     let hard = RaftHardState(term: term ?? terms.last ?? 0, vote: vote, commit: 0)
-    var records: [RaftRecord<TextPayload>] = [.hardState(hard)]
+    var records: [RaftWALRecord<TextPayload>] = [.hardState(hard)]
     for (place, term) in terms.enumerated() { records.append(.entry(Entry(UInt64(place) + 1, term))) }
     for record in records { _ = durable.applyRecord(record) }
     rng = SeededRNG(seed: seed, label: "lone")

@@ -114,11 +114,11 @@ struct Storm {
       if count == 1 {
         seats[0].node = RaftNode.bootstrap(
           ids[0], payload: Shared(Op(1)), config: config, at: now, rng: &rngs[0])
-        seats[0].file = RaftWAL.encodeFile([RaftRecord<Op>.owner(ids[0])])
+        seats[0].file = RaftWAL.encodeFile([RaftWALRecord<Op>.owner(ids[0])])
         started(0)
       } else {
         // All begin with the same committed additions, as if a founder had just added them.
-        var records: [RaftRecord<Op>] = [.owner(ids[place])]
+        var records: [RaftWALRecord<Op>] = [.owner(ids[place])]
         records.append(.hardState(RaftHardState(term: 1, vote: nil, commit: UInt64(count))))
         for member in list.members {
           let change = RaftEntryKind.change(RaftMembershipChange(.add, member.id))
@@ -144,7 +144,7 @@ struct Storm {
   mutating func start(_ place: Int) {
     if seats[place].isRemoved || seats[place].node != nil { return }
     do {
-      let (durable, whole) = try RaftWAL.read(seats[place].file, of: Op.self)
+      let (durable, whole) = try RaftWAL.replay(seats[place].file, payloadType: Op.self)
       if whole < seats[place].file.count { counts.tornFiles += 1 }
       seats[place].file.removeSubrange(whole...)
       invariants.demand(
@@ -175,8 +175,8 @@ struct Storm {
     if seats[place].node == nil { return }
     counts.crashes += 1
     let pending = seats[place].unsynced
-    let kept = rng.chance(1, in: 3) ? pending.count : rng.int(in: 0..<pending.count + 1)
-    if !rng.chance(1, in: 3) { seats[place].file += pending[..<kept] }
+    let kept = rng.isTrue(withOdds: 1, in: 3) ? pending.count : rng.int(in: 0..<pending.count + 1)
+    if !rng.isTrue(withOdds: 1, in: 3) { seats[place].file += pending[..<kept] }
     stop(place)
   }
 
@@ -315,7 +315,7 @@ struct Storm {
       join(change.member, sponsor: place)
     }
     if ready.removesSelf { return retire(place) }
-    if ready.removesLeader && rng.chance(1, in: 2) {
+    if ready.removesLeader && rng.isTrue(withOdds: 1, in: 2) {
       seats[place].node?.step(.campaign, at: now, rng: &rngs[place])
       watch(place)
     }
@@ -348,7 +348,7 @@ struct Storm {
     guard let place = self.place(of: id), seats[place].file.isEmpty else { return }
     counts.membershipChanges += 1
     let list = seats[sponsor].node?.members.members ?? []
-    seats[place].file = RaftWAL.encodeFile([RaftRecord<Op>.owner(id)])
+    seats[place].file = RaftWAL.encodeFile([RaftWALRecord<Op>.owner(id)])
     seats[place].sponsors = list
     seats[place].node = .makeJoiningMember(id, members: list, config: config, at: now, rng: &rngs[place])
     started(place)
@@ -360,7 +360,7 @@ struct Storm {
     seats[place].snapshot = nil
     if seats[place].node?.compact(to: snapshot) == true { counts.compactions += 1 }
     // Half of the disks are tidied up: a new file that says the same.
-    if rng.chance(1, in: 2), let durable = try? RaftWAL.read(seats[place].file, of: Op.self).durable {
+    if rng.isTrue(withOdds: 1, in: 2), let durable = try? RaftWAL.replay(seats[place].file, payloadType: Op.self).durable {
       seats[place].file = RaftWAL.encodeFile(durable.records)
     }
   }
@@ -425,7 +425,7 @@ struct Storm {
     if case .snapshot = message.kind {
       step(sender, .snapshotSent(to: message.to, succeeded: succeeded))
     }
-    if !succeeded && rng.chance(1, in: 2) { step(sender, .unreachable(message.to)) }
+    if !succeeded && rng.isTrue(withOdds: 1, in: 2) { step(sender, .unreachable(message.to)) }
   }
 
   // MARK: Work
@@ -438,7 +438,7 @@ struct Storm {
     guard let place = anyLeader() else { return }
     for _ in 0..<rng.int(in: 1..<4) {
       nextOp += 1
-      let size = rng.chance(1, in: 50) ? 70_000 : rng.int(in: 1..<200)
+      let size = rng.isTrue(withOdds: 1, in: 50) ? 70_000 : rng.int(in: 1..<200)
       step(place, .propose(Shared(Op(nextOp)), size: size))
     }
   }
@@ -490,12 +490,12 @@ struct Storm {
     let alive = seats.indices.filter { seats[$0].node?.voters.contains(seats[$0].id) == true }
     let best = alive.max { a, b in
       guard let left = seats[a].node, let right = seats[b].node else { return false }
-      return !left.log.isUpToDate(lastIndex: right.status.lastIndex, lastTerm: right.log.lastTerm)
+      return !left.log.isCandidateUpToDate(lastIndex: right.status.lastIndex, lastTerm: right.log.lastTerm)
         || (left.log.lastIndex, left.log.lastTerm) == (right.log.lastIndex, right.log.lastTerm)
     }
     guard let best else { return }
     for place in seats.indices { if place == best { stop(place) } else { retire(place) } }
-    guard var durable = try? RaftWAL.read(seats[best].file, of: Op.self).durable else { return }
+    guard var durable = try? RaftWAL.replay(seats[best].file, payloadType: Op.self).durable else { return }
     let records = durable.forceNewCluster(payload: Shared(Op(seats[best].id.raw)), size: 10)
     RaftWAL.append(records, to: &seats[best].file)
     invariants = RaftSafetyChecker()

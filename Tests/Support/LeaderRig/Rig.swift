@@ -16,7 +16,7 @@ package struct Rig<Component: LeaderComponent> {
   package init(_ component: Component) { self.component = component }
 
   /// Starts the component, as when its manager becomes the leader.
-  package mutating func start() { component.start(store, at: now, rng: &rng) }
+  package mutating func start() { component.start(with: store, at: now, rng: &rng) }
 
   /// Commits external changes, setting their objects' versions and timestamps.
   package mutating func commit(_ changes: [StoreChange]) {

@@ -15,7 +15,7 @@ struct LabObserver {
   private let control: ControlClient
 
   init(lab: String, home: String) throws {
-    folder = try LabFolders { ["SWARMLAB_HOME": home + "/labs", "XDG_RUNTIME_DIR": home + "/run"][$0] }.existingLab(lab)
+    folder = try LabFolders { ["SWARMLAB_HOME": home + "/labs", "XDG_RUNTIME_DIR": home + "/run"][$0] }.existingLab(named: lab)
     control = try ControlClient(folder)
   }
 
@@ -37,7 +37,7 @@ struct LabObserver {
   }
 
   private func swarmFacts(_ manager: String) throws -> Facts {
-    let client = try BlockingClient(host: folder.sockets.dockerHost(manager))
+    let client = try BlockingEngineClient(host: folder.sockets.dockerHost(forNode: manager))
     func list(_ kind: String) throws -> [JSON] {
       let answer = try client.send(EngineRequest("GET", "/v1.51/\(kind)s"))
       guard let objects = try JSON.parse(answer.body).array else {

@@ -37,7 +37,7 @@ struct Fuzzer {
   }
 
   /// Runs the numbered fuzz cases. Each case is first written to `path`, so that a crash leaves its input behind.
-  func runCases(_ numbers: Range<Int>, notingIn path: String) throws {
+  func runCases(_ numbers: Range<Int>, recordingInputAt path: String) throws {
     for number in numbers {
       let input = cases[number]
       try Files.write(Array("\(number)\n\(input)\n".utf8), to: path, synced: false)
@@ -54,21 +54,21 @@ struct Fuzzer {
       let words = input.split(separator: " ", maxSplits: 2).map(String.init)
       switch words.first {
       case "GET", "POST":
-        refusal = try sendAPIRequest(words[0], words.dropFirst().first ?? "", words.dropFirst(2).joined())
-      case "image:": refusal = try runPersona(input)
+        refusal = try sendAPIRequest(method: words[0], target: words.dropFirst().first ?? "", body: words.dropFirst(2).joined())
+      case "image:": refusal = try runPersona(yaml: input)
       default: refusal = try runScript(input, on: cluster)
       }
     } catch { return "\(error)" }
     if refusal != nil { return refusal }
     cluster.simulation.advance(by: .seconds(7))
-    _ = try? sendAPIRequest("POST", "/containers/new/stop")
+    _ = try? sendAPIRequest(method: "POST", target: "/containers/new/stop")
     for path in ["/services?status=1", "/tasks", "/nodes", "/containers/json", "/containers/new/json"] {
-      _ = try? sendAPIRequest("GET", path)
+      _ = try? sendAPIRequest(method: "GET", target: path)
     }
     return nil
   }
 
-  private func sendAPIRequest(_ method: String, _ target: String, _ body: String = "") throws -> String? {
+  private func sendAPIRequest(method: String, target: String, body: String = "") throws -> String? {
     var target = target
     if target.includes("VERSION") {
       let object = try cluster.simulation.send(
@@ -79,7 +79,7 @@ struct Fuzzer {
     request.body = Array(body.utf8)
     let answer = try cluster.simulation.send(RequestDateRewriter.rewrite(request, with: .fixed), to: HostID(0))
     if answer.status >= 400 { return String(decoding: answer.body, as: UTF8.self) }
-    return target.hasPrefix("/containers/create") ? try sendAPIRequest("POST", "/containers/new/start") : nil
+    return target.hasPrefix("/containers/create") ? try sendAPIRequest(method: "POST", target: "/containers/new/start") : nil
   }
 
   private func runScript(_ script: String, on host: InProcessBackend) throws -> String? {
@@ -91,7 +91,7 @@ struct Fuzzer {
     return lines.last?.hasPrefix("[exit") == true ? lines.suffix(4).joined(separator: "\n") : nil
   }
 
-  private func runPersona(_ text: String) throws -> String? {
+  private func runPersona(yaml text: String) throws -> String? {
     let catalog = try PersonaCatalog([PersonaFile(name: "fuzz.yml", text: text)], isStrict: false)
     let host = try InProcessBackend(LabDocument("---\nnodes: [manager1]\n---\n"), seed: 1, catalog: catalog)
     return try runScript("docker run -d -p 80:80 shop && sleep 3 && curl localhost/a && sleep 3", on: host)

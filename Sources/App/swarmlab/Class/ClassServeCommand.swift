@@ -18,16 +18,16 @@ struct ClassServeCommand: ParsableCommand {
     try ServeLabCommand.runDetachedServer { ready in
       let folder = try group.existingClassFolder()
       guard let hold = LabLock.inherited(folder.server) else {
-        throw LabError.refused("`\(group.suggestedCommandLine("up"))` starts a class.")
+        throw LabError.refused("`\(group.suggestedCommandLine(subcommand: "up"))` starts a class.")
       }
-      try ClassServerProcess(folder, ClassRecord(reading: folder)).run(hold, ready: ready)
+      try ClassroomServerProcess(folder, ClassroomRecord(reading: folder)).run(holding: hold, onReady: ready)
     }
   }
 }
 
-extension ClassServerProcess {
+extension ClassroomServerProcess {
   /// Creates a classroom server, loading the lessons and the TLS certificate that its stored settings name.
-  init(_ folder: ClassFolder, _ record: ClassRecord) throws {
+  init(_ folder: ClassroomFolder, _ record: ClassroomRecord) throws {
     if let lost = record.lessonPaths.first(where: { $0.hasPrefix("/") && !Files.exists($0) }) {
       throw LabError.refused("the class's lesson \(lost) is gone. Put it back, or name the lessons again with --lab.")
     }
@@ -48,7 +48,7 @@ extension ClassServerProcess {
     self.init(
       folder,
       lessons: try lessons.map {
-        try ClassLesson($0, plan: LabUpCommand.makeLabPlan(for: $0, in: folder.server, block: 0))
+        try ClassroomLesson($0, plan: LabUpCommand.makeLabPlan(for: $0, in: folder.server, addressBlock: 0))
       },
       credentials: credentials)
   }

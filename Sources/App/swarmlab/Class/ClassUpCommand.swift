@@ -59,26 +59,26 @@ struct ClassUpCommand: ParsableCommand {
     let folder = try group.classFolder()
     try folder.server.folders.createDirectories()
     folder.server.waitUntilStopped()
-    let before = folder.exists ? try ClassRecord(reading: folder) : nil
-    let record = try applyingOptions(before ?? ClassRecord())
-    let process = try ClassServerProcess(folder, record)
+    let before = folder.exists ? try ClassroomRecord(reading: folder) : nil
+    let record = try applyingOptions(to: before ?? ClassroomRecord())
+    let process = try ClassroomServerProcess(folder, record)
     guard let hold = try folder.server.acquireLock(under: folder.server.folders.lock()) else {
       throw LabError.refused(
-        "\(group.title.lowercased()) is running already. `\(group.suggestedCommandLine("status"))` shows its links; to change its "
-          + "settings, run `\(group.suggestedCommandLine("stop"))` first.")
+        "\(group.title.lowercased()) is running already. `\(group.suggestedCommandLine(subcommand: "status"))` shows its links; to change its "
+          + "settings, run `\(group.suggestedCommandLine(subcommand: "stop"))` first.")
     }
     var isReady = false
-    func welcome() throws {
+    func printStartupStatus() throws {
       isReady = true
       try group.printClassStatus(folder, asJSON: json)
       printNetworkWarnings(on: record)
     }
     do {
-      for remark in try folder.repair(record) { Terminal.writeError(remark) }
-      if foreground { return try process.run(hold, ready: welcome) }
-      try ServerLauncher(folder.server, words: ["class", "serve", "--name", group.name])
-        .launchOnce(hold, progress: { _ in }, remark: { _ in })
-      try welcome()
+      for remark in try folder.repairFiles(record) { Terminal.writeError(remark) }
+      if foreground { return try process.run(holding: hold, onReady: printStartupStatus) }
+      try ServerLauncher(folder.server, arguments: ["class", "serve", "--name", group.name])
+        .launchOnce(holding: hold, onProgress: { _ in }, onNotice: { _ in })
+      try printStartupStatus()
     } catch {
       // A start that fails changes nothing.
       if !isReady { try before?.write(to: folder) ?? Files.remove(folder.server.absolutePath) }
@@ -86,7 +86,7 @@ struct ClassUpCommand: ParsableCommand {
     }
   }
 
-  private func applyingOptions(_ stored: ClassRecord) throws -> ClassRecord {
+  private func applyingOptions(to stored: ClassroomRecord) throws -> ClassroomRecord {
     var record = stored
     record.seats = students ?? record.seats
     if var address = listen.flatMap(ListenAddress.init) {
@@ -109,7 +109,7 @@ struct ClassUpCommand: ParsableCommand {
     return record
   }
 
-  private func printNetworkWarnings(on record: ClassRecord) {
+  private func printNetworkWarnings(on record: ClassroomRecord) {
     if record.url == nil, ["/.dockerenv", "/run/.containerenv"].contains(where: Files.exists), !record.listen.isLoopback
     {
       Terminal.writeError("\nIn a container, these links may have the container's address: --url gives the right one.")
@@ -118,8 +118,8 @@ struct ClassUpCommand: ParsableCommand {
     if record.listen.isLoopback {
       if record.url != nil { return }
       Terminal.writeError(
-        "\nOnly this machine can open these links. For a classroom: `\(group.suggestedCommandLine("stop"))`, then "
-          + "`\(group.suggestedCommandLine("up")) --listen 0.0.0.0`.")
+        "\nOnly this machine can open these links. For a classroom: `\(group.suggestedCommandLine(subcommand: "stop"))`, then "
+          + "`\(group.suggestedCommandLine(subcommand: "up")) --listen 0.0.0.0`.")
     } else if record.tls == nil {
       Terminal.writeError("\nWithout --tls-cert, anyone who can read this network's traffic can read these links too.")
     }

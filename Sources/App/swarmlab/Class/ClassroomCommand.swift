@@ -27,8 +27,8 @@ struct ClassroomCommand: ParsableCommand {
 
     func run() throws {
       let folder = try group.existingClassFolder()
-      let record = try ClassRecord(reading: folder)
-      let report = ClassReport(record, in: folder)
+      let record = try ClassroomRecord(reading: folder)
+      let report = ClassroomProgressReport(record, in: folder)
       if csv {
         report.problems.forEach(Terminal.writeError)
         return Terminal.write(report.csv)
@@ -54,7 +54,7 @@ struct ClassroomCommand: ParsableCommand {
 
     func run() throws {
       try group.existingClassFolder().stop()
-      Terminal.printLine("\(group.title) is stopped. `\(group.suggestedCommandLine("up"))` starts it again.")
+      Terminal.printLine("\(group.title) is stopped. `\(group.suggestedCommandLine(subcommand: "up"))` starts it again.")
     }
   }
 
@@ -79,27 +79,27 @@ struct ClassroomNameOption: ParsableArguments {
 
   var title: String { name == Self.standard ? "The class" : "Class \(name)" }
 
-  func suggestedCommandLine(_ verb: String) -> String {
+  func suggestedCommandLine(subcommand verb: String) -> String {
     "\(Terminal.program) class \(verb)" + (name == Self.standard ? "" : " --name \(name)")
   }
 
-  func classFolder() throws -> ClassFolder {
-    try LabName.validate(name, "class")
-    return ClassFolder(name: name, among: try LabFolders.current())
+  func classFolder() throws -> ClassroomFolder {
+    try LabNameRules.validate(name, objectKind: "class")
+    return ClassroomFolder(name: name, among: try LabFolders.current())
   }
 
-  func existingClassFolder() throws -> ClassFolder {
+  func existingClassFolder() throws -> ClassroomFolder {
     let folder = try classFolder()
     if folder.exists || folder.server.exists { return folder }
     let others = folder.knownNames.isEmpty ? "" : "; --name picks one of \(folder.knownNames.joined(separator: ", "))"
-    throw LabError.refused("there is no class called \(name). `\(suggestedCommandLine("up"))` makes it\(others).")
+    throw LabError.refused("there is no class called \(name). `\(suggestedCommandLine(subcommand: "up"))` makes it\(others).")
   }
 
   /// Prints the class's state and links, and reports damaged or lost files on standard error.
-  func printClassStatus(_ folder: ClassFolder, asJSON: Bool) throws {
-    let record = try ClassRecord(reading: folder)
+  func printClassStatus(_ folder: ClassroomFolder, asJSON: Bool) throws {
+    let record = try ClassroomRecord(reading: folder)
     let state = folder.server.status.rawValue
-    let report = ClassReport(record, in: folder)
+    let report = ClassroomProgressReport(record, in: folder)
     report.problems.forEach(Terminal.writeError)
     if asJSON {
       let own: JSON = [

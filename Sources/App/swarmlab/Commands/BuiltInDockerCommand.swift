@@ -37,7 +37,7 @@ struct BuiltInDockerCommand: ParsableCommand {
 
   /// Runs the built-in docker CLI. This is reached only if `splitCommandLine` did not recognise the command line.
   func run() throws {
-    throw BuiltInDocker.run(arguments, at: try BuiltInDockerCommand.resolveDockerHost(of: lab.name, for: arguments))
+    throw BuiltInDockerRunner.run(arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: lab.name, arguments: arguments))
   }
 
   /// Returns the address of the engine for the built-in docker. If no lab is named and `$DOCKER_HOST` points into a
@@ -45,26 +45,26 @@ struct BuiltInDockerCommand: ParsableCommand {
   /// created without nodes, and the first node (a manager, if there is any) in all other cases.
   ///
   /// `--help` and `--version` need no lab.
-  static func resolveDockerHost(of name: String?, for words: [String]) throws -> String {
+  static func resolveDockerHost(ofLab name: String?, arguments dockerArguments: [String]) throws -> String {
     do {
-      return try resolveDockerHost(of: name)
+      return try resolveDockerHost(ofLab: name)
     } catch let error as LabError {
       let about = ["help", "--version", "-v", "-h"]
-      if words.isEmpty || words.contains("--help") || about.contains(words[0]) { return "unix:///var/run/docker.sock" }
+      if dockerArguments.isEmpty || dockerArguments.contains("--help") || about.contains(dockerArguments[0]) { return "unix:///var/run/docker.sock" }
       throw error
     }
   }
 
-  private static func resolveDockerHost(of name: String?) throws -> String {
+  private static func resolveDockerHost(ofLab name: String?) throws -> String {
     let folders = try LabFolders.current()
-    let isStandard = name == nil || name == LabName.standard
+    let isStandard = name == nil || name == LabNameRules.standard
     if isStandard, let host = Terminal.environmentVariable("DOCKER_HOST"), folders.isLabHost(host) { return host }
     let own = name == nil ? Terminal.environmentVariable("SWARMLAB_LAB") : nil
-    let lab = name ?? LabName.standard
-    try LabName.validate(lab, "lab")
-    let folder = try folders.existingLab(lab)
+    let lab = name ?? LabNameRules.standard
+    try LabNameRules.validate(lab, objectKind: "lab")
+    let folder = try folders.existingLab(named: lab)
     try folder.checkRunning()
-    guard own == nil, let first = try folder.readPlan().nodes.first else { return try folder.laptopHost() }
-    return folder.sockets.dockerHost(first.name)
+    guard own == nil, let first = try folder.readPlan().nodes.first else { return try folder.clientMachineDockerHost() }
+    return folder.sockets.dockerHost(forNode: first.name)
   }
 }

@@ -24,8 +24,8 @@ struct ChaosStormCommand: ParsableCommand {
   @OptionGroup var command: ChaosStormOptions
 
   func run() throws {
-    QuickBuild.suggestOptimisedBuild()
-    let code = try command.runStorms(say: Terminal.printLine) { report in
+    DebugBuildWarning.suggestOptimisedBuild()
+    let code = try command.runStorms(printLine: Terminal.printLine) { report in
       let path = "storm-\(report.plan.seed).lab.md"
       if Files.exists(path) { return Terminal.printLine("not written: \(path) is there already") }
       do { try OutputFile(path: path).create(with: Array(report.labFile.utf8)) } catch {

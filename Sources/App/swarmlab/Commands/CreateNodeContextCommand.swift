@@ -19,7 +19,7 @@ struct CreateNodeContextCommand: ParsableCommand {
     if let node { try folder.checkMachineExists(node) }
     try folder.checkRunning()
     let node = try node ?? folder.readPlan().nodes.first?.name
-    let host = try node.map(folder.sockets.dockerHost) ?? folder.laptopHost()
+    let host = try node.map(folder.sockets.dockerHost) ?? folder.clientMachineDockerHost()
     let name = "swarmlab-\(folder.name)-\(node ?? "laptop")"
     do throws(CLIError) {
       try folder.contexts.saveContext(
@@ -37,5 +37,5 @@ struct CreateNodeContextCommand: ParsableCommand {
 }
 
 extension LabFolder {
-  var contexts: LabDockerContexts { LabDockerContexts(of: absolutePath, on: TerminalHost(variables: [:])) }
+  var contexts: LabDockerContexts { LabDockerContexts(of: absolutePath, on: ProcessCLIHost(variables: [:])) }
 }

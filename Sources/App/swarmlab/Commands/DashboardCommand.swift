@@ -22,7 +22,7 @@ struct DashboardCommand: ParsableCommand {
     try file.map(LabFileLoader.readLesson)?.save(in: lab.existingLabFolder())
     Terminal.printLine(address)
     if !noOpen, Terminal.isInteractive, let opener = DashboardCommand.opener.flatMap(Terminal.executablePath) {
-      _ = try ChildProcess.start(opener, [opener, address], files: [nil, nil, nil])
+      _ = try ChildProcess.spawn(opener, commandLine: [opener, address], fileDescriptors: [nil, nil, nil])
     }
   }
 

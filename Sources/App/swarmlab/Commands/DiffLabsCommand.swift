@@ -23,7 +23,7 @@ struct DiffLabsCommand: ParsableCommand {
   @Flag(help: "Print JSON.") var json: Bool = false
 
   func run() throws {
-    let differences = try fetchInventory(of: a).differences(from: fetchInventory(of: b))
+    let differences = try fetchInventory(ofLab: a).differences(from: fetchInventory(ofLab: b))
     if json {
       let rows = differences.map { row -> JSON in
         [
@@ -40,9 +40,9 @@ struct DiffLabsCommand: ParsableCommand {
     Terminal.printTable([["KIND", "NAME", "FIELD", a, b]] + rows)
   }
 
-  private func fetchInventory(of name: String) throws -> LabInventory {
-    try LabName.validate(name, "lab")
-    let client = try ControlClient(LabFolders.current().existingLab(name))
+  private func fetchInventory(ofLab name: String) throws -> LabInventory {
+    try LabNameRules.validate(name, objectKind: "lab")
+    let client = try ControlClient(LabFolders.current().existingLab(named: name))
     do {
       return LabInventory(scene: try client.get("/scene"), objects: try client.get("/specs").array ?? [])
     } catch {

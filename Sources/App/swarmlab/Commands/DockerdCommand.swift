@@ -12,5 +12,5 @@ struct DockerdCommand: ParsableCommand {
   @Argument(parsing: .captureForPassthrough, help: "The arguments for dockerd, which `swarmlab dockerd --help` lists.")
   var arguments: [String] = []
 
-  func run() throws { throw ExitCode(DaemonProcess.run(arguments)) }
+  func run() throws { throw ExitCode(DaemonProcess.run(arguments: arguments)) }
 }

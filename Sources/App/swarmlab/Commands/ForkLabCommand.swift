@@ -16,11 +16,11 @@ struct ForkLabCommand: ParsableCommand {
 
   @OptionGroup var lab: LabNameOption
   @Argument(help: "The new lab's name.") var new: String
-  @Option(help: Instant.argumentHelp("Copy the lab as it was at this instant"), transform: Instant.init(argument:))
+  @Option(help: Instant.argumentHelp(purpose: "Copy the lab as it was at this instant"), transform: Instant.init(argument:))
   var at: Instant?
 
   func run() throws {
-    try LabName.validate(new, "lab")
+    try LabNameRules.validate(new, objectKind: "lab")
     let original = try lab.existingLabFolder()
     let (file, instant) = try ControlClient(original).exportSavedLab(at: at)
     var saved = try SavedLab(file, from: "lab \(lab.name)")

@@ -41,8 +41,8 @@ struct HistoryReportCommand: ParsableCommand {
       Terminal.showProgress($0)
     }
     Terminal.showProgress("")
-    guard let file else { return Terminal.writeToDescriptor(history.json + [0x0A], STDOUT_FILENO) }
-    let page = DashboardPage.reportHTML(history.json)
+    guard let file else { return Terminal.write(history.json + [0x0A], toDescriptor: STDOUT_FILENO) }
+    let page = DashboardPageBuilder.reportHTML(embedding: history.json)
     let output = OutputFile(path: file)
     try output.write(page)
     for remark in history.remarks { Terminal.writeError(remark) }

@@ -25,7 +25,7 @@ extension LabFilesCommand {
       }
       for (name, path) in zip(names, paths) {
         try Files.makeFolder(Files.parentFolder(of: path), mode: 0o777)
-        try OutputFile(path: path).create(with: BuiltInLabs.bytes(of: name))
+        try OutputFile(path: path).create(with: BuiltInLabs.contents(ofFile: name))
         Terminal.printLine(path)
       }
     }

@@ -62,7 +62,7 @@ extension LabFilesCommand {
     /// Prepares a presentation at its starting step. The files are read once, so they can be edited during the talk.
     private func preparePlayback(of document: LabDocument, in file: String) throws -> (LabPlayback, LiveLabSession?) {
       var start: LabSection?
-      do throws(UnknownStepError) { if let from { start = try document.findSection(from) } } catch {
+      do throws(UnknownStepError) { if let from { start = try document.findSection(matching: from) } } catch {
         throw LabError.malformed("\(file): \(error.message)")
       }
       let catalog = try options.images.loadPersonaCatalog(of: document, in: file)
@@ -71,7 +71,7 @@ extension LabFilesCommand {
       let session = try name.map {
         try RunningLabOption.openSession(in: RunningLabOption.labFolder($0), for: LabFileLoader.readLesson(file))
       }
-      if let start { try session?.go(to: start) { _ in } }
+      if let start { try session?.goToSection(start) { _ in } }
       if let name { PausedClockNotice.printIfPaused(try RunningLabOption.labFolder(name)) }
       let performance = try LabPlayback(live: session?.runner) {
         LabRunner(
@@ -87,7 +87,7 @@ extension LabFilesCommand {
     private static var stage: PresenterTerminal {
       PresenterTerminal(
         hasStyles: (Terminal.environmentVariable("NO_COLOR") ?? "").isEmpty,
-        columns: { TerminalHost(variables: [:]).terminalSize?.columns ?? 80 }, read: RawKeyboardInput.readByte,
+        columns: { ProcessCLIHost(variables: [:]).terminalSize?.columns ?? 80 }, read: RawKeyboardInput.readByte,
         write: Terminal.write)
     }
 
@@ -100,7 +100,7 @@ extension LabFilesCommand {
       // The file is opened for reading too, so that a named pipe always has a reader.
       let file = open(path, O_RDWR | O_CREAT | O_APPEND | O_NOCTTY | O_NONBLOCK, 0o666)
       if file < 0 { throw LabError.system(doing: "write notes to", path, errno) }
-      return { lines in Terminal.writeToDescriptor(Array((lines.joined(separator: "\n") + "\n\n").utf8), file) }
+      return { lines in Terminal.write(Array((lines.joined(separator: "\n") + "\n\n").utf8), toDescriptor: file) }
     }
   }
 }

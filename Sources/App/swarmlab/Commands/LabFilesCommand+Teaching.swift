@@ -17,7 +17,7 @@ extension LabFilesCommand {
       usage: "swarmlab lab check [<options>] [<file>] [<exercise> ...]",
       discussion: "Example:\n  swarmlab lab check")
     @OptionGroup var lab: RunningLabOption
-    @OptionGroup var backend: BackendOptions
+    @OptionGroup var backend: RealBackendOptions
     @Argument(
       help: "The lab file, unless the lab has one already, and then the exercises to check. (default: all exercises)")
     var words: [String] = []
@@ -73,7 +73,7 @@ extension LabFilesCommand {
       var findings: [CheckResult] = []
       for check in checks {
         let finding = runner.evaluateCheck(check)
-        if Interrupt.isRaised { return ExitCode(130) }
+        if InterruptHandler.isRaised { return ExitCode(130) }
         Terminal.printLine(finding.text.printable)
         findings.append(finding)
       }
@@ -83,11 +83,11 @@ extension LabFilesCommand {
     }
 
     /// Whether an argument names a file, and not an exercise of the lab's current lesson.
-    private func isLabFileArgument(_ word: String, for folder: LabFolder) -> Bool {
+    private func isLabFileArgument(_ argument: String, for folder: LabFolder) -> Bool {
       guard let known = Lesson(of: folder) else { return true }
-      if known.document.checks.contains(where: { $0.name == word }) { return false }
-      return Files.exists(word) || word.contains("/") || word.hasSuffix(".md")
-        || BuiltInLabs.resolveFileName(of: word) != nil
+      if known.document.checks.contains(where: { $0.name == argument }) { return false }
+      return Files.exists(argument) || argument.contains("/") || argument.hasSuffix(".md")
+        || BuiltInLabs.resolveFileName(of: argument) != nil
     }
   }
 
@@ -116,11 +116,11 @@ extension LabFilesCommand {
       let folder = try RunningLabOption.labFolder(lab.name)
       let lesson = try RunningLabOption.loadLesson(words.dropLast().first, of: folder)
       let step: LabSection
-      do { step = try lesson.document.findSection(words[words.count - 1]) } catch {
+      do { step = try lesson.document.findSection(matching: words[words.count - 1]) } catch {
         throw LabError.malformed(error.message)
       }
       if fresh { try RecreateLabCommand.recreateLab(folder, for: lesson) }
-      try RunningLabOption.openSession(in: folder, for: lesson).go(to: step) { Terminal.printLine($0.printable) }
+      try RunningLabOption.openSession(in: folder, for: lesson).goToSection(step) { Terminal.printLine($0.printable) }
       Terminal.printLine("Lab \(folder.name) is at: \(step.title.printable)")
     }
   }
@@ -133,14 +133,14 @@ struct RunningLabOption: ParsableArguments {
 
   /// Returns the lab's folder, whether or not the lab exists.
   static func labFolder(_ name: String?) throws -> LabFolder {
-    let name = name ?? LabName.standard
-    try LabName.validate(name, "lab")
-    return try LabFolders.current().lab(name)
+    let name = name ?? LabNameRules.standard
+    try LabNameRules.validate(name, objectKind: "lab")
+    return try LabFolders.current().labFolder(named: name)
   }
 
   /// Reads the named lab file or, if `file` is nil, the lesson that is stored in the lab's folder.
   static func loadLesson(_ file: String?, of folder: LabFolder) throws -> Lesson {
-    if let lesson = try file.map(LabFileLoader.readLesson) ?? Lesson(of: folder.folders.existingLab(folder.name)) {
+    if let lesson = try file.map(LabFileLoader.readLesson) ?? Lesson(of: folder.folders.existingLab(named: folder.name)) {
       return lesson
     }
     throw LabError.malformed("lab \(folder.name) has no lab file yet: name one. `swarmlab lab ls` lists some.")

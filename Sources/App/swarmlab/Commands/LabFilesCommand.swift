@@ -26,7 +26,7 @@ struct LabFilesCommand: ParsableCommand {
       usage: "swarmlab lab run <file> ... [<options>]",
       discussion: "Example:\n  swarmlab lab run mine.lab.md --verbose")
     @OptionGroup var options: LabRunOptions
-    @OptionGroup var backend: BackendOptions
+    @OptionGroup var backend: RealBackendOptions
     @Flag(name: .shortAndLong, help: "Show every command as it is run.") var verbose = false
 
     func run() throws {
@@ -34,11 +34,11 @@ struct LabFilesCommand: ParsableCommand {
       var failed = false
       var skipped = false
       for file in options.files {
-        let report = try options.makeRunner(of: file, on: real).runToEnd { step in
+        let report = try options.makeRunner(forLabFile: file, on: real).runToEnd { step in
           if verbose { Terminal.printLine(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
         }
         if options.files.count > 1 { Terminal.printLine("\(file): \(report.title)") }
-        if !Interrupt.isRaised { Terminal.write(report.text) }
+        if !InterruptHandler.isRaised { Terminal.write(report.text) }
         try real?.cleanUpLastRun()
         failed = failed || !report.isPassed
         skipped = skipped || !report.skips.isEmpty
@@ -56,7 +56,7 @@ struct LabFilesCommand: ParsableCommand {
         "Each check must fail before its solution and pass after it.\n\nExample:\n  swarmlab lab test mine.lab.md --seeds 20"
     )
     @OptionGroup var options: LabRunOptions
-    @OptionGroup var backend: BackendOptions
+    @OptionGroup var backend: RealBackendOptions
     @Option(parsing: .unconditional, help: "The number of seeds to try. (default: 5, or 1 with --backend)") var seeds:
       Int?
     @Flag(help: "Also fail if a solution does not work after one of the exercise's wrong answers.") var strict: Bool =
@@ -71,7 +71,7 @@ struct LabFilesCommand: ParsableCommand {
     func run() throws {
       let real = try backend.makeRealSwarmRunner()
       let seeds = seeds ?? (real == nil ? 5 : 1)
-      if seeds > 1, real == nil { QuickBuild.suggestOptimisedBuild() }
+      if seeds > 1, real == nil { DebugBuildWarning.suggestOptimisedBuild() }
       var failed = false
       var skipped = false
       for file in options.files {
@@ -86,7 +86,7 @@ struct LabFilesCommand: ParsableCommand {
             ?? LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: catalog)
         }
         if options.files.count > 1 { Terminal.printLine("\(file): \(document.title)") }
-        if !Interrupt.isRaised { Terminal.write(trial.text) }
+        if !InterruptHandler.isRaised { Terminal.write(trial.text) }
         try real?.cleanUpLastRun()
         failed = failed || !trial.isPassed || strict && !trial.warnings.isEmpty
         skipped = skipped || !trial.transcript.skips.isEmpty || !trial.skippedChecks.isEmpty
@@ -102,7 +102,7 @@ struct LabFilesCommand: ParsableCommand {
       abstract: "Replace the expected outputs in a lab file by the actual ones.",
       discussion: "Review the changes before you commit them.\n\nExample:\n  swarmlab lab bless mine.lab.md")
     @OptionGroup var options: LabRunOptions
-    @OptionGroup var backend: BackendOptions
+    @OptionGroup var backend: RealBackendOptions
 
     func run() throws {
       let real = try backend.makeRealSwarmRunner()
@@ -112,12 +112,12 @@ struct LabFilesCommand: ParsableCommand {
           throw LabError.refused(
             "\(file) is built in. `\(Terminal.program) lab copy \(file)` writes a copy that can be updated.")
         }
-        let runner = try options.makeRunner(of: file, on: real)
+        let runner = try options.makeRunner(forLabFile: file, on: real)
         let report = runner.runToEnd()
         try real?.cleanUpLastRun()
         let blessed: DecodedTextFile
         do throws(LabFileError) { blessed = try runner.document.replacingExpectedOutput(with: report.steps) } catch {
-          throw error.labError(of: file)
+          throw error.labError(inFile: file)
         }
         let count = report.steps.count(where: \.needsBlessing)
         if count > 0 { try UserFile(path: file).overwriteInPlace(blessed.bytes) }
@@ -135,7 +135,7 @@ struct LabFilesCommand: ParsableCommand {
     @Argument(help: "The lab files. (default: those in labs/, and the built-in ones)") var files: [String] = []
 
     func run() throws {
-      let local = Files.names(in: "labs")
+      let local = Files.visibleEntryNames(in: "labs")
       let all = local.map { "labs/\($0)" } + BuiltInLabs.names.filter { !local.contains($0) }
       let named = files.isEmpty ? all.filter { $0.hasSuffix(".lab.md") } : files
       var rows = [["FILE", "TITLE"]]
@@ -158,7 +158,7 @@ struct LabRunOptions: ParsableArguments {
   @OptionGroup var images: ImageOptions
 
   /// Creates a runner for a lab file, on real engines or on a new simulated cluster.
-  func makeRunner(of file: String, on real: RealSwarmRunner? = nil) throws -> LabRunner {
+  func makeRunner(forLabFile file: String, on real: RealSwarmRunner? = nil) throws -> LabRunner {
     let document = try LabFileLoader.readDocument(file)
     let seed = seed ?? LabFileLoader.transcriptSeed(of: document)
     let settings = try settings
@@ -194,7 +194,7 @@ enum LabFileLoader {
     do throws(LabFileError) {
       document = try LabDocument(text)
     } catch {
-      throw error.labError(of: file)
+      throw error.labError(inFile: file)
     }
     // A file without commands cannot fail, and a user who named the wrong file must not read that it passed.
     if document.commands.isEmpty {
@@ -230,10 +230,10 @@ extension ImageOptions {
   func loadPersonaCatalog(of document: LabDocument, in file: String) throws -> PersonaCatalog {
     let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
     let own = document.personas.map { $0.hasPrefix("/") ? $0 : folder + $0 }
-    return try loadPersonaCatalog(strict: document.hasStrictImages, besides: own)
+    return try loadPersonaCatalog(strict: document.hasStrictImages, additionalPath: own)
   }
 }
 
 extension LabFileError {
-  fileprivate func labError(of file: String) -> LabError { .refused("\(file):\(line): \(message)") }
+  fileprivate func labError(inFile file: String) -> LabError { .refused("\(file):\(line): \(message)") }
 }

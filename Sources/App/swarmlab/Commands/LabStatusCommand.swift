@@ -44,12 +44,12 @@ struct LabStatusCommand: ParsableCommand {
     for line in unmodelled { Terminal.printLine("not modelled  \(line.string ?? "")") }
     Terminal.printLine("trace         \(status["trace"].string ?? "?")")
     Terminal.printLine("")
-    NodeTable.printNodes(status)
+    NodeTablePrinter.printNodes(status)
   }
 }
 
 /// Prints the table of a lab's nodes that several commands show.
-enum NodeTable {
+enum NodeTablePrinter {
   static func printNodes(_ document: JSON) {
     var rows = [["NODE", "STATE", "ADDRESS", "TCP", "SOCKET"]]
     for node in document["nodes"].array ?? [] {

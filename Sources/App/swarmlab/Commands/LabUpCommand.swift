@@ -84,7 +84,7 @@ struct LabUpCommand: ParsableCommand {
       throw ValidationError(
         "--managers \(asked[0]) --workers \(asked[1]): a lab holds at most \(InputLimits.nodes) nodes in all.")
     }
-    if let speed, !ClockLimits.speeds.contains(speed) {
+    if let speed, !ClockCommandLimits.speeds.contains(speed) {
       throw ValidationError("--speed \(speed): write a number from 0.001 to 1000000, virtual seconds per second.")
     }
     if let speed, speed != 1, real.areWanted {
@@ -111,7 +111,7 @@ struct LabUpCommand: ParsableCommand {
   }
 
   func run() throws {
-    if (managers ?? 0) + (workers ?? 0) >= 200 { QuickBuild.suggestOptimisedBuild() }
+    if (managers ?? 0) + (workers ?? 0) >= 200 { DebugBuildWarning.suggestOptimisedBuild() }
     try startLab(saved: from.map(SavedLab.init(at:)), then: printSummary)
   }
 
@@ -121,13 +121,13 @@ struct LabUpCommand: ParsableCommand {
     saved: SavedLab? = nil, original: LabFolder? = nil, then ready: (LabFolder, LabPlan, _ isNew: Bool) -> Void
   ) throws {
     // In the foreground, the server handles Ctrl+C itself.
-    if !foreground { Interrupt.watch() }
+    if !foreground { InterruptHandler.catchSignal() }
     let folder = try lab.labFolder()
     try folder.folders.createDirectories()
     folder.waitUntilStopped()
     if folder.isRunning, managers != nil || workers != nil, try addRequestedNodes(folder) { return }
     let lessonFile = try lesson.map(LabFileLoader.readLesson)
-    func opened(_ plan: LabPlan, _ isNew: Bool) {
+    func migrateFilesAndReportReady(_ plan: LabPlan, isNew: Bool) {
       // A session moves the files that an earlier build kept at the nodes' prompts.
       do { if Files.exists(folder.progressPath) { _ = try LiveLabSession(folder, lesson: nil) } } catch {
         Terminal.writeError("swarmlab: the prompts' files could not be moved to their nodes: \(error)")
@@ -147,15 +147,15 @@ struct LabUpCommand: ParsableCommand {
         let process = ServerProcess(
           try folder.enterAsWorkingDirectory(), report: { Terminal.writeError($0) }, remark: { Terminal.writeError($0) }
         )
-        try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: true) { opened(plan, isNew) }
+        try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: true) { migrateFilesAndReportReady(plan, isNew: isNew) }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
-          hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.writeError($0) })
+          holding: hold, onProgress: { Terminal.showProgress($0) }, onNotice: { Terminal.writeError($0) })
         Terminal.showProgress("")
         if isNew, let file {
           try ComposeNonNodeServices(file: file, services: nonNodeServiceNames(in: file)).start(beside: folder)
         }
-        opened(plan, isNew)
+        migrateFilesAndReportReady(plan, isNew: isNew)
         if !isNew { _ = try addRequestedNodes(folder) }
       }
     } catch {
@@ -200,7 +200,7 @@ struct LabUpCommand: ParsableCommand {
     let plan =
       try existing
       ?? makeLabPlan(
-        folder, for: lessonFile, block: folder.folders.findFreeLoopbackBlock(),
+        folder, for: lessonFile, addressBlock: folder.folders.findFreeLoopbackBlock(),
         seed: seed ?? lessonFile.map { LabFileLoader.transcriptSeed(of: $0.document) }
           ?? UInt64.random(in: 1...999_999_999))
     guard let hold = try folder.acquireLock(under: lock) else {
@@ -221,7 +221,7 @@ struct LabUpCommand: ParsableCommand {
   private func checkMatchesOptions(_ folder: LabFolder, _ plan: LabPlan, for lessonFile: Lesson?) throws {
     let isSame =
       try !describesLab || onlyRequestsMoreNodes(than: plan)
-      || plansAreEquivalent(plan, try makeLabPlan(folder, for: lessonFile, block: plan.block, seed: plan.seed))
+      || plansAreEquivalent(plan, try makeLabPlan(folder, for: lessonFile, addressBlock: plan.block, seed: plan.seed))
     if !isSame || (seed ?? plan.seed) != plan.seed {
       throw LabError.madeDifferently(folder.name, what: "\(plan.summary) and seed \(plan.seed)")
     }
@@ -251,23 +251,23 @@ struct LabUpCommand: ParsableCommand {
     } catch { Terminal.writeError("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
   }
 
-  private func plansAreEquivalent(_ existing: LabPlan, _ asked: LabPlan) -> Bool {
-    existing.nodes == asked.nodes && existing.managers == asked.managers && existing.catalog == asked.catalog
-      && existing.real == asked.real
+  private func plansAreEquivalent(_ existing: LabPlan, _ requested: LabPlan) -> Bool {
+    existing.nodes == requested.nodes && existing.managers == requested.managers && existing.catalog == requested.catalog
+      && existing.real == requested.real
   }
 
   /// Builds the plan of a new lab from the options, a Compose file or a lesson.
-  func makeLabPlan(_ folder: LabFolder, for lessonFile: Lesson?, block: Int, seed: UInt64) throws -> LabPlan {
+  func makeLabPlan(_ folder: LabFolder, for lessonFile: Lesson?, addressBlock block: Int, seed: UInt64) throws -> LabPlan {
     let nodes: [LabPlan.Node]
     var managerCount = 0
     if let lessonFile {
       managerCount = lessonFile.managers
       nodes = try makeNodePlans(
         lessonFile.initialNodes().map { ($0.name, $0.address) },
-        started: lessonFile.initialNodes().map { lessonFile.document.daemons[$0.name] ?? DaemonFlags() })
+        daemonFlags: lessonFile.initialNodes().map { lessonFile.document.daemons[$0.name] ?? DaemonFlags() })
     } else if let file {
       let compose = try ComposeDindNodes(at: file)
-      nodes = try makeNodePlans(compose.nodes.map { ($0.name, nil) }, started: compose.nodes.map(\.daemon))
+      nodes = try makeNodePlans(compose.nodes.map { ($0.name, nil) }, daemonFlags: compose.nodes.map(\.daemon))
     } else if bare || empty {
       nodes = try makeNodePlans(node.map(parseNodeArgument))
     } else {
@@ -293,22 +293,22 @@ struct LabUpCommand: ParsableCommand {
 
   /// Assigns addresses to the nodes that have none, and checks that the names are valid and unique.
   private func makeNodePlans(
-    _ named: [(name: String, address: String?)], started daemons: [DaemonFlags] = []
+    _ named: [(name: String, address: String?)], daemonFlags daemons: [DaemonFlags] = []
   ) throws -> [LabPlan.Node] {
-    let addresses = try NodeAddressAllocator(subnet: subnet ?? "192.168.99.0/24".subnetLargeEnough(for: named.count))
+    let addresses = try NodeAddressAllocator(subnet: subnet ?? "192.168.99.0/24".subnetLargeEnough(forNodeCount: named.count))
     var nodes: [LabPlan.Node] = []
     var seen: Set<String> = []
     for (index, entry) in named.enumerated() {
-      try LabName.validate(entry.name, "node")
+      try LabNameRules.validate(entry.name, objectKind: "node")
       if !seen.insert(entry.name).inserted {
         throw LabError.malformed("two nodes are called \(entry.name): give each a name of its own.")
       }
       let own = index < daemons.count ? daemons[index] : DaemonFlags()
-      let daemon = try DockerdOptionParser.daemonFlags(of: entry.name, added: dockerd, to: own)
+      let daemon = try DockerdOptionParser.daemonFlags(ofNode: entry.name, dockerdOptions: dockerd, baseFlags: own)
       nodes.append(
-        LabPlan.Node(name: entry.name, address: try entry.address ?? addresses.address(index), daemon: daemon))
+        LabPlan.Node(name: entry.name, address: try entry.address ?? addresses.address(forNodeAt: index), daemon: daemon))
     }
-    try DockerdOptionParser.validateNodePatterns(dockerd, name: nodes.map(\.name))
+    try DockerdOptionParser.validateNodePatterns(dockerd, nodeNames: nodes.map(\.name))
     return nodes
   }
 
@@ -328,7 +328,7 @@ struct LabUpCommand: ParsableCommand {
     let status = try? ControlClient(folder).get("/status")
     for node in plan.nodes.prefix(20) {
       let address = status?["nodes"].array?.first { $0["name"].string == node.name }?["address"].string
-      rows.append([node.name, address ?? node.address, sockets.dockerHost(node.name)])
+      rows.append([node.name, address ?? node.address, sockets.dockerHost(forNode: node.name)])
     }
     if !plan.nodes.isEmpty { Terminal.printTable(rows) }
     if plan.nodes.count > 20 {
@@ -352,5 +352,5 @@ struct LabUpCommand: ParsableCommand {
 
 extension String {
   /// Returns this subnet, or a larger one if it has too few addresses for this many nodes.
-  fileprivate func subnetLargeEnough(for count: Int) -> String { count <= 150 ? self : "10.99.0.0/16" }
+  fileprivate func subnetLargeEnough(forNodeCount count: Int) -> String { count <= 150 ? self : "10.99.0.0/16" }
 }

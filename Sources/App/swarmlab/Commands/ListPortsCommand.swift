@@ -15,7 +15,7 @@ struct ListPortsCommand: ParsableCommand {
   func run() throws {
     let ports = try lab.makeControlClient().get("/ports")
     if json { return Terminal.printLine(ports["nodes"].text) }
-    NodeTable.printNodes(ports)
+    NodeTablePrinter.printNodes(ports)
     let rows = ListPortsCommand.publishedPortRows(ports)
     if rows.isEmpty { return }
     Terminal.printLine("")

@@ -30,25 +30,25 @@ struct NodeExecCommand: ParsableCommand {
       throw ExitCode(64)
     }
     // docker runs in this process, so that `docker stack deploy -c` reads the user's files and not the node's.
-    if program == "docker" { throw BuiltInDocker.run(Array(words.dropFirst()), at: folder.sockets.dockerHost(node)) }
+    if program == "docker" { throw BuiltInDockerRunner.run(Array(words.dropFirst()), dockerHost: folder.sockets.dockerHost(forNode: node)) }
     let flags = Terminal.isInteractive ? ["-i", "-t"] : ["-i"]
-    throw BuiltInDocker.run(["exec"] + flags + [node] + words, at: try folder.laptopHost())
+    throw BuiltInDockerRunner.run(["exec"] + flags + [node] + words, dockerHost: try folder.clientMachineDockerHost())
   }
 }
 
 /// Runs the built-in docker CLI in the user's terminal.
-enum BuiltInDocker {
+enum BuiltInDockerRunner {
   /// Runs a docker command line against an engine, and returns its exit status.
-  static func run(_ arguments: [String], at host: String) -> ExitCode {
-    ExitCode(DockerCommandLine.run(arguments, in: makeTerminalHost(at: host), plugins: [ComposeCommandLine.plugin]))
+  static func run(_ arguments: [String], dockerHost host: String) -> ExitCode {
+    ExitCode(DockerCommandLine.run(arguments, in: makeTerminalHost(dockerHost: host), plugins: [ComposeCommandLine.plugin]))
   }
 
   /// Returns a `CLIHost` for this process's terminal, with `DOCKER_HOST` set to the given engine address.
-  static func makeTerminalHost(at host: String) -> TerminalHost {
-    Interrupt.watch()
-    if host == Terminal.environmentVariable("DOCKER_HOST") { return TerminalHost(variables: [:]) }
+  static func makeTerminalHost(dockerHost host: String) -> ProcessCLIHost {
+    InterruptHandler.catchSignal()
+    if host == Terminal.environmentVariable("DOCKER_HOST") { return ProcessCLIHost(variables: [:]) }
     // Variables that were set for another engine must not redirect the client.
-    return TerminalHost(variables: [
+    return ProcessCLIHost(variables: [
       "DOCKER_HOST": host, "DOCKER_CONTEXT": .none, "DOCKER_TLS": .none, "DOCKER_TLS_VERIFY": .none,
       "DOCKER_CERT_PATH": .none, "DOCKER_API_VERSION": .none,
     ])

@@ -32,7 +32,7 @@ struct OpenShellCommand: ParsableCommand {
     let folder = try node == nil ? lab.findOrCreateRunningLab() : lab.existingLabFolder()
     if let node { try folder.checkMachineExists(node) }
     try folder.checkRunning()
-    let host = try node.map(folder.sockets.dockerHost) ?? folder.laptopHost()
+    let host = try node.map(folder.sockets.dockerHost) ?? folder.clientMachineDockerHost()
     let proxy = try ControlClient(folder).get("/ports")["proxy"].string
     let place = ShellEnvironment(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
     // The user's own docker cannot explain that it waits for a paused clock.

@@ -33,7 +33,7 @@ struct RecreateLabCommand: ParsableCommand {
     let old = try? folder.readPlan()
     // The plan is built before the lab is removed, because the lesson's machines or images may be rejected.
     var plan = try LabUpCommand.makeLabPlan(
-      for: lesson, in: folder, block: old?.block ?? folder.folders.findFreeLoopbackBlock())
+      for: lesson, in: folder, addressBlock: old?.block ?? folder.folders.findFreeLoopbackBlock())
     plan.real = old?.real
     plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
     let page = try? Files.read(folder.dashboardPath)
@@ -48,8 +48,8 @@ struct RecreateLabCommand: ParsableCommand {
 
 extension LabUpCommand {
   /// Returns the plan that `up --lab` would create for a lesson.
-  static func makeLabPlan(for lesson: Lesson, in folder: LabFolder, block: Int) throws -> LabPlan {
+  static func makeLabPlan(for lesson: Lesson, in folder: LabFolder, addressBlock block: Int) throws -> LabPlan {
     try parse([]).makeLabPlan(
-      folder, for: lesson, block: block, seed: LabFileLoader.transcriptSeed(of: lesson.document))
+      folder, for: lesson, addressBlock: block, seed: LabFileLoader.transcriptSeed(of: lesson.document))
   }
 }

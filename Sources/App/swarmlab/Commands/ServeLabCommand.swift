@@ -32,7 +32,7 @@ struct ServeLabCommand: ParsableCommand {
           CurrentProcess.log($0)
           ServeLabCommand.reportToLauncher("remark \($0)")
         })
-      try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: false, ready: ready)
+      try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: false, ready: ready)
     }
   }
 

@@ -10,7 +10,7 @@ struct ServeTerminalsCommand: ParsableCommand {
     shouldDisplay: false)
 
   func run() throws {
-    try DashboardTerminalServer(.ofWorkingDirectory()) { Terminal.writeToDescriptor($0, 1) }.serve { readLine() }
+    try DashboardTerminalServer(.ofWorkingDirectory()) { Terminal.write($0, toDescriptor: 1) }.serveRequests { readLine() }
   }
 }
 
@@ -20,6 +20,6 @@ extension LabFolder {
   static func ofWorkingDirectory() throws -> LabFolder {
     let path = Terminal.resolvingSymlinks(".")
     let folders = LabFolders(state: Files.parentFolder(of: path), runtime: try LabFolders.current().runtime)
-    return folders.lab(String(path.split(separator: "/").last ?? ""))
+    return folders.labFolder(named: String(path.split(separator: "/").last ?? ""))
   }
 }

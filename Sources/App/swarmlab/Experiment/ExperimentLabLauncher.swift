@@ -49,7 +49,7 @@ struct ExperimentLabLauncher {
     let folder = try lab.labFolder()
     let hold = try writeLab(folder, with: simulation, of: experiment, seed: seed)
     try ServerLauncher(folder, allowingOtherUsers: false).launch(
-      hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.writeError($0) })
+      holding: hold, onProgress: { Terminal.showProgress($0) }, onNotice: { Terminal.writeError($0) })
     Terminal.showProgress("")
     withExtendedLifetime(hold) {}
   }

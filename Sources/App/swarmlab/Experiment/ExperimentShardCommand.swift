@@ -38,7 +38,7 @@ struct ExperimentShardCommand: ParsableCommand {
     guard let order = JobInput(archived: try Files.read(ExperimentShardJob.inputPath)) else { return }
     // For slot 0 the template gives the node's ID.
     let slot = Terminal.environmentVariable("SWARMLAB_SLOT").flatMap { Int($0) } ?? 0
-    let plans = try ExperimentOptions.parse(order.words).makePlans(ExperimentInputReader(order.files))
+    let plans = try ExperimentOptions.parse(order.words).makePlans(reading: ExperimentInputReader(order.files))
     let own = order.seeds.enumerated().filter { $0.offset % order.shards == slot }.map(\.element)
     for (seed, result) in zip(own, ParallelSeedRunner.runPlans(plans, seeds: own, jobs: nil)) {
       // Docker splits longer lines.

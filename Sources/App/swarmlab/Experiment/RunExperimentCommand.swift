@@ -36,7 +36,7 @@ struct RunExperimentCommand: ParsableCommand {
   var on: String?
   @Option(help: ArgumentHelp("With --on: the container image that holds this build of swarmlab.", valueName: "name"))
   var image: String = "swarmlab"
-  @OptionGroup var backend: BackendOptions
+  @OptionGroup var backend: RealBackendOptions
 
   func validate() throws {
     if [open, on, backend.backend].compactMap({ $0 }).count > 1 {
@@ -49,17 +49,17 @@ struct RunExperimentCommand: ParsableCommand {
   }
 
   func run() throws {
-    let host = TerminalHost(variables: [:])
+    let host = ProcessCLIHost(variables: [:])
     let input = ExperimentInputReader(host) { Files.isRegularFile($0) ? Files.size(of: $0) : nil }
     do {
       if let open {
-        return try ExperimentLabLauncher(plans: command.options.makePlans(input), lab: lab).openScenarioAsLab(
+        return try ExperimentLabLauncher(plans: command.options.makePlans(reading: input), lab: lab).openScenarioAsLab(
           open, seed: UInt64(command.seed))
       }
       let code = try command.runAndReport(
-        in: host, reading: input, isReal: backend.backend != nil, opening: commandLineToOpenRun
+        in: host, reading: input, usesRealEngines: backend.backend != nil, openCommand: commandLineToOpenRun
       ) {
-        try runPlans($0, seeds: $1, input.recorded)
+        try runPlans($0, seeds: $1, inputFiles: input.recorded)
       }
       try Terminal.throwIfOutputFailed()
       if code != 0 { throw ExitCode(code) }
@@ -71,7 +71,7 @@ struct RunExperimentCommand: ParsableCommand {
     }
   }
 
-  private func runPlans(_ plans: [ExperimentPlan], seeds: [UInt64], _ files: RecordedExperimentInput) throws
+  private func runPlans(_ plans: [ExperimentPlan], seeds: [UInt64], inputFiles files: RecordedExperimentInput) throws
     -> [SeedResult]
   {
     let runsPerSeed = plans.flatMap(\.scenarios).count
@@ -86,14 +86,14 @@ struct RunExperimentCommand: ParsableCommand {
       }
     }
     guard let real = try backend.makeRealSwarmRunner() else {
-      QuickBuild.suggestOptimisedBuild()
+      DebugBuildWarning.suggestOptimisedBuild()
       return ParallelSeedRunner.runPlans(plans, seeds: seeds, jobs: command.jobs) { bar.advance(by: 1) }
     }
     return try seeds.map { seed in
       var result = SeedResult()
       for plan in plans {
         let nodes = LabNodes.formed(managers: plan.design.managers, workers: plan.design.workers)
-        result.runs += try plan.runAllScenarios(seed: seed, prepare: { try real.prepareBackend(nodes, seed: seed) }) {
+        result.runs += try plan.runAllScenarios(seed: seed, makeBackend: { try real.prepareBackend(nodes, seed: seed) }) {
           bar.advance(by: 1)
         }
         try real.cleanUpLastRun()

@@ -25,13 +25,13 @@ enum ComposeBuildCommand {
     ], legacy: LegacyComposeBuildCommand.run, run: run)
 
   /// Returns an image builder configured from the command's flags.
-  static func makeImageBuilder(_ call: ComposeInvocation, _ project: ComposeProject) -> ServiceImageBuilder {
-    var building = ServiceImageBuilder(call: call, project: project)
-    building.arguments = call.flags.allValues("build-arg")
-    building.memory = call.flags.valueIfGiven("memory")
-    building.hasNoCache = call.flags.isOn("no-cache")
-    building.pulls = call.flags.isOn("pull")
-    building.isQuiet = call.flags.isOn("quiet")
+  static func makeImageBuilder(_ invocation: ComposeInvocation, project: ComposeProject) -> ServiceImageBuilder {
+    var building = ServiceImageBuilder(call: invocation, project: project)
+    building.arguments = invocation.flags.allValues("build-arg")
+    building.memory = invocation.flags.valueIfGiven("memory")
+    building.hasNoCache = invocation.flags.isOn("no-cache")
+    building.pulls = invocation.flags.isOn("pull")
+    building.isQuiet = invocation.flags.isOn("quiet")
     return building
   }
 
@@ -41,12 +41,12 @@ enum ComposeBuildCommand {
     }
     let project = try call.loadProject().enablingServices(call.arguments)
     let reach: ComposeProject.SelectionScope = call.flags.isOn("with-dependencies") ? .dependencies : .none
-    let names = try project.serviceNames(from: call.arguments, reaching: reach)
+    let names = try project.serviceNames(from: call.arguments, including: reach)
     try call.withProgress("Building") { (progress) throws(CLIError) in
-      _ = try makeImageBuilder(call, project).build(names, progress)
+      _ = try makeImageBuilder(call, project: project).buildImages(ofServices: names, progress: progress)
     }
     if call.flags.isOn("push") {
-      try ComposePushCommand.pushServiceImages(try project.selectingServices(names, reaching: .none), call)
+      try ComposePushCommand.pushServiceImages(of: try project.selectingServices(names, including: .none), invocation: call)
     }
   }
 }

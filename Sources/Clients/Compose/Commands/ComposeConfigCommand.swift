@@ -45,17 +45,17 @@ enum ComposeConfigCommand {
     options.resolvesEnvironment = !flags.isOn("no-env-resolution") && !flags.isSet("hash")
     if !options.interpolates {
       return try printDocument(
-        try ProjectLoader(options, call.session, call.notices).loadMergedDocument().withSortedKeys, call)
+        try ProjectLoader(options: options, session: call.session, warningPrinter: call.notices).loadMergedDocument().withSortedKeys, for: call)
     }
-    let project = try call.loadProject(hasListingFlag(flags) ? [] : call.arguments, options: options)
-    if let lines = try listingLines(of: project, call) {
+    let project = try call.loadProject(services: hasListingFlag(flags) ? [] : call.arguments, options: options)
+    if let lines = try listingLines(of: project, for: call) {
       for line in lines { call.session.print(line) }
       return
     }
     if options.checksConsistency { try project.checkContainerNames() }
     try printDocument(
       try ProjectDocumentWriter(project: project, isJSON: flags.stringValue("format") == "json").makeComposeDocument(),
-      call)
+      for: call)
   }
 
   private static func hasListingFlag(_ flags: ParsedFlags) -> Bool {
@@ -63,9 +63,9 @@ enum ComposeConfigCommand {
   }
 
   /// Returns the lines that a flag such as `--services` lists, or nil if the whole file is to be printed.
-  private static func listingLines(of project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) -> [String]?
+  private static func listingLines(of project: ComposeProject, for invocation: ComposeInvocation) throws(CLIError) -> [String]?
   {
-    let flags = call.flags
+    let flags = invocation.flags
     if flags.isOn("services") { return try project.serviceNames(from: []) }
     if flags.isOn("volumes") { return project.volumes.keys }
     if flags.isOn("networks") { return project.networks.keys }
@@ -81,27 +81,27 @@ enum ComposeConfigCommand {
     }
     if flags.isOn("images") { return project.services.map { project.imageName(of: $0.value) } }
     if flags.isOn("environment") {
-      let environment = try ProjectLocation(call.options, call.session, call.notices).environment
+      let environment = try ProjectLocation(invocation.options, invocation.session, invocation.notices).environment
       return environment.fromFiles.map { "\($0.key)=\(environment[$0.key] ?? $0.value)" }
         + ["COMPOSE_PROJECT_NAME=\(project.name)"]
     }
     return nil
   }
 
-  private static func printDocument(_ document: JSON, _ call: ComposeInvocation) throws(CLIError) {
+  private static func printDocument(_ document: JSON, for invocation: ComposeInvocation) throws(CLIError) {
     let text: String
-    switch call.flags.stringValue("format") {
+    switch invocation.flags.stringValue("format") {
     case "", "yaml": text = YAMLWriter.serialize(document)
     case "json": text = document.indentedText()
     case let other: throw CLIError("unsupported format \(other.goQuoted)")
     }
-    if call.flags.isOn("quiet") { return }
+    if invocation.flags.isOn("quiet") { return }
     // Escapes `$`, which would start a variable when the output is loaded again.
-    let safe = call.flags.isOn("no-interpolate") ? text : text.replacing("$", with: "$$")
-    let path = call.flags.stringValue("output")
-    if path.isEmpty { return call.session.write(safe) }
+    let safe = invocation.flags.isOn("no-interpolate") ? text : text.replacing("$", with: "$$")
+    let path = invocation.flags.stringValue("output")
+    if path.isEmpty { return invocation.session.write(safe) }
     do throws(HostFileError) {
-      try call.session.host.writeFile(call.session.host.absolute(path), Array(safe.utf8))
+      try invocation.session.host.writeFile(invocation.session.host.absolutePath(path), contents: Array(safe.utf8))
     } catch {
       throw CLIError("open \(path): \(error.reason)")
     }
@@ -116,20 +116,20 @@ struct ProjectDocumentWriter {
 
   func makeComposeDocument() throws(CLIError) -> JSON {
     let writer = CanonicalComposeEncoder(isJSON: isJSON)
-    func encodeSection(_ entries: SortedMap<String, JSON>, _ structure: String) throws(CLIError) -> JSON {
+    func encodeSection(_ entries: SortedMap<String, JSON>, schemaName structure: String) throws(CLIError) -> JSON {
       var fields: [JSON.Field] = []
-      for (key, value) in entries { fields.append(.init(key, try writer.encodeStructure(structure, value))) }
+      for (key, value) in entries { fields.append(.init(key, try writer.encodeStructure(named: structure, value: value))) }
       return .object(fields)
     }
     var services: [JSON.Field] = []
     for (name, service) in project.services {
-      services.append(.init(name, try writer.encodeStructure("Service", service.json)))
+      services.append(.init(name, try writer.encodeStructure(named: "Service", value: service.json)))
     }
     var result: [JSON.Field] = [.init("name", .string(project.name)), .init("services", .object(services))]
     for (section, entries, structure) in [
       ("networks", project.networks, "Network"), ("volumes", project.volumes, "Volume"),
       ("secrets", project.secrets, "Secret"), ("configs", project.configs, "Config"),
-    ] where !entries.isEmpty { result.append(.init(section, try encodeSection(entries, structure))) }
+    ] where !entries.isEmpty { result.append(.init(section, try encodeSection(entries, schemaName: structure))) }
     result += project.extensions
     return .object(isJSON ? result.sorted { $0.key < $1.key } : result)
   }
@@ -146,14 +146,14 @@ extension JSON {
   }
 
   /// Returns the document as indented JSON, laid out as Go's `MarshalIndent` does.
-  func indentedText(_ margin: String = "") -> String {
+  func indentedText(margin: String = "") -> String {
     let inner = margin + "  "
     switch self {
     case .object(let fields) where !fields.isEmpty:
-      let lines = fields.map { "\(inner)\(JSON.string($0.key).goText): \($0.value.indentedText(inner))" }
+      let lines = fields.map { "\(inner)\(JSON.string($0.key).goText): \($0.value.indentedText(margin: inner))" }
       return "{\n" + lines.joined(separator: ",\n") + "\n\(margin)}"
     case .array(let elements) where !elements.isEmpty:
-      return "[\n" + elements.map { inner + $0.indentedText(inner) }.joined(separator: ",\n") + "\n\(margin)]"
+      return "[\n" + elements.map { inner + $0.indentedText(margin: inner) }.joined(separator: ",\n") + "\n\(margin)]"
     default: return goText
     }
   }

@@ -8,7 +8,7 @@ import SimBase
 enum ComposeCopyCommand {
   static let command = ComposeCommand(
     use: "cp [OPTIONS] SERVICE:SRC_PATH DEST_PATH|-\n\tdocker compose cp [OPTIONS] SRC_PATH|- SERVICE:DEST_PATH",
-    short: "Copy files/folders between a service container and the local filesystem", minimum: 2,
+    short: "Copy files/folders between a service container and the local filesystem", minimumArgumentCount: 2,
     options: [
       Option("all", nil, .bool, "Include containers created by the run command"),
       Option("archive", "a", .bool, "Archive mode (copy all uid/gid information)"),
@@ -40,16 +40,16 @@ enum ComposeCopyCommand {
     try call.withProgress("Copying") { (progress) throws(CLIError) in
       // Files are copied out of the first container only, but into all of them.
       let chosen = from == nil ? replicas : Array(replicas.prefix(1))
-      func progressText(_ replica: ComposeContainer) -> String {
+      func progressText(for replica: ComposeContainer) -> String {
         let whole = "\(replica.name):\(place.after)"
         return from == nil ? "copy \(source) to \(whole)" : "copy \(whole) to \(target)"
       }
-      for replica in chosen { progress.report(replica.name, "Copying", text: progressText(replica)) }
+      for replica in chosen { progress.reportProgress(of: replica.name, status: "Copying", text: progressText(for: replica)) }
       for replica in chosen {
         let whole = "\(replica.id):\(place.after)"
         let ends = from == nil ? [source, whole] : [whole, target]
-        try call.session.runCommand(ContainerCopyCommand.command, path: "docker cp", ["--quiet"] + ends)
-        progress.report(replica.name, "Copied", .done, text: progressText(replica))
+        try call.session.runCommand(ContainerCopyCommand.command, path: "docker cp", arguments: ["--quiet"] + ends)
+        progress.reportProgress(of: replica.name, status: "Copied", state: .done, text: progressText(for: replica))
       }
     }
   }

@@ -5,7 +5,7 @@ import SimBase
 /// The flags that `up` and `create` share.
 ///
 /// Source: docker/compose `cmd/compose/create.go`.
-enum CreateFlags {
+enum ComposeCreateFlags {
   static let options: [Option] = [
     Option("build", nil, .bool, "Build images before starting containers"),
     Option(
@@ -25,8 +25,8 @@ enum CreateFlags {
   ]
 
   /// Applies `--build`, `--pull` and `--scale` to the project's services.
-  static func applyFlags(_ call: ComposeInvocation, to project: inout ComposeProject) throws(CLIError) {
-    let flags = call.flags
+  static func applyFlags(of invocation: ComposeInvocation, to project: inout ComposeProject) throws(CLIError) {
+    let flags = invocation.flags
     if flags.isOn("build"), flags.isOn("no-build") { throw CLIError("--build and --no-build are incompatible") }
     if flags.isOn("force-recreate"), flags.isOn("no-recreate") {
       throw CLIError("--force-recreate and --no-recreate are incompatible")
@@ -36,9 +36,9 @@ enum CreateFlags {
       throw CLIError("invalid --pull option \(policy.goQuoted)")
     }
     for name in project.services.keys {
-      if flags.isSet("pull") { project.services[name]?.setField("pull_policy", .string(policy)) }
+      if flags.isSet("pull") { project.services[name]?.setField("pull_policy", to: .string(policy)) }
       if flags.isOn("build"), project.services[name]?.hasBuild == true {
-        project.services[name]?.setField("pull_policy", "build")
+        project.services[name]?.setField("pull_policy", to: "build")
       }
     }
     for text in flags.allValues("scale") {
@@ -54,22 +54,22 @@ enum CreateFlags {
   }
 
   /// Returns the options for creating containers that the flags specify.
-  static func createOptions(_ call: ComposeInvocation) -> ComposeCreateOptions {
-    let flags = call.flags
-    let isUp = call.command == "up"
-    var options = ComposeCreateOptions(services: call.arguments)
+  static func makeCreateOptions(from invocation: ComposeInvocation) -> ComposeCreateOptions {
+    let flags = invocation.flags
+    let isUp = invocation.command == "up"
+    var options = ComposeCreateOptions(services: invocation.arguments)
     let renews = isUp && flags.isOn("renew-anon-volumes")
-    options.inherits = !renews
+    options.inheritsAnonymousVolumes = !renews
     if flags.isOn("no-recreate") {
       options.recreation = .never
-      options.recreationOfOthers = .never
+      options.dependencyRecreation = .never
     } else {
       if flags.isOn("force-recreate") || renews { options.recreation = .always }
-      if isUp, flags.isOn("always-recreate-deps") { options.recreationOfOthers = .always }
+      if isUp, flags.isOn("always-recreate-deps") { options.dependencyRecreation = .always }
     }
-    if isUp { options.timeout = call.timeout }
-    options.removesOrphans = flags.isOn("remove-orphans") || call.isEnvironmentFlagSet("COMPOSE_REMOVE_ORPHANS")
-    options.ignoresOrphans = call.isEnvironmentFlagSet("COMPOSE_IGNORE_ORPHANS")
+    if isUp { options.timeout = invocation.timeout }
+    options.removesOrphans = flags.isOn("remove-orphans") || invocation.isEnvironmentFlagSet("COMPOSE_REMOVE_ORPHANS")
+    options.ignoresOrphans = invocation.isEnvironmentFlagSet("COMPOSE_IGNORE_ORPHANS")
     options.assumesYes = flags.isOn("yes")
     options.builds = !flags.isOn("no-build")
     options.isQuiet = flags.isOn("quiet-pull")
@@ -80,16 +80,16 @@ enum CreateFlags {
 /// `docker compose create`: creates containers without starting them.
 enum ComposeCreateCommand {
   static let command = ComposeCommand(
-    use: "create [OPTIONS] [SERVICE...]", short: "Creates containers for a service", options: CreateFlags.options,
+    use: "create [OPTIONS] [SERVICE...]", short: "Creates containers for a service", options: ComposeCreateFlags.options,
     run: { (call: ComposeInvocation) throws(CLIError) in
-      var project = try call.loadProject(call.arguments)
-      try CreateFlags.applyFlags(call, to: &project)
-      try createContainers(project, call, "Creating")
+      var project = try call.loadProject(services: call.arguments)
+      try ComposeCreateFlags.applyFlags(of: call, to: &project)
+      try createContainers(of: project, invocation: call, progressTitle: "Creating")
     })
 
-  static func createContainers(_ project: ComposeProject, _ call: ComposeInvocation, _ title: String) throws(CLIError) {
-    try call.withProgress(title) { (progress) throws(CLIError) in
-      try ProjectReconciler(call, project, CreateFlags.createOptions(call), progress).createMissingResources()
+  static func createContainers(of project: ComposeProject, invocation: ComposeInvocation, progressTitle title: String) throws(CLIError) {
+    try invocation.withProgress(title) { (progress) throws(CLIError) in
+      try ProjectReconciler(invocation, project, ComposeCreateFlags.makeCreateOptions(from: invocation), progress).createMissingResources()
     }
   }
 }

@@ -23,9 +23,9 @@ enum ComposeDownCommand {
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let images = call.flags.stringValue("rmi")
     if !["", "all", "local"].contains(images) { throw CLIError("invalid value for --rmi: \(images.goQuoted)") }
-    let (project, name) = try call.loadProjectOrName(call.arguments)
+    let (project, name) = try call.loadProjectOrName(services: call.arguments)
     try call.withProgress { (progress) throws(CLIError) in
-      try ProjectTeardown(call: call, progress: progress, file: project, name: name.lowercased()).run()
+      try ProjectTeardown(call: call, progress: progress, file: project, name: name.lowercased()).removeProjectResources()
     }
   }
 }
@@ -40,7 +40,7 @@ private struct ProjectTeardown {
 
   private var engine: DaemonClient { call.engine }
 
-  func run() throws(CLIError) {
+  func removeProjectResources() throws(CLIError) {
     let removesOrphans = call.flags.isOn("remove-orphans") || call.isEnvironmentFlagSet("COMPOSE_REMOVE_ORPHANS")
     let replicas = try engine.listComposeContainers(
       ComposeContainerQuery(project: name, oneOffs: removesOrphans ? .with : .without))
@@ -48,7 +48,7 @@ private struct ProjectTeardown {
     if let file { project = file } else { project = try ComposeProject(name: name, from: replicas, with: engine) }
     let known = call.arguments.filter { project.services.contains($0) }
     if known.isEmpty, !call.arguments.isEmpty { return }
-    let wanted = try project.serviceNames(from: known, reaching: .dependents)
+    let wanted = try project.serviceNames(from: known, including: .dependents)
     let containers = ContainerStopper(engine: engine, progress: progress, timeout: call.timeout)
     let hasVolumes = call.flags.isOn("volumes")
     for wave in project.dependencyLevels.reversed() {
@@ -66,51 +66,51 @@ private struct ProjectTeardown {
     if replicas.isEmpty, networks.isEmpty, volumes.isEmpty, call.flags.stringValue("rmi").isEmpty {
       call.notices.warn("Warning: No resource found to remove for project \(name.goQuoted).")
     }
-    for network in networks { try remove(network: network.key, named: network.value["name"].string ?? network.key) }
+    for network in networks { try removeNetwork(key: network.key, fullName: network.value["name"].string ?? network.key) }
     try removeImages(of: project)
-    for volume in volumes { try remove(volume: volume.value["name"].string ?? volume.key) }
+    for volume in volumes { try removeVolume(fullName: volume.value["name"].string ?? volume.key) }
   }
 
-  private func remove(network key: String, named full: String) throws(CLIError) {
+  private func removeNetwork(key: String, fullName: String) throws(CLIError) {
     let filters = APIListFilters(
       ("label", "\(ComposeLabel.project)=\(name)"), ("label", "\(ComposeLabel.network)=\(key)"))
-    let found = try engine.get("/networks", filters.query).array ?? []
-    let title = "Network \(full)"
+    let found = try engine.get("/networks", query: filters.query).array ?? []
+    let title = "Network \(fullName)"
     if found.isEmpty {
       if call.form == .standalone {
-        progress.report(title, "Removing")
-        call.notices.warn("Network \(full) not found.")
+        progress.reportProgress(of: title, status: "Removing")
+        call.notices.warn("Network \(fullName) not found.")
       }
       return
     }
-    progress.report(title, "Removing")
+    progress.reportProgress(of: title, status: "Removing")
     var isFound = false
-    for network in found where network["Name"].string == full {
+    for network in found where network["Name"].string == fullName {
       let id = network["Id"].string ?? ""
       isFound = true
       do throws(CLIError) {
         let users = try engine.get("/networks/\(id)")["Containers"].fields ?? []
         if !users.isEmpty {
-          progress.report(title, "Resource is still in use", .warning)
+          progress.reportProgress(of: title, status: "Resource is still in use", state: .warning)
           continue
         }
         try engine.delete("/networks/\(id)")
-        progress.report(title, "Removed", .done)
+        progress.reportProgress(of: title, status: "Removed", state: .done)
       } catch {
         if error.isNotFound { continue }
-        progress.report(title, "Error", .failed)
-        throw CLIError("failed to remove network \(full): \(error.message)")
+        progress.reportProgress(of: title, status: "Error", state: .failed)
+        throw CLIError("failed to remove network \(fullName): \(error.message)")
       }
     }
-    if !isFound { progress.report(title, "No resource found to remove", .warning) }
+    if !isFound { progress.reportProgress(of: title, status: "No resource found to remove", state: .warning) }
   }
 
-  private func remove(volume full: String) throws(CLIError) {
-    do throws(CLIError) { _ = try engine.get("/volumes/\(pathEscaped(full))") } catch {
+  private func removeVolume(fullName: String) throws(CLIError) {
+    do throws(CLIError) { _ = try engine.get("/volumes/\(pathEscaped(fullName))") } catch {
       if error.isNotFound { return }
       throw error
     }
-    try deleteResource("Volume \(full)", "/volumes/\(pathEscaped(full))", ["force": "1"])
+    try deleteResource(progressTitle: "Volume \(fullName)", path: "/volumes/\(pathEscaped(fullName))", query: ["force": "1"])
   }
 
   /// Removes images as `--rmi` asks: `local` means those that the project built, `all` every image that it uses.
@@ -127,21 +127,21 @@ private struct ProjectTeardown {
         })
     } else {
       let filters = APIListFilters(("dangling", "false"), ("label", "\(ComposeLabel.project)=\(name)"))
-      let found = try engine.get("/images/json", filters.query).array ?? []
-      names = Set(found.flatMap { $0["RepoTags"].texts })
+      let found = try engine.get("/images/json", query: filters.query).array ?? []
+      names = Set(found.flatMap { $0["RepoTags"].stringElements })
     }
-    for image in names.sorted() { try deleteResource("Image \(image)", "/images/\(pathEscaped(image))", [:]) }
+    for image in names.sorted() { try deleteResource(progressTitle: "Image \(image)", path: "/images/\(pathEscaped(image))", query: [:]) }
   }
 
-  private func deleteResource(_ title: String, _ path: String, _ query: URLQueryParameters) throws(CLIError) {
-    progress.report(title, "Removing")
+  private func deleteResource(progressTitle title: String, path: String, query: URLQueryParameters) throws(CLIError) {
+    progress.reportProgress(of: title, status: "Removing")
     do throws(CLIError) {
-      try engine.delete(path, query)
-      progress.report(title, "Removed", .done)
+      try engine.delete(path, query: query)
+      progress.reportProgress(of: title, status: "Removed", state: .done)
     } catch {
       switch error.httpStatus {
-      case 409: progress.report(title, "Resource is still in use", .warning)
-      case 404: progress.report(title, "Warning: No resource found to remove", .done)
+      case 409: progress.reportProgress(of: title, status: "Resource is still in use", state: .warning)
+      case 404: progress.reportProgress(of: title, status: "Warning: No resource found to remove", state: .done)
       default: throw error
       }
     }

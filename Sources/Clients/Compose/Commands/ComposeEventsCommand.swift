@@ -19,40 +19,40 @@ enum ComposeEventsCommand {
     var query = APIListFilters(("label", "\(ComposeLabel.project)=\(project)")).query
     for key in ["since", "until"] {
       if let text = call.flags.valueIfGiven(key) {
-        query[key] = try parseTimeFlag(text, now: call.session.now, of: key)
+        query[key] = try parseTimeFlag(text, now: call.session.now, flagName: key)
       }
     }
-    let stream = try call.engine.open("GET", "/events", query)
+    let stream = try call.engine.openStream(method: "GET", path: "/events", query: query)
     defer { stream.close() }
     var lines = LineBuffer()
     while !call.session.host.isInterrupted, let bytes = stream.read() {
       for line in lines.extractLines(bytes) {
-        if let event = try? JSON.parse(Array(line.utf8)) { printEvent(event, call) }
+        if let event = try? JSON.parse(Array(line.utf8)) { printEvent(event, for: call) }
       }
     }
     if call.session.host.isInterrupted { throw CLIError("", status: 130) }
   }
 
-  private static func printEvent(_ event: JSON, _ call: ComposeInvocation) {
+  private static func printEvent(_ event: JSON, for invocation: ComposeInvocation) {
     let attributes = event["Actor"]["Attributes"]
     let service = attributes[ComposeLabel.service].string ?? ""
     if event["Type"].string != "container" || attributes[ComposeLabel.oneOff].string == "True" { return }
-    if !call.arguments.isEmpty, !call.arguments.contains(service) { return }
+    if !invocation.arguments.isEmpty, !invocation.arguments.contains(service) { return }
     let own = attributes.sortedFields.filter { !$0.key.hasPrefix("com.docker.compose.") }
     let date = Timestamp(unixNanoseconds: event["timeNano"].int ?? (event["time"].int ?? 0) * 1_000_000_000)
     let id = event["Actor"]["ID"].string ?? ""
     let action = event["Action"].string ?? ""
-    if call.flags.isOn("json") {
+    if invocation.flags.isOn("json") {
       let document: JSON = [
         "action": .string(action), "attributes": .object(own), "id": .string(id), "service": .string(service),
         "time": .string(date.rfc3339), "type": "container",
       ]
-      return call.session.print(document.goText)
+      return invocation.session.print(document.goText)
     }
     let micros = String(date.unixNanoseconds % 1_000_000_000 / 1000)
-    let time = "\(date.dateAndTime(" ")).\(String(repeating: "0", count: 6 - micros.count))\(micros)"
+    let time = "\(date.dateAndTime(separator: " ")).\(String(repeating: "0", count: 6 - micros.count))\(micros)"
     let words = own.map { "\($0.key)=\(ComposeValueNormalizer.scalarToString($0.value))" }.joined(separator: ", ")
-    call.session.print("\(time) container \(action) \(id) (\(words))\n")
+    invocation.session.print("\(time) container \(action) \(id) (\(words))\n")
   }
 }
 
@@ -62,18 +62,18 @@ enum ComposeEventsCommand {
 enum ComposeWaitCommand {
   static let command = ComposeCommand(
     use: "wait SERVICE [SERVICE...] [OPTIONS]", short: "Block until containers of all (or specified) services stop.",
-    minimum: 1,
+    minimumArgumentCount: 1,
     options: [Option("down-project", nil, .bool, "Drops project when the first container stops")],
     run: { (call: ComposeInvocation) throws(CLIError) in
       let project = try call.projectName()
       let replicas = try call.engine.listComposeContainers(
         ComposeContainerQuery(
-          project: project.lowercased(), oneOffs: .with, hasStopped: false, services: call.arguments))
+          project: project.lowercased(), oneOffs: .with, includesStopped: false, services: call.arguments))
       if replicas.isEmpty { throw CLIError("no containers for project \(project.goQuoted)") }
       var status: Int32 = 0
       for replica in replicas {
-        let answer = try call.engine.open("POST", "/containers/\(replica.id)/wait")
-        status = try ContainerAttachment.readExitStatus(answer)
+        let answer = try call.engine.openStream(method: "POST", path: "/containers/\(replica.id)/wait")
+        status = try ContainerAttachment.readExitStatus(fromWaitResponse: answer)
         call.session.print("container \(replica.id.goQuoted) exited with status code \(status)")
       }
       if call.flags.isOn("down-project") {

@@ -7,7 +7,7 @@ import SimBase
 /// Source: docker/compose `cmd/compose/exec.go`, `pkg/compose/exec.go`.
 enum ComposeExecCommand {
   static let command = ComposeCommand(
-    use: "exec [OPTIONS] SERVICE COMMAND [ARGS...]", short: "Execute a command in a running container", minimum: 2,
+    use: "exec [OPTIONS] SERVICE COMMAND [ARGS...]", short: "Execute a command in a running container", minimumArgumentCount: 2,
     options: [
       Option("detach", "d", .bool, "Detached mode: Run command in the background"),
       Option("env", "e", .texts, "Set environment variables"),
@@ -15,7 +15,7 @@ enum ComposeExecCommand {
       Option(
         "no-tty", "T", .bool,
         "Disable pseudo-TTY allocation. By default 'docker compose exec' allocates a TTY."
-      ).withDefaultNote("(default true)"),
+      ).withDefaultValueNote("(default true)"),
       Option("privileged", nil, .bool, "Give extended privileges to the process"),
       Option("user", "u", "Run the command as this user"),
       Option("workdir", "w", "Path to workdir directory for this command"),
@@ -37,6 +37,6 @@ enum ComposeExecCommand {
     for key in ["user", "workdir"] where flags.isSet(key) { words += ["--" + key, flags.stringValue(key)] }
     for variable in flags.allValues("env") { words += ["--env", variable] }
     try call.session.runCommand(
-      ContainerExecCommand.command, path: "docker exec", words + [replica.id] + call.arguments.dropFirst())
+      ContainerExecCommand.command, path: "docker exec", arguments: words + [replica.id] + call.arguments.dropFirst())
   }
 }

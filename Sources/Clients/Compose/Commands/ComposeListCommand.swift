@@ -21,11 +21,11 @@ enum ComposeListCommand {
     var query = APIListFilters(("label", ComposeLabel.project), ("label", ComposeLabel.hash)).query
     if call.flags.isOn("all") { query["all"] = "1" }
     var projects = SortedMap<String, [ComposeContainer]>()
-    for container in try call.engine.get("/containers/json", query).array ?? [] {
+    for container in try call.engine.get("/containers/json", query: query).array ?? [] {
       let replica = ComposeContainer(container)
       projects[replica.labelValue(ComposeLabel.project), default: []].append(replica)
     }
-    let names = wanted.values("name")
+    let names = wanted.values(forKey: "name")
     let rows = projects.filter { row in names.isEmpty || names.contains { row.key.includes($0) } }.map {
       name, replicas in
       var states = SortedMap<String, Int>()
@@ -43,7 +43,7 @@ enum ComposeListCommand {
       for row in rows { call.session.print(row[0]) }
       return
     }
-    try call.printRows(rows, under: ["NAME", "STATUS", "CONFIG FILES"], keys: ["Name", "Status", "ConfigFiles"])
+    try call.printRows(rows, headers: ["NAME", "STATUS", "CONFIG FILES"], jsonKeys: ["Name", "Status", "ConfigFiles"])
   }
 }
 
@@ -51,7 +51,7 @@ extension ComposeInvocation {
   /// Prints rows as a table or as a JSON array, according to `--format`.
   ///
   /// Source: docker/compose `cmd/formatter/formatter.go`, `pretty.go`.
-  func printRows(_ rows: [[String]], under headers: [String], keys: [String]) throws(CLIError) {
+  func printRows(_ rows: [[String]], headers: [String], jsonKeys keys: [String]) throws(CLIError) {
     switch flags.stringValue("format") {
     case "table", "pretty", "":
       let lines = ([headers] + rows).map { $0.joined(separator: "\t") + "\n" }

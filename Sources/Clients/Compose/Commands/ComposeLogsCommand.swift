@@ -28,7 +28,7 @@ enum ComposeLogsCommand {
     let flags = call.flags
     let number = Int(flags.intValue("index"))
     if number > 0, call.arguments.count != 1 { throw CLIError("--index requires one service to be selected") }
-    let (project, name) = try call.loadProjectOrName(call.arguments)
+    let (project, name) = try call.loadProjectOrName(services: call.arguments)
     var services = call.arguments
     if let project, services.isEmpty {
       services = project.services.filter { $0.value["attach"].bool != false }.map { $0.key }
@@ -37,7 +37,7 @@ enum ComposeLogsCommand {
     if flags.isOn("timestamps") { query["timestamps"] = "1" }
     if flags.isOn("follow") { query["follow"] = "1" }
     for key in ["since", "until"] {
-      if let text = flags.valueIfGiven(key) { query[key] = try parseTimeFlag(text, now: call.session.now, of: key) }
+      if let text = flags.valueIfGiven(key) { query[key] = try parseTimeFlag(text, now: call.session.now, flagName: key) }
     }
     let replicas = try call.engine.listComposeContainers(
       ComposeContainerQuery(project: name.lowercased(), services: services, number: number))
@@ -45,7 +45,7 @@ enum ComposeLogsCommand {
     defer { follower.close() }
     if call.form == .standalone { follower.printAttachingMessage(replicas.sorted { $0.name < $1.name }) }
     for replica in replicas.sorted(by: { $0.name < $1.name }) {
-      try follower.openLogStream(replica.id, named: replica.shortName, query)
+      try follower.openLogStream(containerID: replica.id, named: replica.shortName, query: query)
     }
     if !flags.isOn("follow") { return try follower.printRemainingOutput() }
     try follower.subscribeToEvents()

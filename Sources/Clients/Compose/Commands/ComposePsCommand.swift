@@ -15,7 +15,7 @@ enum ComposePsCommand {
       Option("format", nil, default: "table", SharedOptions.tableFormat.usage),
       Option("no-trunc", nil, .bool, "Don't truncate output"),
       Option("orphans", nil, .bool, default: "true", "Include orphaned services (not declared by project)")
-        .withDefaultNote("(default true)"),
+        .withDefaultValueNote("(default true)"),
       Option("quiet", "q", .bool, "Only display IDs"), Option("services", nil, .bool, "Display services"),
       Option(
         "status", nil, .texts,
@@ -41,7 +41,7 @@ enum ComposePsCommand {
       if key != "status" { throw CLIError("unknown filter \(key)") }
       statuses.append(value)
     }
-    let (project, name) = try call.loadProjectOrName(call.arguments)
+    let (project, name) = try call.loadProjectOrName(services: call.arguments)
     var services = call.arguments
     if let project {
       for service in services { _ = try project.service(service) }
@@ -50,7 +50,7 @@ enum ComposePsCommand {
     let hasAll = flags.isOn("all") || !statuses.isEmpty
     var replicas = try call.engine.listComposeContainers(
       ComposeContainerQuery(
-        project: name.lowercased(), oneOffs: hasAll ? .with : .without, hasStopped: hasAll, services: services))
+        project: name.lowercased(), oneOffs: hasAll ? .with : .without, includesStopped: hasAll, services: services))
     if !statuses.isEmpty { replicas = replicas.filter { statuses.contains($0.state) } }
     replicas.sort { $0.name < $1.name }
     if flags.isOn("quiet") {
@@ -63,19 +63,19 @@ enum ComposePsCommand {
       return call.session.print(names.joined(separator: "\n"))
     }
     var rows: [TableRow] = []
-    for replica in replicas { rows.append(try makeTableRow(replica, call)) }
+    for replica in replicas { rows.append(try makeTableRow(for: replica, invocation: call)) }
     let format = flags.stringValue("format")
     call.session.write(try listing.formatRows(rows, format: format, quiet: false))
   }
 
-  private static func makeTableRow(_ replica: ComposeContainer, _ call: ComposeInvocation) throws(CLIError) -> TableRow
+  private static func makeTableRow(for replica: ComposeContainer, invocation: ComposeInvocation) throws(CLIError) -> TableRow
   {
-    let isShort = !call.flags.isOn("no-trunc")
-    let state = try call.engine.get("/containers/\(replica.id)/json")["State"]
+    let isShort = !invocation.flags.isOn("no-trunc")
+    let state = try invocation.engine.get("/containers/\(replica.id)/json")["State"]
     let hasEnded = ["exited", "dead"].contains(state["Status"].string)
     let health = state["Status"].string == "running" ? state["Health"]["Status"].string ?? "" : ""
     // The row of `docker ps` has most of the fields.
-    let row = ContainerListCommand.makeTableRow(replica.json, isTruncated: isShort, now: call.session.now)
+    let row = ContainerListCommand.makeTableRow(replica.json, isTruncated: isShort, now: invocation.session.now)
     let fields = row.fields.filter { $0.name != "Platform" && $0.name != "Image" }.map { ($0.name, $0.value) }
     let ports = (replica.json["Ports"].array ?? []).sorted {
       ($0["PrivatePort"].int ?? 0) < ($1["PrivatePort"].int ?? 0)
@@ -98,9 +98,9 @@ enum ComposePsCommand {
 
 extension Option {
   /// Returns the option with `note` appended to its help text in place of the generated default value.
-  func withDefaultNote(_ words: String) -> Option {
+  func withDefaultValueNote(_ note: String) -> Option {
     var option = self
-    option.usage += " " + words
+    option.usage += " " + note
     option.shownDefault = ""
     return option
   }

@@ -15,22 +15,22 @@ enum ComposePushCommand {
       Option("quiet", "q", .bool, "Push without printing progress information"),
     ], legacy: LegacyComposePushCommand.run,
     run: { (call: ComposeInvocation) throws(CLIError) in
-      var project = try call.loadProject(call.arguments)
-      if !call.flags.isOn("include-deps") { project = try project.selectingServices(call.arguments, reaching: .none) }
-      try pushServiceImages(project, call)
+      var project = try call.loadProject(services: call.arguments)
+      if !call.flags.isOn("include-deps") { project = try project.selectingServices(call.arguments, including: .none) }
+      try pushServiceImages(of: project, invocation: call)
     })
 
-  static func pushServiceImages(_ project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) {
-    let isQuiet = call.flags.isOn("quiet")
-    let ignoresFailures = call.command == "push" && call.flags.isOn("ignore-push-failures")
-    try call.withProgress("Pushing") { (progress) throws(CLIError) in
+  static func pushServiceImages(of project: ComposeProject, invocation: ComposeInvocation) throws(CLIError) {
+    let isQuiet = invocation.flags.isOn("quiet")
+    let ignoresFailures = invocation.command == "push" && invocation.flags.isOn("ignore-push-failures")
+    try invocation.withProgress("Pushing") { (progress) throws(CLIError) in
       for (name, service) in project.services {
         guard service.hasBuild, let image = service.image else {
-          if !isQuiet { progress.report(name, "", .done, text: "Skipped") }
+          if !isQuiet { progress.reportProgress(of: name, status: "", state: .done, text: "Skipped") }
           continue
         }
-        for tag in [image] + service["build"]["tags"].texts {
-          do throws(CLIError) { try pushImage(tag, call, isQuiet ? nil : progress) } catch {
+        for tag in [image] + service["build"]["tags"].stringElements {
+          do throws(CLIError) { try pushImage(tag, invocation: invocation, progress: isQuiet ? nil : progress) } catch {
             if !ignoresFailures { throw error }
             progress.printMessage("Pushing \(name): \(error.message)")
           }
@@ -39,24 +39,24 @@ enum ComposePushCommand {
     }
   }
 
-  private static func pushImage(_ image: String, _ call: ComposeInvocation, _ progress: ComposeProgressDisplay?)
+  private static func pushImage(_ image: String, invocation: ComposeInvocation, progress: ComposeProgressDisplay?)
     throws(CLIError)
   {
     let reference = try ImageReference(argument: image).withDefaultTag
     let login = HTTPHeader(
-      "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
+      "X-Registry-Auth", RegistryCredentialLookup(session: invocation.session).authHeader(for: reference.name))
     var query = URLQueryParameters()
     if let tag = reference.tag { query["tag"] = tag }
-    let stream = try call.engine.open(
-      "POST", "/images/\(pathEscaped(reference.familiarName))/push", query, body: .object([]), headers: [login])
+    let stream = try invocation.engine.openStream(
+      method: "POST", path: "/images/\(pathEscaped(reference.familiarName))/push", query: query, body: .object([]), headers: [login])
     try JSONMessageStream(stream).forEach { message throws(CLIError) in
       guard let progress, let id = message["id"].string, !id.isEmpty else { return }
       let status = message["status"].string ?? ""
       let detail = message["progressDetail"]
       let isDone = ["pushed", "layer already exists"].contains(status.lowercased())
-      let bar = ProgressPrinter(session: call.session, stream: .error)
+      let bar = ProgressPrinter(session: invocation.session, stream: .error)
         .formatProgressBar(.init(current: detail["current"].int ?? 0, total: detail["total"].int ?? 0))
-      progress.report("Pushing \(image): \(id)", bar, isDone ? .done : .working, text: status)
+      progress.reportProgress(of: "Pushing \(image): \(id)", status: bar, state: isDone ? .done : .working, text: status)
     }
   }
 }
@@ -78,8 +78,8 @@ enum ComposePullCommand {
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
-    var project = try call.loadProject(call.arguments)
-    if !flags.isOn("include-deps") { project = try project.selectingServices(call.arguments, reaching: .none) }
+    var project = try call.loadProject(services: call.arguments)
+    if !flags.isOn("include-deps") { project = try project.selectingServices(call.arguments, including: .none) }
     try call.withProgress("Pulling") { (progress) throws(CLIError) in
       var supply = ProjectImageProvider(call: call, project: project)
       supply.isQuiet = flags.isOn("quiet")
@@ -87,25 +87,25 @@ enum ComposePullCommand {
       var pulled: [String: String] = [:]
       var toBuild: [String] = []
       for (name, service) in project.services {
-        func reportSkipped(_ why: String) {
-          progress.report(name, "", .done, text: "Skipped" + (why.isEmpty ? "" : " - \(why)"))
+        func reportSkipped(reason: String) {
+          progress.reportProgress(of: name, status: "", state: .done, text: "Skipped" + (reason.isEmpty ? "" : " - \(reason)"))
         }
         let policy = flags.valueIfGiven("policy") ?? service["pull_policy"].string ?? ""
         guard let image = service.image else {
-          reportSkipped("No image to be pulled")
+          reportSkipped(reason: "No image to be pulled")
           continue
         }
         if ["never", "build"].contains(policy) {
-          reportSkipped("")
-        } else if policy == "missing", supply.known[image] != nil {
-          reportSkipped("Image is already present locally")
+          reportSkipped(reason: "")
+        } else if policy == "missing", supply.localImageIDs[image] != nil {
+          reportSkipped(reason: "Image is already present locally")
         } else if service.hasBuild, flags.isOn("ignore-buildable") {
-          reportSkipped("Image can be built")
+          reportSkipped(reason: "Image can be built")
         } else if let other = pulled[image] {
-          reportSkipped("Image is already being pulled by \(other)")
+          reportSkipped(reason: "Image is already being pulled by \(other)")
         } else {
           pulled[image] = name
-          do throws(CLIError) { try supply.pullImage(service, progress) } catch {
+          do throws(CLIError) { try supply.pullImage(of: service, progress: progress) } catch {
             if service.hasBuild { toBuild.append(name) } else if !flags.isOn("ignore-pull-failures") { throw error }
           }
         }

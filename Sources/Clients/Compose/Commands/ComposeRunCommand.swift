@@ -8,7 +8,7 @@ import SimBase
 /// Source: docker/compose `cmd/compose/run.go`, `pkg/compose/run.go`.
 enum ComposeRunCommand {
   static let command = ComposeCommand(
-    use: "run [OPTIONS] SERVICE [COMMAND] [ARGS...]", short: "Run a one-off command on a service", minimum: 1,
+    use: "run [OPTIONS] SERVICE [COMMAND] [ARGS...]", short: "Run a one-off command on a service", minimumArgumentCount: 1,
     options: [
       Option("build", nil, .bool, "Build image before starting container"),
       Option("cap-add", nil, .list, "Add Linux capabilities"),
@@ -18,10 +18,10 @@ enum ComposeRunCommand {
       Option("env", "e", .texts, "Set environment variables"),
       Option("env-from-file", nil, .texts, "Set environment variables from file"),
       Option("interactive", "i", .bool, default: "true", "Keep STDIN open even if not attached")
-        .withDefaultNote("(default true)"),
+        .withDefaultValueNote("(default true)"),
       Option("label", "l", .texts, "Add or override a label"), Option("name", nil, "Assign a name to the container"),
       Option("no-TTY", "T", .bool, "Disable pseudo-TTY allocation (default: auto-detected)")
-        .withDefaultNote("(default true)"),
+        .withDefaultValueNote("(default true)"),
       Option("no-deps", nil, .bool, "Don't start linked services"),
       Option("publish", "p", .texts, "Publish a container's port(s) to the host"),
       Option("pull", nil, default: "policy", "Pull image before running (\"always\"|\"missing\"|\"never\")"),
@@ -42,12 +42,12 @@ enum ComposeRunCommand {
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
     let name = call.arguments[0]
-    var project = try call.loadProject([name])
-    if flags.isOn("no-deps") { project = try project.selectingServices([name], reaching: .none) }
+    var project = try call.loadProject(services: [name])
+    if flags.isOn("no-deps") { project = try project.selectingServices([name], including: .none) }
     _ = try project.service(name)
     let others = project.disablingServices([name])
-    if !others.services.isEmpty { try startDependencies(others.withoutUnused, call) }
-    let id = try createContainer(try applyingOverrides(try project.service(name), call), in: project, call)
+    if !others.services.isEmpty { try startDependencies(in: others.withoutUnusedResources, invocation: call) }
+    let id = try createContainer(for: try applyingOverrides(to: try project.service(name), from: call), in: project, invocation: call)
     let engine = call.engine
     if flags.isOn("detach") {
       try engine.post("/containers/\(id)/start")
@@ -67,110 +67,110 @@ enum ComposeRunCommand {
     }
   }
 
-  private static func shouldAllocateTTY(_ call: ComposeInvocation) -> Bool {
-    if call.flags.isSet("no-TTY") { return !call.flags.isOn("no-TTY") }
-    return call.session.host.isTerminal(.output) && call.session.host.isTerminal(.input)
+  private static func shouldAllocateTTY(_ invocation: ComposeInvocation) -> Bool {
+    if invocation.flags.isSet("no-TTY") { return !invocation.flags.isOn("no-TTY") }
+    return invocation.session.host.isTerminal(.output) && invocation.session.host.isTerminal(.input)
   }
 
   /// Creates and starts the services that the one-off container depends on.
-  private static func startDependencies(_ project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) {
-    try call.withProgress { (progress) throws(CLIError) in
+  private static func startDependencies(in project: ComposeProject, invocation: ComposeInvocation) throws(CLIError) {
+    try invocation.withProgress { (progress) throws(CLIError) in
       var options = ComposeCreateOptions()
-      options.removesOrphans = call.flags.isOn("remove-orphans")
-      options.ignoresOrphans = call.isEnvironmentFlagSet("COMPOSE_IGNORE_ORPHANS")
-      options.isQuiet = call.flags.isOn("quiet-pull")
-      try ProjectReconciler(call, project, options, progress).createMissingResources()
-      try ServiceStarter(call: call, project: project, progress: progress).start()
+      options.removesOrphans = invocation.flags.isOn("remove-orphans")
+      options.ignoresOrphans = invocation.isEnvironmentFlagSet("COMPOSE_IGNORE_ORPHANS")
+      options.isQuiet = invocation.flags.isOn("quiet-pull")
+      try ProjectReconciler(invocation, project, options, progress).createMissingResources()
+      try ServiceStarter(call: invocation, project: project, progress: progress).startAllServices()
     }
   }
 
   /// Returns the service with the overrides from the `run` flags applied.
-  private static func applyingOverrides(_ original: ComposeProjectService, _ call: ComposeInvocation) throws(CLIError)
+  private static func applyingOverrides(to original: ComposeProjectService, from invocation: ComposeInvocation) throws(CLIError)
     -> ComposeProjectService
   {
-    let flags = call.flags
+    let flags = invocation.flags
     var service = original
     func jsonArray(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
-    service.setField("tty", .bool(shouldAllocateTTY(call)))
-    service.setField("stdin_open", .bool(flags.isOn("interactive")))
+    service.setField("tty", to: .bool(shouldAllocateTTY(invocation)))
+    service.setField("stdin_open", to: .bool(flags.isOn("interactive")))
     if !flags.isOn("service-ports") {
       var ports: [JSON] = []
       for text in flags.allValues("publish") { ports += try ShortSyntaxExpander.parsePorts(text) }
-      service.setField("ports", ports.isEmpty ? nil : .array(ports))
+      service.setField("ports", to: ports.isEmpty ? nil : .array(ports))
     }
     var volumes = service["volumes"].array ?? []
     for text in flags.allValues("volume") {
       let mount = try ShortSyntaxExpander.parseMount(.string(text))
       volumes.append(
         try ComposePathResolver(
-          folder: call.session.host.workingDirectory, home: call.session.host.environmentVariable("HOME") ?? ""
+          folder: invocation.session.host.workingDirectory, home: invocation.session.host.environmentVariable("HOME") ?? ""
         )
         .resolvingPaths(["services": ["x": ["volumes": [mount]]]])["services"]["x"]["volumes"][0])
     }
-    if !volumes.isEmpty { service.setField("volumes", .array(volumes)) }
-    let command = Array(call.arguments.dropFirst())
-    if !command.isEmpty { service.setField("command", jsonArray(command)) }
+    if !volumes.isEmpty { service.setField("volumes", to: .array(volumes)) }
+    let command = Array(invocation.arguments.dropFirst())
+    if !command.isEmpty { service.setField("command", to: jsonArray(command)) }
     if flags.isSet("entrypoint") {
       do throws(FlagError) {
         service.setField(
-          "entrypoint", jsonArray(try splitShellWords(flags.stringValue("entrypoint"), hasComments: false)))
+          "entrypoint", to: jsonArray(try splitShellWords(flags.stringValue("entrypoint"), hasComments: false)))
       } catch {
         throw error.failure
       }
-      if command.isEmpty { service.setField("command", .array([])) }
+      if command.isEmpty { service.setField("command", to: .array([])) }
     }
     for (flag, key) in [("user", "user"), ("workdir", "working_dir")] where flags.isSet(flag) {
-      service.setField(key, .string(flags.stringValue(flag)))
+      service.setField(key, to: .string(flags.stringValue(flag)))
     }
     let variables = try EnvVariableReader.collectVariables(
-      files: flags.allValues("env-from-file"), flags: flags.allValues("env"), in: call.session.host)
+      files: flags.allValues("env-from-file"), flags: flags.allValues("env"), in: invocation.session.host)
     var environment = service["environment"].fields == nil ? JSON.object([]) : service["environment"]
     for text in variables { if let (key, value) = text.splitOnce("=") { environment[field: key] = .string(value) } }
-    service.setField("environment", environment)
+    service.setField("environment", to: environment)
     for (flag, key, other) in [("cap-add", "cap_add", "cap_drop"), ("cap-drop", "cap_drop", "cap_add")] {
       let given = flags.allValues(flag)
       if given.isEmpty { continue }
-      service.setField(key, jsonArray(service[key].texts + given))
-      service.setField(other, jsonArray(service[other].texts.filter { !given.contains($0) }))
+      service.setField(key, to: jsonArray(service[key].stringElements + given))
+      service.setField(other, to: jsonArray(service[other].stringElements.filter { !given.contains($0) }))
     }
-    var labels = service["labels"].textTable
+    var labels = service["labels"].stringMap
     for (key, value) in flags.keyValueMap("label") { labels[key] = value }
-    if !labels.isEmpty { service.setField("labels", .object(labels.map { .init($0.key, .string($0.value)) })) }
-    service.setField("restart", nil)
+    if !labels.isEmpty { service.setField("labels", to: .object(labels.map { .init($0.key, .string($0.value)) })) }
+    service.setField("restart", to: nil)
     if var deploy = service.json[field: "deploy"] {
       deploy[field: "restart_policy"] = nil
-      service.setField("deploy", deploy)
+      service.setField("deploy", to: deploy)
     }
     return service
   }
 
   /// Creates the one-off container and returns its ID.
   private static func createContainer(
-    _ service: ComposeProjectService, in project: ComposeProject, _ call: ComposeInvocation
+    for service: ComposeProjectService, in project: ComposeProject, invocation: ComposeInvocation
   )
     throws(CLIError) -> String
   {
-    let flags = call.flags
-    var alone = try project.selectingServices([service.name], reaching: .none).withoutUnused
+    let flags = invocation.flags
+    var alone = try project.selectingServices([service.name], including: .none).withoutUnusedResources
     alone.services[service.name] = service
-    if flags.isOn("build") { alone.services[service.name]?.setField("pull_policy", "build") }
-    if flags.isSet("pull") { alone.services[service.name]?.setField("pull_policy", .string(flags.stringValue("pull"))) }
-    let images = try call.withProgress { (progress) throws(CLIError) in
-      var supply = ProjectImageProvider(call: call, project: alone)
+    if flags.isOn("build") { alone.services[service.name]?.setField("pull_policy", to: "build") }
+    if flags.isSet("pull") { alone.services[service.name]?.setField("pull_policy", to: .string(flags.stringValue("pull"))) }
+    let images = try invocation.withProgress { (progress) throws(CLIError) in
+      var supply = ProjectImageProvider(call: invocation, project: alone)
       supply.isQuiet = flags.isOn("quiet-pull")
-      let images = try supply.ensureImages(progress)
-      let resources = ProjectResourceProvisioner(call: call, project: alone, progress: progress)
+      let images = try supply.ensureImages(progress: progress)
+      let resources = ProjectResourceProvisioner(call: invocation, project: alone, progress: progress)
       _ = (try resources.ensureNetworks(), try resources.ensureVolumes())
       return images
     }
     if !flags.isOn("no-deps") {
-      let quiet = ComposeProgressDisplay(session: call.session, mode: .quiet, title: "")
-      let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name, oneOffs: .with))
-      try DependencyWaiter(call: call, project: project, progress: quiet)
+      let quiet = ComposeProgressDisplay(session: invocation.session, mode: .quiet, title: "")
+      let replicas = try invocation.engine.listComposeContainers(ComposeContainerQuery(project: project.name, oneOffs: .with))
+      try DependencyWaiter(call: invocation, project: project, progress: quiet)
         .wait(for: service.dependencies, by: service.name, among: replicas)
     }
     // The slug must be unique. A hash of the time and the arguments replaces Compose's random value.
-    let slug = SHA256.hexDigest("\(project.name) \(service.name) \(call.session.now.rfc3339Nano) \(call.arguments)")
+    let slug = SHA256.hexDigest("\(project.name) \(service.name) \(invocation.session.now.rfc3339Nano) \(invocation.arguments)")
     let given = flags.stringValue("name")
     let separator = project.separator
     let name =
@@ -182,8 +182,8 @@ enum ComposeRunCommand {
     request.hasAliases = flags.isOn("use-aliases")
     request.takesInput = flags.isOn("interactive") && !flags.isOn("detach")
     request.removesItself = flags.isOn("rm")
-    let replica = try call.engine.createComposeContainer(request, named: name) { call.notices.warn($0) }
-    try InlineSecretWriter(call: call, project: project, service: service).write(into: replica.id)
+    let replica = try invocation.engine.createComposeContainer(request, named: name) { invocation.notices.warn($0) }
+    try InlineSecretWriter(call: invocation, project: project, service: service).copySecretsAndConfigs(intoContainer: replica.id)
     return replica.id
   }
 }

@@ -6,7 +6,7 @@ import SimBase
 /// Source: docker/compose `cmd/compose/scale.go`.
 enum ComposeScaleCommand {
   static let command = ComposeCommand(
-    use: "scale [SERVICE=REPLICAS...]", short: "Scale services ", minimum: 1,
+    use: "scale [SERVICE=REPLICAS...]", short: "Scale services ", minimumArgumentCount: 1,
     options: [Option("no-deps", nil, .bool, "Don't start linked services")],
     run: { (call: ComposeInvocation) throws(CLIError) in
       var counts = SortedMap<String, Int>()
@@ -19,8 +19,8 @@ enum ComposeScaleCommand {
         }
         counts[name] = number
       }
-      var project = try call.loadProject(counts.keys)
-      if call.flags.isOn("no-deps") { project = try project.selectingServices(counts.keys, reaching: .none) }
+      var project = try call.loadProject(services: counts.keys)
+      if call.flags.isOn("no-deps") { project = try project.selectingServices(counts.keys, including: .none) }
       for (name, count) in counts {
         _ = try project.service(name)
         project.services[name]?.scale = count
@@ -28,7 +28,7 @@ enum ComposeScaleCommand {
       try call.withProgress { (progress) throws(CLIError) in
         try ProjectReconciler(call, project, ComposeCreateOptions(services: counts.keys), progress)
           .createMissingResources()
-        try ServiceStarter(call: call, project: project, progress: progress).start()
+        try ServiceStarter(call: call, project: project, progress: progress).startAllServices()
       }
     })
 }

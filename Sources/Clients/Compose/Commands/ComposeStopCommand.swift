@@ -9,19 +9,19 @@ enum ComposeStopCommand {
   static let command = ComposeCommand(
     use: "stop [OPTIONS] [SERVICE...]", short: "Stop services", options: [timeout],
     run: { (call: ComposeInvocation) throws(CLIError) in
-      let project = try call.loadOrDiscoverProject(call.arguments)
+      let project = try call.loadOrDiscoverProject(services: call.arguments)
       try call.withProgress("Stopping") { (progress) throws(CLIError) in
-        try stopServices(project, call.arguments, call, progress)
+        try stopServices(of: project, named: call.arguments, invocation: call, progress: progress)
       }
     })
 
   /// Stops the services in reverse dependency order.
   static func stopServices(
-    _ project: ComposeProject, _ services: [String], _ call: ComposeInvocation, _ progress: ComposeProgressDisplay
+    of project: ComposeProject, named services: [String], invocation: ComposeInvocation, progress: ComposeProgressDisplay
   ) throws(CLIError) {
-    let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
-    let timeout = ["up", "stop"].contains(call.command) ? call.timeout : nil
-    let containers = ContainerStopper(engine: call.engine, progress: progress, timeout: timeout)
+    let replicas = try invocation.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
+    let timeout = ["up", "stop"].contains(invocation.command) ? invocation.timeout : nil
+    let containers = ContainerStopper(engine: invocation.engine, progress: progress, timeout: timeout)
     for wave in project.dependencyLevels.reversed() {
       let names = services.isEmpty ? wave : wave.filter(services.contains)
       try containers.stop(replicas.filter { names.contains($0.service) })
@@ -34,7 +34,7 @@ enum ComposeStartCommand {
   static let command = ComposeCommand(
     use: "start [SERVICE...]", short: "Start services",
     run: { (call: ComposeInvocation) throws(CLIError) in
-      let (file, name) = try call.loadProjectOrName(call.arguments)
+      let (file, name) = try call.loadProjectOrName(services: call.arguments)
       var project = file
       if project == nil {
         let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: name))
@@ -47,7 +47,7 @@ enum ComposeStartCommand {
       }
       guard let project else { return }
       try call.withProgress { (progress) throws(CLIError) in
-        try ServiceStarter(call: call, project: project, progress: progress).start()
+        try ServiceStarter(call: call, project: project, progress: progress).startAllServices()
       }
     })
 }
@@ -59,14 +59,14 @@ enum ComposeRestartCommand {
     options: [Option("no-deps", nil, .bool, "Don't restart dependent services"), ComposeStopCommand.timeout], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
-    var project = try call.loadOrDiscoverProject([]).enablingServices(call.arguments)
+    var project = try call.loadOrDiscoverProject(services: []).enablingServices(call.arguments)
     // Only dependencies with `restart: true` are followed.
     for name in project.services.keys {
       let bound = (project.services[name]?.dependencies ?? SortedMap()).filter { $0.value.restarts }
       project.services[name]?.dependencies = SortedMap(bound.map { ($0.key, $0.value) })
     }
-    if call.flags.isOn("no-deps") { project = try project.selectingServices(call.arguments, reaching: .none) }
-    if !call.arguments.isEmpty { project = try project.selectingServices(call.arguments, reaching: .dependents) }
+    if call.flags.isOn("no-deps") { project = try project.selectingServices(call.arguments, including: .none) }
+    if !call.arguments.isEmpty { project = try project.selectingServices(call.arguments, including: .dependents) }
     let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
     try call.withProgress("Restarting") { (progress) throws(CLIError) in
       let containers = ContainerStopper(engine: call.engine, progress: progress)
@@ -76,10 +76,10 @@ enum ComposeRestartCommand {
             .wait(for: project.services[name]?.dependencies ?? SortedMap(), by: name, among: replicas)
         }
         let own = replicas.filter { wave.contains($0.service) }
-        progress.begin(own.map(\.name), "Restarting")
+        progress.reportInitialStatus(ofContainers: own.map(\.name), status: "Restarting")
         let query: URLQueryParameters = call.timeout.map { ["t": $0] } ?? [:]
         try containers.sendRequestToEach(
-          own, "POST", "/restart", query, done: "Started", failed: "Error while Restarting")
+          own, method: "POST", action: "/restart", query: query, doneStatus: "Started", failedStatus: "Error while Restarting")
       }
     }
   }
@@ -94,38 +94,38 @@ enum ComposeKillCommand {
       Option("signal", "s", default: "SIGKILL", "SIGNAL to send to the container"),
     ],
     run: { (call: ComposeInvocation) throws(CLIError) in
-      let project = try call.loadOrDiscoverProject(call.arguments)
+      let project = try call.loadOrDiscoverProject(services: call.arguments)
       let query = ComposeContainerQuery(
-        project: project.name, oneOffs: .with, hasStopped: false, services: call.arguments)
+        project: project.name, oneOffs: .with, includesStopped: false, services: call.arguments)
       var replicas = try call.engine.listComposeContainers(query)
       if !call.flags.isOn("remove-orphans") { replicas = replicas.filter { project.services.contains($0.service) } }
       if replicas.isEmpty { return call.session.host.write(Array("no container to kill".utf8), to: .error) }
       try call.withProgress("Killing") { (progress) throws(CLIError) in
-        progress.begin(replicas.map(\.name), "Killing")
+        progress.reportInitialStatus(ofContainers: replicas.map(\.name), status: "Killing")
         try ContainerStopper(engine: call.engine, progress: progress).sendRequestToEach(
-          replicas, "POST", "/kill", ["signal": call.flags.stringValue("signal")], done: "Killed",
-          failed: "Error while Killing")
+          replicas, method: "POST", action: "/kill", query: ["signal": call.flags.stringValue("signal")], doneStatus: "Killed",
+          failedStatus: "Error while Killing")
       }
     })
 }
 
 /// `docker compose pause` and `unpause`.
 enum ComposePauseCommand {
-  static let pause = makeCommand("pause", "Pause services", "Pausing", "Paused")
-  static let unpause = makeCommand("unpause", "Unpause services", "Running", "Unpaused")
+  static let pause = makeCommand(name: "pause", summary: "Pause services", progressTitle: "Pausing", doneStatus: "Paused")
+  static let unpause = makeCommand(name: "unpause", summary: "Unpause services", progressTitle: "Running", doneStatus: "Unpaused")
 
   private static func makeCommand(
-    _ name: String, _ short: String, _ title: String, _ done: String
+    name: String, summary short: String, progressTitle title: String, doneStatus done: String
   ) -> ComposeCommand {
     ComposeCommand(use: "\(name) [SERVICE...]", short: short) { (call: ComposeInvocation) throws(CLIError) in
-      let (project, projectName) = try call.loadProjectOrName(call.arguments)
+      let (project, projectName) = try call.loadProjectOrName(services: call.arguments)
       var replicas = try call.engine.listComposeContainers(
-        ComposeContainerQuery(project: projectName, hasStopped: false, services: call.arguments))
+        ComposeContainerQuery(project: projectName, includesStopped: false, services: call.arguments))
       if let project { replicas = replicas.filter { project.services.contains($0.service) } }
       try call.withProgress(title) { (progress) throws(CLIError) in
         for replica in replicas {
           try call.engine.post("/containers/\(replica.id)/\(name)")
-          progress.reportContainer(replica.name, done, .done)
+          progress.reportContainer(named: replica.name, status: done, state: .done)
         }
       }
     }
@@ -134,8 +134,8 @@ enum ComposePauseCommand {
 
 extension ComposeInvocation {
   /// Loads the project from its files or, given only `-p`, reconstructs it from labels on the engine.
-  func loadOrDiscoverProject(_ services: [String]) throws(CLIError) -> ComposeProject {
-    let (project, name) = try loadProjectOrName(services)
+  func loadOrDiscoverProject(services: [String]) throws(CLIError) -> ComposeProject {
+    let (project, name) = try loadProjectOrName(services: services)
     if let project { return project }
     let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: name.lowercased()))
     return try ComposeProject(name: name.lowercased(), from: replicas, with: engine)

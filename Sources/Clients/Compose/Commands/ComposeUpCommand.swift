@@ -9,7 +9,7 @@ import SimBase
 enum ComposeUpCommand {
   static let command = ComposeCommand(
     use: "up [OPTIONS] [SERVICE...]", short: "Create and start containers",
-    options: CreateFlags.options + [
+    options: ComposeCreateFlags.options + [
       Option(
         "abort-on-container-exit", nil, .bool,
         "Stops all containers if any container was stopped. Incompatible with -d"),
@@ -51,15 +51,15 @@ enum ComposeUpCommand {
 
   static func run(_ call: ComposeInvocation) throws(CLIError) {
     try validateFlags(call.flags)
-    var project = try call.loadProject(call.arguments)
+    var project = try call.loadProject(services: call.arguments)
     if project.services.isEmpty { throw CLIError("no service selected") }
-    try CreateFlags.applyFlags(call, to: &project)
-    if call.flags.isOn("no-deps") { project = try project.selectingServices(call.arguments, reaching: .none) }
+    try ComposeCreateFlags.applyFlags(of: call, to: &project)
+    if call.flags.isOn("no-deps") { project = try project.selectingServices(call.arguments, including: .none) }
     let code = call.flags.stringValue("exit-code-from")
     if !code.isEmpty { _ = try project.service(code) }
-    if call.flags.isOn("no-start") { return try ComposeCreateCommand.createContainers(project, call, "Creating") }
-    if call.flags.isOn("detach") || call.flags.isOn("wait") { return try startDetached(project, call) }
-    try startAttached(project, call)
+    if call.flags.isOn("no-start") { return try ComposeCreateCommand.createContainers(of: project, invocation: call, progressTitle: "Creating") }
+    if call.flags.isOn("detach") || call.flags.isOn("wait") { return try startDetached(project, invocation: call) }
+    try startAttached(project, invocation: call)
   }
 
   private static func validateFlags(_ flags: ParsedFlags) throws(CLIError) {
@@ -87,55 +87,55 @@ enum ComposeUpCommand {
     ] where flags.isOn(a) && flags.isOn(b) { throw CLIError("--\(a) and --\(b) are incompatible") }
   }
 
-  private static func startDetached(_ project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) {
-    try call.withProgress { (progress) throws(CLIError) in
-      let convergence = ProjectReconciler(call, project, CreateFlags.createOptions(call), progress)
+  private static func startDetached(_ project: ComposeProject, invocation: ComposeInvocation) throws(CLIError) {
+    try invocation.withProgress { (progress) throws(CLIError) in
+      let convergence = ProjectReconciler(invocation, project, ComposeCreateFlags.makeCreateOptions(from: invocation), progress)
       try convergence.createMissingResources()
-      var starting = ServiceStarter(call: call, project: convergence.project, progress: progress)
-      starting.waitsForAll = call.flags.isOn("wait")
-      if call.flags.intValue("wait-timeout") > 0 { starting.timeout = .seconds(call.flags.intValue("wait-timeout")) }
-      try starting.start()
+      var starting = ServiceStarter(call: invocation, project: convergence.project, progress: progress)
+      starting.waitsForAll = invocation.flags.isOn("wait")
+      if invocation.flags.intValue("wait-timeout") > 0 { starting.timeout = .seconds(invocation.flags.intValue("wait-timeout")) }
+      try starting.startAllServices()
     }
   }
 
   // MARK: Attached
 
-  private static func startAttached(_ project: ComposeProject, _ call: ComposeInvocation) throws(CLIError) {
-    try ComposeCreateCommand.createContainers(project, call, "Running")
-    let followed = try followedServices(project, call)
-    let follower = LogFollower(call, project: project.name, services: call.arguments.isEmpty ? [] : followed)
+  private static func startAttached(_ project: ComposeProject, invocation: ComposeInvocation) throws(CLIError) {
+    try ComposeCreateCommand.createContainers(of: project, invocation: invocation, progressTitle: "Running")
+    let followed = try servicesWithShownOutput(in: project, invocation: invocation)
+    let follower = LogFollower(invocation, project: project.name, services: invocation.arguments.isEmpty ? [] : followed)
     follower.separatesErrors = true
     defer { follower.close() }
-    try attachToContainers(followed, project, follower, call)
+    try attachToContainers(ofServices: followed, in: project, follower: follower, invocation: invocation)
     var firstExit: Int32?
     var chosenExit: Int32?
-    let chosen = call.flags.stringValue("exit-code-from")
-    let onlyFailures = call.flags.isOn("abort-on-container-failure")
-    let aborts = call.flags.isOn("abort-on-container-exit") || onlyFailures || !chosen.isEmpty
+    let chosen = invocation.flags.stringValue("exit-code-from")
+    let onlyFailures = invocation.flags.isOn("abort-on-container-failure")
+    let aborts = invocation.flags.isOn("abort-on-container-exit") || onlyFailures || !chosen.isEmpty
     follower.onExit = { service, code in
       if service == chosen, chosenExit == nil { chosenExit = code }
       if firstExit == nil, !(onlyFailures && code == 0) { firstExit = code }
     }
     try follower.subscribeToEvents()
-    let quiet = ComposeProgressDisplay(session: call.session, mode: .quiet, title: "")
-    var starting = ServiceStarter(call: call, project: project, progress: quiet)
+    let quiet = ComposeProgressDisplay(session: invocation.session, mode: .quiet, title: "")
+    var starting = ServiceStarter(call: invocation, project: project, progress: quiet)
     starting.onPoll = { () throws(CLIError) in while try follower.poll() {} }
-    do throws(CLIError) { try starting.start() } catch { if error.status != 130 { throw error } }
+    do throws(CLIError) { try starting.startAllServices() } catch { if error.status != 130 { throw error } }
     var isStopping = false
-    while !follower.isOver {
+    while !follower.isFinished {
       if try follower.poll() { continue }
-      let isInterrupted = call.session.host.isInterrupted
+      let isInterrupted = invocation.session.host.isInterrupted
       if !isStopping, isInterrupted || aborts && firstExit != nil {
         isStopping = true
         if isInterrupted {
-          call.session.print("Gracefully Stopping... press Ctrl+C again to force")
+          invocation.session.print("Gracefully Stopping... press Ctrl+C again to force")
         } else {
-          call.session.warn("Aborting on container exit...")
+          invocation.session.warn("Aborting on container exit...")
         }
-        let progress = ComposeProgressDisplay(session: call.session, mode: .plain, title: "")
-        try ComposeStopCommand.stopServices(project, call.arguments, call, progress)
+        let progress = ComposeProgressDisplay(session: invocation.session, mode: .plain, title: "")
+        try ComposeStopCommand.stopServices(of: project, named: invocation.arguments, invocation: invocation, progress: progress)
       } else {
-        call.engine.sleep(.milliseconds(50))
+        invocation.engine.sleep(.milliseconds(50))
       }
     }
     let code = chosen.isEmpty ? firstExit : chosenExit
@@ -143,26 +143,26 @@ enum ComposeUpCommand {
   }
 
   /// Returns the services whose output is shown. By default, those started only as dependencies are left out.
-  private static func followedServices(_ project: ComposeProject, _ call: ComposeInvocation) throws(CLIError)
+  private static func servicesWithShownOutput(in project: ComposeProject, invocation: ComposeInvocation) throws(CLIError)
     -> [String]
   {
-    let flags = call.flags
+    let flags = invocation.flags
     var names = flags.allValues("attach")
     if let unknown = names.first(where: { !project.services.contains($0) }) {
       throw CLIError("cannot attach to services not included in up: \(unknown)")
     }
     if names.isEmpty {
       let reach: ComposeProject.SelectionScope = flags.isOn("attach-dependencies") ? .dependencies : .none
-      names = try project.serviceNames(from: call.arguments, reaching: reach)
+      names = try project.serviceNames(from: invocation.arguments, including: reach)
         .filter { project.services[$0]?["attach"].bool != false }
     }
     return names.filter { !flags.allValues("no-attach").contains($0) }
   }
 
   private static func attachToContainers(
-    _ services: [String], _ project: ComposeProject, _ follower: LogFollower, _ call: ComposeInvocation
+    ofServices services: [String], in project: ComposeProject, follower: LogFollower, invocation: ComposeInvocation
   ) throws(CLIError) {
-    let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
+    let replicas = try invocation.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
       .filter { services.contains($0.service) }.sorted { $0.name < $1.name }
     if replicas.isEmpty { return }
     follower.printAttachingMessage(replicas)

@@ -11,18 +11,18 @@ enum ComposeTopCommand {
     run: { (call: ComposeInvocation) throws(CLIError) in
       let name = try call.projectName().lowercased()
       let replicas = try call.engine.listComposeContainers(
-        ComposeContainerQuery(project: name, oneOffs: .with, hasStopped: false)
+        ComposeContainerQuery(project: name, oneOffs: .with, includesStopped: false)
       )
       .filter { call.arguments.isEmpty || call.arguments.contains($0.service) }.sorted { $0.name < $1.name }
       var titles = ["SERVICE", "#"]
       var rows: [[String: String]] = []
       for replica in replicas {
         let answer = try call.engine.get("/containers/\(replica.id)/top")
-        let own = answer["Titles"].texts
+        let own = answer["Titles"].stringElements
         for title in own where !titles.contains(title) { titles.append(title) }
         for process in answer["Processes"].array ?? [] {
           var row = ["SERVICE": replica.service, "#": replica.labelValue(ComposeLabel.number)]
-          for (title, cell) in zip(own, process.texts) { row[title] = cell }
+          for (title, cell) in zip(own, process.stringElements) { row[title] = cell }
           rows.append(row)
         }
       }
@@ -38,7 +38,7 @@ enum ComposeTopCommand {
 /// `docker compose port`: prints the host address on which a container port is published.
 enum ComposePortCommand {
   static let command = ComposeCommand(
-    use: "port [OPTIONS] SERVICE PRIVATE_PORT", short: "Print the public port for a port binding", minimum: 2,
+    use: "port [OPTIONS] SERVICE PRIVATE_PORT", short: "Print the public port for a port binding", minimumArgumentCount: 2,
     options: [
       Option("index", nil, .int, "Index of the container if service has multiple replicas"),
       Option("protocol", nil, default: "tcp", "tcp or udp"),
@@ -72,7 +72,7 @@ enum ComposeImagesCommand {
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
-    let query = ComposeContainerQuery(project: try call.projectName().lowercased(), oneOffs: .with, hasHash: false)
+    let query = ComposeContainerQuery(project: try call.projectName().lowercased(), oneOffs: .with, requiresConfigHash: false)
     let replicas = try call.engine.listComposeContainers(query)
       .filter { call.arguments.isEmpty || call.arguments.contains($0.service) }.sorted { $0.name < $1.name }
     var rows: [[String]] = []
@@ -96,8 +96,8 @@ enum ComposeImagesCommand {
       return
     }
     try call.printRows(
-      rows, under: ["CONTAINER", "REPOSITORY", "TAG", "PLATFORM", "IMAGE ID", "SIZE", "CREATED"],
-      keys: ["ContainerName", "Repository", "Tag", "Platform", "ID", "Size", "LastTagTime"])
+      rows, headers: ["CONTAINER", "REPOSITORY", "TAG", "PLATFORM", "IMAGE ID", "SIZE", "CREATED"],
+      jsonKeys: ["ContainerName", "Repository", "Tag", "Platform", "ID", "Size", "LastTagTime"])
   }
 }
 

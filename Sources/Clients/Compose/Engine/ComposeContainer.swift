@@ -46,20 +46,20 @@ struct ComposeContainerQuery {
   var project: String
   var oneOffs = OneOffContainerFilter.without
   /// Whether stopped containers are included.
-  var hasStopped = true
+  var includesStopped = true
   var services: [String] = []
   var number = 0
   /// Whether only containers with a config-hash label match. Compose omits this filter when starting services.
-  var hasHash = true
+  var requiresConfigHash = true
 
   var query: URLQueryParameters {
     var filters = APIListFilters(("label", "\(ComposeLabel.project)=\(project)"))
-    if hasHash { filters.add("label", ComposeLabel.hash) }
-    if services.count == 1 { filters.add("label", "\(ComposeLabel.service)=\(services[0])") }
-    if oneOffs == .without { filters.add("label", "\(ComposeLabel.oneOff)=False") }
-    if number > 0 { filters.add("label", "\(ComposeLabel.number)=\(number)") }
+    if requiresConfigHash { filters.add(key: "label", value: ComposeLabel.hash) }
+    if services.count == 1 { filters.add(key: "label", value: "\(ComposeLabel.service)=\(services[0])") }
+    if oneOffs == .without { filters.add(key: "label", value: "\(ComposeLabel.oneOff)=False") }
+    if number > 0 { filters.add(key: "label", value: "\(ComposeLabel.number)=\(number)") }
     var query = filters.query
-    if hasStopped { query["all"] = "1" }
+    if includesStopped { query["all"] = "1" }
     return query
   }
 }
@@ -67,7 +67,7 @@ struct ComposeContainerQuery {
 extension DaemonClient {
   /// Lists the containers of a project that match `query`.
   func listComposeContainers(_ query: ComposeContainerQuery) throws(CLIError) -> [ComposeContainer] {
-    let all = (try get("/containers/json", query.query).array ?? []).map { ComposeContainer($0) }
+    let all = (try get("/containers/json", query: query.query).array ?? []).map { ComposeContainer($0) }
     return query.services.count > 1 ? all.filter { query.services.contains($0.service) } : all
   }
 
@@ -77,7 +77,7 @@ extension DaemonClient {
     oneOffs: ComposeContainerQuery.OneOffContainerFilter = .with
   ) throws(CLIError) -> ComposeContainer {
     let query = ComposeContainerQuery(
-      project: project, oneOffs: oneOffs, hasStopped: false, services: [service], number: number)
+      project: project, oneOffs: oneOffs, includesStopped: false, services: [service], number: number)
     let found = try listComposeContainers(query).min {
       ($0.isOneOff ? 1 : 0, $0.number) < ($1.isOneOff ? 1 : 0, $1.number)
     }

@@ -17,7 +17,7 @@ struct ComposeContainerCreateRequest {
   /// Labels that only this container has.
   var labels: [(String, String)] = []
   /// Mounts inherited from the container that this one replaces.
-  var inherited: [JSON] = []
+  var inheritedMounts: [JSON] = []
   /// The container's legacy links, each as `container:alias`.
   var links: [String] = []
   /// Whether the container gets the service's name and aliases as network aliases.
@@ -28,11 +28,11 @@ struct ComposeContainerCreateRequest {
 
   func makeRequestBody() throws(CLIError) -> JSON {
     var body = JSON.object([])
-    func copyFields(_ keys: [(String, String)], to json: inout JSON) {
+    func copyFields(renaming keys: [(String, String)], to json: inout JSON) {
       for (own, theirs) in keys { if let value = service.json[field: own] { json[field: theirs] = value } }
     }
     copyFields(
-      [
+      renaming: [
         ("hostname", "Hostname"), ("domainname", "Domainname"), ("user", "User"), ("tty", "Tty"),
         ("stdin_open", "OpenStdin"), ("working_dir", "WorkingDir"), ("stop_signal", "StopSignal"),
       ], to: &body)
@@ -42,7 +42,7 @@ struct ComposeContainerCreateRequest {
       body[field: "AttachStdin"] = true
       body[field: "StdinOnce"] = .bool(service["stdin_open"].bool == true)
     }
-    let exposed = Set(service["expose"].texts + ports.map(\.key)).sorted()
+    let exposed = Set(service["expose"].stringElements + ports.map(\.key)).sorted()
     if !exposed.isEmpty { body[field: "ExposedPorts"] = .object(exposed.map { .init($0, .object([])) }) }
     body[field: "Env"] = .array(
       (service["environment"].fields ?? []).map {
@@ -65,7 +65,7 @@ struct ComposeContainerCreateRequest {
   }
 
   private var allLabels: SortedMap<String, String> {
-    var all = service["labels"].textTable
+    var all = service["labels"].stringMap
     all[ComposeLabel.project] = project.name
     all[ComposeLabel.service] = service.name
     all[ComposeLabel.version] = ComposeCommandLine.version
@@ -114,7 +114,7 @@ struct ComposeContainerCreateRequest {
 
   private func makeHostConfig() throws(CLIError) -> JSON {
     var host = HostConfigResourceEncoder(service: service).json
-    let (binds, mounts) = try ServiceMountConverter(project: project, service: service, inherited: inherited)
+    let (binds, mounts) = try ServiceMountConverter(project: project, service: service, inherited: inheritedMounts)
       .bindsAndMounts()
     if !binds.isEmpty { host[field: "Binds"] = .array(binds.map { .string($0) }) }
     if !mounts.isEmpty { host[field: "Mounts"] = .array(mounts) }
@@ -129,16 +129,16 @@ struct ComposeContainerCreateRequest {
   }
 
   private var restartPolicy: JSON {
-    func encodeRestartPolicy(_ condition: String, _ attempts: Int64) -> JSON {
+    func encodeRestartPolicy(condition: String, maxAttempts attempts: Int64) -> JSON {
       let names = ["none": "no", "any": "always"]
       return ["Name": .string(names[condition] ?? condition), "MaximumRetryCount": .int(attempts)]
     }
     if let deployed = service["deploy"][field: "restart_policy"] {
-      return encodeRestartPolicy(deployed["condition"].string ?? "", deployed["max_attempts"].int ?? 0)
+      return encodeRestartPolicy(condition: deployed["condition"].string ?? "", maxAttempts: deployed["max_attempts"].int ?? 0)
     }
     let text = service["restart"].string ?? ""
     let (condition, attempts) = text.splitOnce(":") ?? (text, "0")
-    return encodeRestartPolicy(condition, Int64(attempts) ?? 0)
+    return encodeRestartPolicy(condition: condition, maxAttempts: Int64(attempts) ?? 0)
   }
 
   // MARK: Networks
@@ -156,13 +156,13 @@ struct ComposeContainerCreateRequest {
       guard let network = project.networks[key] else { return nil }
       return (
         network["name"].string ?? key,
-        makeEndpointSettings(service["networks"][key], isFirst: key == service.networks.first)
+        makeEndpointSettings(service["networks"][key], isPrimaryNetwork: key == service.networks.first)
       )
     }
   }
 
-  private func makeEndpointSettings(_ json: JSON, isFirst: Bool) -> JSON {
-    let aliases = [name] + (hasAliases ? [service.name] + json["aliases"].texts : [])
+  private func makeEndpointSettings(_ json: JSON, isPrimaryNetwork isFirst: Bool) -> JSON {
+    let aliases = [name] + (hasAliases ? [service.name] + json["aliases"].stringElements : [])
     var settings: JSON = ["IPAMConfig": .null, "Links": .null, "Aliases": .array(aliases.map { .string($0) })]
     if !links.isEmpty { settings[field: "Links"] = .array(links.map { .string($0) }) }
     if !json.isNull {

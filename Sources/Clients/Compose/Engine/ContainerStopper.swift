@@ -14,30 +14,30 @@ struct ContainerStopper {
   /// Stops containers. A container that is not running counts as stopped.
   func stop(_ replicas: [ComposeContainer]) throws(CLIError) {
     if replicas.isEmpty { return }
-    progress.begin(replicas.map(\.name), "Stopping")
+    progress.reportInitialStatus(ofContainers: replicas.map(\.name), status: "Stopping")
     let query: URLQueryParameters = timeout.map { ["t": $0] } ?? [:]
-    try sendRequestToEach(replicas, "POST", "/stop", query, done: "Stopped", failed: "Error while Stopping")
+    try sendRequestToEach(replicas, method: "POST", action: "/stop", query: query, doneStatus: "Stopped", failedStatus: "Error while Stopping")
   }
 
   func remove(_ replicas: [ComposeContainer], query: URLQueryParameters) throws(CLIError) {
     if replicas.isEmpty { return }
-    progress.begin(replicas.map(\.name), "Removing")
-    try sendRequestToEach(replicas, "DELETE", "", query, done: "Removed", failed: "Error while Removing")
+    progress.reportInitialStatus(ofContainers: replicas.map(\.name), status: "Removing")
+    try sendRequestToEach(replicas, method: "DELETE", action: "", query: query, doneStatus: "Removed", failedStatus: "Error while Removing")
   }
 
   /// Sends the same request for each container and shows the result. A missing container is not an error.
   func sendRequestToEach(
-    _ replicas: [ComposeContainer], _ method: String, _ action: String, _ query: URLQueryParameters, done: String,
-    failed: String
+    _ replicas: [ComposeContainer], method: String, action: String, query: URLQueryParameters, doneStatus done: String,
+    failedStatus failed: String
   ) throws(CLIError) {
-    let answers = engine.send(together: replicas.map { (method, "/containers/\($0.id)\(action)", query) })
+    let answers = engine.sendConcurrently(replicas.map { (method, "/containers/\($0.id)\(action)", query) })
     var failure: CLIError?
     for (replica, answer) in zip(replicas, answers) {
       if case .failure(let error) = answer, !error.isNotFound, !(method == "DELETE" && error.httpStatus == 409) {
-        progress.reportContainer(replica.name, failed, .failed)
+        progress.reportContainer(named: replica.name, status: failed, state: .failed)
         failure = failure ?? error
       } else {
-        progress.reportContainer(replica.name, done, .done)
+        progress.reportContainer(named: replica.name, status: done, state: .done)
       }
     }
     if let failure { throw failure }

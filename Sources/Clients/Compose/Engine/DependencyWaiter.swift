@@ -40,7 +40,7 @@ struct DependencyWaiter {
     for (name, dependency) in dependencies where dependency.condition != "service_started" {
       guard let service = project.services[name], service.scale > 0 else { continue }
       let own = replicas.filter { $0.service == name && !$0.isOneOff }
-      for replica in own { progress.reportContainer(replica.name, "Waiting") }
+      for replica in own { progress.reportContainer(named: replica.name, status: "Waiting") }
       if own.isEmpty {
         let text = "\(dependant) is missing dependency \(name)"
         if dependency.isRequired { throw CLIError(text) }
@@ -58,7 +58,7 @@ struct DependencyWaiter {
       try onPoll()
       if call.session.host.isInterrupted { throw CLIError("", status: 130) }
       var left: [PendingDependency] = []
-      for wait in waits { if try !checkAndReportCondition(wait) { left.append(wait) } }
+      for wait in waits { if try !checkAndReportCondition(of: wait) { left.append(wait) } }
       waits = left
       if let end, !waits.isEmpty, call.session.now > end {
         throw CLIError(
@@ -67,25 +67,25 @@ struct DependencyWaiter {
     }
   }
 
-  private func checkAndReportCondition(_ wait: PendingDependency) throws(CLIError) -> Bool {
-    func reportStatus(_ status: String, _ state: ComposeProgressDisplay.State) {
-      for replica in wait.replicas { progress.reportContainer(replica.name, status, state) }
+  private func checkAndReportCondition(of wait: PendingDependency) throws(CLIError) -> Bool {
+    func reportStatus(_ status: String, state: ComposeProgressDisplay.ResourceProgressState) {
+      for replica in wait.replicas { progress.reportContainer(named: replica.name, status: status, state: state) }
     }
-    switch try checkCondition(wait) {
+    switch try checkCondition(of: wait) {
     case .waiting: return false
-    case .done(let status): reportStatus(status, .done)
+    case .done(let status): reportStatus(status, state: .done)
     case .failed(let words, let skips):
       if wait.dependency.isRequired {
-        reportStatus(wait.dependency.condition == "service_completed_successfully" ? words : "Error", .failed)
+        reportStatus(wait.dependency.condition == "service_completed_successfully" ? words : "Error", state: .failed)
         throw CLIError(words)
       }
-      reportStatus("Skipped: optional dependency \(skips)", .warning)
+      reportStatus("Skipped: optional dependency \(skips)", state: .warning)
       call.notices.warn("optional dependency \(skips)")
     }
     return true
   }
 
-  private func checkCondition(_ wait: PendingDependency) throws(CLIError) -> ConditionStatus {
+  private func checkCondition(of wait: PendingDependency) throws(CLIError) -> ConditionStatus {
     let name = wait.name.goQuoted
     for replica in wait.replicas {
       let container = try call.engine.get("/containers/\(replica.id)/json")

@@ -28,7 +28,7 @@ struct HostConfigResourceEncoder {
     if let logging = service.json[field: "logging"] {
       host[field: "LogConfig"] = ["Type": .string(logging["driver"].string ?? ""), "Config": logging["options"]]
     }
-    let places = service["tmpfs"].texts.map { $0.splitOnce(":") ?? ($0, "") }
+    let places = service["tmpfs"].stringElements.map { $0.splitOnce(":") ?? ($0, "") }
     if !places.isEmpty { host[field: "Tmpfs"] = .object(places.map { .init($0.0, .string($0.1)) }) }
     if let devices = service["devices"].array {
       host[field: "Devices"] = .array(

@@ -44,14 +44,14 @@ final class LogFollower {
   private var engine: DaemonClient { call.engine }
 
   /// Whether all containers have exited and all output streams are closed.
-  var isOver: Bool { alive.isEmpty && sources.isEmpty }
+  var isFinished: Bool { alive.isEmpty && sources.isEmpty }
 
   /// Subscribes to the project's container events. Call this before starting the containers.
   func subscribeToEvents() throws(CLIError) {
     let known = try engine.listComposeContainers(ComposeContainerQuery(project: project))
     alive = Set(known.filter { services.isEmpty || services.contains($0.service) }.map(\.id))
     let filters = APIListFilters(("type", "container"), ("label", "\(ComposeLabel.project)=\(project)"))
-    events = try engine.open("GET", "/events", filters.query)
+    events = try engine.openStream(method: "GET", path: "/events", query: filters.query)
   }
 
   /// Prints "Attaching to …". When invoked as `docker-compose`, it also registers all container names at once, so that
@@ -68,17 +68,17 @@ final class LogFollower {
     let isTerminal = try engine.get("/containers/\(replica.id)/json")["Config"]["Tty"].bool == true
     let attachment = ContainerAttachment(
       id: replica.id, hasInput: true, hasOutput: true, hasErrors: true, isTerminal: isTerminal)
-    addStream(replica.shortName, try attachment.openAttachStream(in: call.session), isTerminal)
+    addStream(named: replica.shortName, stream: try attachment.openAttachStream(in: call.session), isTerminal: isTerminal)
     attached.insert(replica.id)
   }
 
   /// Reads a container's logs.
-  func openLogStream(_ id: String, named name: String, _ query: URLQueryParameters) throws(CLIError) {
+  func openLogStream(containerID id: String, named name: String, query: URLQueryParameters) throws(CLIError) {
     let isTerminal = try engine.get("/containers/\(id)/json")["Config"]["Tty"].bool == true
-    addStream(name, try engine.open("GET", "/containers/\(id)/logs", query), isTerminal)
+    addStream(named: name, stream: try engine.openStream(method: "GET", path: "/containers/\(id)/logs", query: query), isTerminal: isTerminal)
   }
 
-  private func addStream(_ name: String, _ stream: any EngineStream, _ isTerminal: Bool) {
+  private func addStream(named name: String, stream: any EngineStream, isTerminal: Bool) {
     sources.append(ContainerOutputStream(name: name, stream: stream, frames: LogFrameDecoder(isFramed: !isTerminal)))
   }
 
@@ -88,7 +88,7 @@ final class LogFollower {
     var hasRead = false
     var left: [ContainerOutputStream] = []
     for var source in sources {
-      if let bytes = source.stream.readNow() {
+      if let bytes = source.stream.readWithoutBlocking() {
         if !bytes.isEmpty { hasRead = true }
         printOutput(bytes, of: &source)
         left.append(source)
@@ -100,7 +100,7 @@ final class LogFollower {
     }
     sources = left
     // Events are read last, so that a container's output is printed before its exit message.
-    if let bytes = events?.readNow() {
+    if let bytes = events?.readWithoutBlocking() {
       for line in eventLines.extractLines(bytes) {
         hasRead = true
         if let event = try? JSON.parse(Array(line.utf8)) { try handleEvent(event) }
@@ -114,7 +114,7 @@ final class LogFollower {
 
   /// Follows until all containers have exited or the user interrupts.
   func followUntilExit() throws(CLIError) {
-    while !isOver, !call.session.host.isInterrupted {
+    while !isFinished, !call.session.host.isInterrupted {
       if try !poll() { engine.sleep(.milliseconds(50)) }
     }
   }
@@ -140,13 +140,13 @@ final class LogFollower {
     for (piece, target) in source.frames.decode(bytes) {
       let isError = target == .error && separatesErrors
       let lines = isError ? source.errors.extractLines(piece) : source.output.extractLines(piece)
-      for line in lines { printer.printLine(line, of: source.name, to: isError ? .error : .output) }
+      for line in lines { printer.printLine(line, ofContainer: source.name, to: isError ? .error : .output) }
     }
   }
 
   private func flushAndClose(_ source: inout ContainerOutputStream) {
-    if let line = source.output.flush() { printer.printLine(line, of: source.name) }
-    if let line = source.errors.flush() { printer.printLine(line, of: source.name, to: .error) }
+    if let line = source.output.flush() { printer.printLine(line, ofContainer: source.name) }
+    if let line = source.errors.flush() { printer.printLine(line, ofContainer: source.name, to: .error) }
     source.stream.close()
   }
 
@@ -163,26 +163,26 @@ final class LogFollower {
     case "create":
       alive.insert(id)
       if let replaced = attributes[ComposeLabel.replaces].string {
-        printer.printStatus("has been recreated", of: replaced)
+        printer.printStatus("has been recreated", ofContainer: replaced)
       }
     case "start":
       alive.insert(id)
       if attached.contains(id), !restarting.contains(id) { return }
       let state = try engine.get("/containers/\(id)/json")["State"]
-      let since = state["StartedAt"].string.map { (try? parseTimeFlag($0, now: call.session.now, of: "since")) ?? $0 }
+      let since = state["StartedAt"].string.map { (try? parseTimeFlag($0, now: call.session.now, flagName: "since")) ?? $0 }
       var query: URLQueryParameters = ["follow": "1", "stdout": "1", "stderr": "1"]
       if let since { query["since"] = since }
-      try openLogStream(id, named: name, query)
+      try openLogStream(containerID: id, named: name, query: query)
     case "die":
       let code = Int32(attributes["exitCode"].string ?? "") ?? 0
       let state = (try? engine.get("/containers/\(id)/json"))?["State"] ?? .null
       if state["Restarting"].bool == true || state["Running"].bool == true {
         restarting.insert(id)
-        printer.printStatus("exited with code \(code) (restarting)", of: name)
+        printer.printStatus("exited with code \(code) (restarting)", ofContainer: name)
         return
       }
       alive.remove(id)
-      printer.printStatus("exited with code \(code)", of: name)
+      printer.printStatus("exited with code \(code)", ofContainer: name)
       onExit(service, code)
     default: break
     }

@@ -12,7 +12,7 @@ struct ProjectImageProvider {
   /// Whether missing images are built; false with `--no-build`.
   var builds = true
   /// The IDs of the images that the engine has, by name.
-  private(set) var known = SortedMap<String, String>()
+  private(set) var localImageIDs = SortedMap<String, String>()
 
   init(call: ComposeInvocation, project: ComposeProject) {
     self.call = call
@@ -20,29 +20,29 @@ struct ProjectImageProvider {
   }
 
   /// Pulls and builds images as needed and returns the IDs of all images by name. `progress` shows the builds.
-  mutating func ensureImages(_ progress: ComposeProgressDisplay) throws(CLIError) -> SortedMap<String, String> {
+  mutating func ensureImages(progress: ComposeProgressDisplay) throws(CLIError) -> SortedMap<String, String> {
     try inspectLocalImages()
     let missing = project.services.map { $0.value }.filter(mustPull)
     if !missing.isEmpty { try pullImages(missing) }
     if builds {
       let wanted = project.services.map { $0.value }.filter { service in
-        service.hasBuild && (known[project.imageName(of: service)] == nil || service["pull_policy"].string == "build")
+        service.hasBuild && (localImageIDs[project.imageName(of: service)] == nil || service["pull_policy"].string == "build")
       }
       if !wanted.isEmpty {
-        let built = try ServiceImageBuilder(call: call, project: project).build(wanted.map(\.name), progress)
-        for (name, id) in built { known[name] = id }
+        let built = try ServiceImageBuilder(call: call, project: project).buildImages(ofServices: wanted.map(\.name), progress: progress)
+        for (name, id) in built { localImageIDs[name] = id }
       }
     }
-    return known
+    return localImageIDs
   }
 
   /// Inspects the project's images and records those that the engine already has.
   mutating func inspectLocalImages() throws(CLIError) {
     for (_, service) in project.services {
       let image = project.imageName(of: service)
-      if known[image] != nil { continue }
+      if localImageIDs[image] != nil { continue }
       do throws(CLIError) {
-        known[image] = try call.engine.get("/images/\(pathEscaped(image))/json")["Id"].string
+        localImageIDs[image] = try call.engine.get("/images/\(pathEscaped(image))/json")["Id"].string
       } catch {
         if !error.isNotFound { throw CLIError("unable to get image '\(image)': \(error.message)") }
       }
@@ -56,17 +56,17 @@ struct ProjectImageProvider {
     switch service["pull_policy"].string ?? "missing" {
     case "always": return true
     case "never", "build": return false
-    default: return known[image] == nil
+    default: return localImageIDs[image] == nil
     }
   }
 
   private mutating func pullImages(_ services: [ComposeProjectService]) throws(CLIError) {
-    let images = known
-    known = try call.withProgress { (progress) throws(CLIError) in
+    let images = localImageIDs
+    localImageIDs = try call.withProgress { (progress) throws(CLIError) in
       var images = images
       for service in services {
         do throws(CLIError) {
-          if let id = try pullImage(service, progress) { images[service.image ?? ""] = id }
+          if let id = try pullImage(of: service, progress: progress) { images[service.image ?? ""] = id }
         } catch {
           // A failed pull is not an error if the image can be built.
           let isBuilt = project.services.contains { $0.value.hasBuild && $0.value.image == service.image }
@@ -79,10 +79,10 @@ struct ProjectImageProvider {
 
   /// Pulls a service's image and returns its ID.
   @discardableResult
-  func pullImage(_ service: ComposeProjectService, _ progress: ComposeProgressDisplay) throws(CLIError) -> String? {
+  func pullImage(of service: ComposeProjectService, progress: ComposeProgressDisplay) throws(CLIError) -> String? {
     if call.form == .standalone { return try pullWithLegacyOutput(service) }
     let name = service.image ?? ""
-    progress.report(service.name, "", text: "Pulling")
+    progress.reportProgress(of: service.name, status: "", text: "Pulling")
     do throws(CLIError) {
       let reference = try ImageReference(argument: name).withDefaultTag
       var query: URLQueryParameters = ["fromImage": reference.name]
@@ -90,18 +90,18 @@ struct ProjectImageProvider {
       if let platform = service["platform"].string { query["platform"] = platform }
       let login = HTTPHeader(
         "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
-      let stream = try call.engine.open("POST", "/images/create", query, headers: [login])
+      let stream = try call.engine.openStream(method: "POST", path: "/images/create", query: query, headers: [login])
       try JSONMessageStream(stream).forEach { message throws(CLIError) in
-        if !isQuiet { progress.showLayerProgress(message, of: service.name, call.session) }
+        if !isQuiet { progress.showLayerProgress(message, underRow: service.name, in: call.session) }
       }
     } catch {
       let reason =
         error.message.hasPrefix("Error response from daemon: ") ? String(error.message.dropFirst(28)) : error.message
       let isBuilt = service.hasBuild
-      progress.report(service.name, reason, isBuilt ? .warning : .failed, text: isBuilt ? "Warning" : "Error")
+      progress.reportProgress(of: service.name, status: reason, state: isBuilt ? .warning : .failed, text: isBuilt ? "Warning" : "Error")
       throw error
     }
-    progress.report(service.name, "", .done, text: "Pulled")
+    progress.reportProgress(of: service.name, status: "", state: .done, text: "Pulled")
     return try call.engine.get("/images/\(pathEscaped(name))/json")["Id"].string
   }
 }
@@ -134,7 +134,7 @@ struct JSONMessageStream {
 
 extension ComposeProgressDisplay {
   /// Shows a layer's progress message beneath the row `parent`.
-  func showLayerProgress(_ message: JSON, of parent: String, _ session: CLISession) {
+  func showLayerProgress(_ message: JSON, underRow parent: String, in session: CLISession) {
     guard let id = message["id"].string, !id.isEmpty, message["progressDetail"].fields != nil else { return }
     let detail = message["progressDetail"]
     let current = detail["current"].int ?? 0
@@ -142,6 +142,6 @@ extension ComposeProgressDisplay {
     let status = message["status"].string ?? ""
     let isDone = ["Download complete", "Already exists", "Pull complete"].contains(status)
     let bar = ProgressPrinter(session: session, stream: .error).formatProgressBar(.init(current: current, total: total))
-    report(id, bar, isDone ? .done : .working, text: status, parent: parent)
+    reportProgress(of: id, status: bar, state: isDone ? .done : .working, text: status, parent: parent)
   }
 }

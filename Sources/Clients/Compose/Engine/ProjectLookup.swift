@@ -20,10 +20,10 @@ extension ComposeProject {
       services[key] = service
     }
     let filters = APIListFilters(("label", "\(ComposeLabel.project)=\(name)")).query
-    for network in try engine.get("/networks", filters).array ?? [] {
+    for network in try engine.get("/networks", query: filters).array ?? [] {
       networks[network["Labels"][ComposeLabel.network].string ?? ""] = ["name": network["Name"]]
     }
-    for volume in try engine.get("/volumes", filters)["Volumes"].array ?? [] {
+    for volume in try engine.get("/volumes", query: filters)["Volumes"].array ?? [] {
       volumes[volume["Labels"][ComposeLabel.volume].string ?? ""] = ["name": volume["Name"]]
     }
   }

@@ -11,9 +11,9 @@ struct ComposeCreateOptions {
   /// When the containers of the named services are recreated.
   var recreation = RecreatePolicy.changed
   /// When the containers of dependencies are recreated.
-  var recreationOfOthers = RecreatePolicy.changed
+  var dependencyRecreation = RecreatePolicy.changed
   /// Whether a recreated container inherits the anonymous volumes of the one it replaces.
-  var inherits = true
+  var inheritsAnonymousVolumes = true
   var timeout: String?
   var removesOrphans = false
   var ignoresOrphans = false
@@ -60,12 +60,12 @@ final class ProjectReconciler {
     var supply = ProjectImageProvider(call: call, project: project)
     supply.builds = options.builds
     supply.isQuiet = options.isQuiet
-    images = try supply.ensureImages(progress)
+    images = try supply.ensureImages(progress: progress)
     if call.form == .plugin { try ensureResources() }
     let found = try engine.listComposeContainers(ComposeContainerQuery(project: project.name, oneOffs: .with))
     try removeOrWarnAboutOrphans(found)
     for replica in found where !replica.isOneOff { replicas[replica.service, default: []].append(replica) }
-    for wave in project.dependencyLevels { for name in wave { try ensureService(name) } }
+    for wave in project.dependencyLevels { for name in wave { try reconcileService(named: name) } }
   }
 
   private func ensureResources() throws(CLIError) {
@@ -90,15 +90,15 @@ final class ProjectReconciler {
 
   // MARK: One service
 
-  private func ensureService(_ name: String) throws(CLIError) {
+  private func reconcileService(named name: String) throws(CLIError) {
     guard var service = project.services[name] else { return }
     guard (0...InputLimits.tasks).contains(service.scale) else {
       throw CLIError("service \(name): scale \(service.scale) is not within a lab's limit of 0 to \(InputLimits.tasks)")
     }
     try resolveServiceReferences(&service)
     let isNamed = options.services.isEmpty || options.services.contains(name)
-    let policy = isNamed ? options.recreation : options.recreationOfOthers
-    let all = (replicas[name] ?? []).map { (replica: $0, isOld: isOutdated($0, service, policy)) }
+    let policy = isNamed ? options.recreation : options.dependencyRecreation
+    let all = (replicas[name] ?? []).map { (replica: $0, isOld: needsRecreation($0, service: service, policy: policy)) }
     // Scaling down removes outdated containers first, then those with the highest numbers.
     let sorted = all.sorted { a, b in
       a.isOld == b.isOld ? a.replica.number < b.replica.number : !a.isOld
@@ -107,10 +107,10 @@ final class ProjectReconciler {
     var kept: [ComposeContainer] = []
     for (replica, isOld) in sorted.prefix(service.scale) {
       if isOld {
-        try stopDependents(of: name)
-        kept.append(try recreateContainer(replica, service))
+        try stopDependents(ofService: name)
+        kept.append(try recreateContainer(replica, of: service))
       } else {
-        if replica.state == "running" { progress.reportContainer(replica.name, "Running", .done) }
+        if replica.state == "running" { progress.reportContainer(named: replica.name, status: "Running", state: .done) }
         kept.append(replica)
       }
     }
@@ -124,26 +124,26 @@ final class ProjectReconciler {
 
   private func createContainers(_ service: ComposeProjectService, numbers: [Int]) throws(CLIError) -> [ComposeContainer]
   {
-    let names = numbers.map { project.containerName(of: service, $0) }
-    progress.begin(names, "Creating")
+    let names = numbers.map { project.containerName(of: service, containerNumber: $0) }
+    progress.reportInitialStatus(ofContainers: names, status: "Creating")
     var result: [ComposeContainer] = []
     for (number, name) in zip(numbers, names) {
-      var request = makeCreateRequest(service, number)
-      request.links = containerLinks(of: service, number)
+      var request = makeCreateRequest(for: service, containerNumber: number)
+      request.links = containerLinks(of: service, containerNumber: number)
       do throws(CLIError) {
         result.append(try createContainer(request, named: name))
       } catch {
-        progress.reportContainer(name, error.message, .failed)
+        progress.reportContainer(named: name, status: error.message, state: .failed)
         throw error
       }
-      progress.reportContainer(name, "Created", .done)
+      progress.reportContainer(named: name, status: "Created", state: .done)
     }
     return result
   }
 
-  private func makeCreateRequest(_ service: ComposeProjectService, _ number: Int?) -> ComposeContainerCreateRequest {
+  private func makeCreateRequest(for service: ComposeProjectService, containerNumber number: Int?) -> ComposeContainerCreateRequest {
     var request = ComposeContainerCreateRequest(
-      project: project, service: service, number: number, name: project.containerName(of: service, number ?? 1))
+      project: project, service: service, number: number, name: project.containerName(of: service, containerNumber: number ?? 1))
     request.imageID = images[project.imageName(of: service)] ?? ""
     return request
   }
@@ -152,40 +152,40 @@ final class ProjectReconciler {
     -> ComposeContainer
   {
     try engine.createComposeContainer(request, named: name) {
-      progress.report(request.service.name, "", .warning, text: $0)
+      progress.reportProgress(of: request.service.name, status: "", state: .warning, text: $0)
     }
   }
 
   /// Creates a replacement under a temporary name, removes the old container, and renames the replacement.
-  private func recreateContainer(_ old: ComposeContainer, _ service: ComposeProjectService) throws(CLIError)
+  private func recreateContainer(_ old: ComposeContainer, of service: ComposeProjectService) throws(CLIError)
     -> ComposeContainer
   {
-    progress.reportContainer(old.name, "Recreate")
+    progress.reportContainer(named: old.name, status: "Recreate")
     do throws(CLIError) {
-      let name = project.containerName(of: service, old.number)
+      let name = project.containerName(of: service, containerNumber: old.number)
       let passing = "\(old.id.prefix(12))_\(name)"
-      var request = makeCreateRequest(service, old.number)
-      request.links = containerLinks(of: service, old.number)
+      var request = makeCreateRequest(for: service, containerNumber: old.number)
+      request.links = containerLinks(of: service, containerNumber: old.number)
       request.labels = [
         (ComposeLabel.replaces, service.containerName ?? "\(service.name)\(project.separator)\(old.number)")
       ]
-      if options.inherits { request.inherited = try anonymousVolumes(of: old, service) }
+      if options.inheritsAnonymousVolumes { request.inheritedMounts = try anonymousVolumes(of: old, service: service) }
       let new = try createContainer(request, named: passing)
-      try engine.post("/containers/\(old.id)/stop", options.timeout.map { ["t": $0] } ?? [:])
+      try engine.post("/containers/\(old.id)/stop", query: options.timeout.map { ["t": $0] } ?? [:])
       try engine.delete("/containers/\(old.id)")
-      try engine.post("/containers/\(new.id)/rename", ["name": name])
-      progress.reportContainer(old.name, "Recreated", .done)
+      try engine.post("/containers/\(new.id)/rename", query: ["name": name])
+      progress.reportContainer(named: old.name, status: "Recreated", state: .done)
       var json = new.json
       json[field: "Names"] = [.string("/" + name)]
       return ComposeContainer(json)
     } catch {
-      progress.reportContainer(old.name, error.message, .failed)
+      progress.reportContainer(named: old.name, status: error.message, state: .failed)
       throw error
     }
   }
 
   /// Returns a container's anonymous volumes: those of its image, and those that the service gives no source for.
-  private func anonymousVolumes(of old: ComposeContainer, _ service: ComposeProjectService) throws(CLIError) -> [JSON] {
+  private func anonymousVolumes(of old: ComposeContainer, service: ComposeProjectService) throws(CLIError) -> [JSON] {
     let mounts = (old.json["Mounts"].array ?? []).filter { $0["Type"].string == "volume" }
     if mounts.isEmpty { return [] }
     let image = try engine.get("/images/\(pathEscaped(project.imageName(of: service)))/json")
@@ -202,7 +202,7 @@ final class ProjectReconciler {
     }
   }
 
-  private func stopDependents(of name: String) throws(CLIError) {
+  private func stopDependents(ofService name: String) throws(CLIError) {
     for (other, service) in project.services where service.dependencies[name]?.restarts == true {
       try containers.stop((replicas[other] ?? []).filter { $0.state == "running" })
       replicas[other] = replicas[other]?.map { replica in
@@ -215,8 +215,8 @@ final class ProjectReconciler {
 
   // MARK: Comparing
 
-  private func isOutdated(
-    _ replica: ComposeContainer, _ service: ComposeProjectService, _ policy: ComposeCreateOptions.RecreatePolicy
+  private func needsRecreation(
+    _ replica: ComposeContainer, service: ComposeProjectService, policy: ComposeCreateOptions.RecreatePolicy
   ) -> Bool {
     switch policy {
     case .always: return true
@@ -238,42 +238,42 @@ final class ProjectReconciler {
 
   /// Replaces service names with container IDs in `network_mode`, `ipc`, `pid` and `volumes_from`.
   private func resolveServiceReferences(_ service: inout ComposeProjectService) throws(CLIError) {
-    func firstContainerID(_ name: String, _ what: String) throws(CLIError) -> String {
+    func firstContainerID(ofService name: String, sharedResource: String) throws(CLIError) -> String {
       guard let found = (replicas[name] ?? []).min(by: { $0.name < $1.name }) else {
-        throw CLIError("cannot share \(what) with service \(name): container missing")
+        throw CLIError("cannot share \(sharedResource) with service \(name): container missing")
       }
       return found.id
     }
     for (key, what) in [("network_mode", "network namespace"), ("ipc", "IPC namespace"), ("pid", "PID namespace")] {
       guard let text = service[key].string, text.hasPrefix("service:") else { continue }
-      service.setField(key, .string("container:" + (try firstContainerID(String(text.dropFirst(8)), what))))
+      service.setField(key, to: .string("container:" + (try firstContainerID(ofService: String(text.dropFirst(8)), sharedResource: what))))
     }
     if !service["volumes_from"].isNull {
       service.setField(
         "volumes_from",
-        try service["volumes_from"].mapElements { (entry) throws(CLIError) in
+        to: try service["volumes_from"].mapElements { (entry) throws(CLIError) in
           let parts = (entry.string ?? "").splitKeepingEmpty(separatedBy: ":")
           return .string(
-            parts[0] == "container" && parts.count > 1 ? parts[1] : try firstContainerID(parts[0], "volume"))
+            parts[0] == "container" && parts.count > 1 ? parts[1] : try firstContainerID(ofService: parts[0], sharedResource: "volume"))
         })
     }
   }
 
-  private func containerLinks(of service: ComposeProjectService, _ number: Int) -> [String] {
+  private func containerLinks(of service: ComposeProjectService, containerNumber number: Int) -> [String] {
     var result: [String] = []
-    for text in service["links"].texts {
+    for text in service["links"].stringElements {
       let (name, alias) = text.splitOnce(":") ?? (text, text)
       for replica in replicas[name] ?? [] {
         result += [alias, "\(name)-\(number)", "\(project.name)-\(name)-\(number)"].map { "\(replica.name):\($0)" }
       }
     }
-    return result + service["external_links"].texts.map { $0.contains(":") ? $0 : "\($0):\($0)" }
+    return result + service["external_links"].stringElements.map { $0.contains(":") ? $0 : "\($0):\($0)" }
   }
 }
 
 extension ComposeProject {
   /// Returns the name of a service's container. Numbers start at 1.
-  func containerName(of service: ComposeProjectService, _ number: Int) -> String {
+  func containerName(of service: ComposeProjectService, containerNumber number: Int) -> String {
     service.containerName ?? [name, service.name, String(number)].joined(separator: separator)
   }
 
@@ -287,9 +287,9 @@ extension ComposeProject {
 extension DaemonClient {
   /// Creates and inspects a container. Before API 1.44, additional networks are connected one at a time.
   func createComposeContainer(
-    _ request: ComposeContainerCreateRequest, named name: String, warning: (String) -> Void
+    _ request: ComposeContainerCreateRequest, named name: String, onWarning warning: (String) -> Void
   ) throws(CLIError) -> ComposeContainer {
-    let answer = try post("/containers/create", ["name": name], body: try request.makeRequestBody())
+    let answer = try post("/containers/create", query: ["name": name], body: try request.makeRequestBody())
     for text in answer["Warnings"].array ?? [] { warning(text.string ?? "") }
     let id = answer["Id"].string ?? ""
     if naturallyPrecedes(version, "1.44") {

@@ -15,8 +15,8 @@ struct ProjectResourceProvisioner {
 
   private var engine: DaemonClient { call.engine }
 
-  private func makeResourceLabels(_ json: JSON, _ kind: String, _ key: String, _ hash: String) -> JSON {
-    var all = json["labels"].textTable
+  private func makeResourceLabels(_ json: JSON, resourceKind kind: String, key: String, configHash hash: String) -> JSON {
+    var all = json["labels"].stringMap
     all[kind] = key
     all[ComposeLabel.project] = project.name
     all[ComposeLabel.version] = ComposeCommandLine.version
@@ -33,13 +33,13 @@ struct ProjectResourceProvisioner {
     for (key, network) in project.networks {
       let name = network["name"].string ?? key
       result[key] =
-        try network["external"].bool == true ? findExternalNetwork(name) : ensureProjectNetwork(key, name, network)
+        try network["external"].bool == true ? findExternalNetwork(name) : ensureProjectNetwork(key: key, name: name, definition: network)
     }
     return result
   }
 
   private func findExternalNetwork(_ name: String) throws(CLIError) -> String {
-    let listed = try engine.get("/networks", APIListFilters(("name", name)).query).array ?? []
+    let listed = try engine.get("/networks", query: APIListFilters(("name", name)).query).array ?? []
     if let found = listed.first(where: { $0["Name"].string == name }) { return found["Id"].string ?? "" }
     if let found = try? engine.get("/networks/\(pathEscaped(name))"), found["Id"].string == name { return name }
     let state = try engine.get("/info")["Swarm"]["LocalNodeState"].string ?? "inactive"
@@ -47,7 +47,7 @@ struct ProjectResourceProvisioner {
     throw CLIError("network \(name) declared as external, but could not be found")
   }
 
-  private func ensureProjectNetwork(_ key: String, _ name: String, _ network: JSON) throws(CLIError) -> String {
+  private func ensureProjectNetwork(key: String, name: String, definition network: JSON) throws(CLIError) -> String {
     let hash = Self.networkHash(network)
     var disconnected: [ComposeContainer] = []
     if let found = try? engine.get("/networks/\(pathEscaped(name))"), found["Name"].string == name {
@@ -69,21 +69,21 @@ struct ProjectResourceProvisioner {
       }
       let known = labels[ComposeLabel.hash].string ?? ""
       if known.isEmpty || known == hash { return found["Id"].string ?? "" }
-      disconnected = try removeOutdatedNetwork(key, name)
+      disconnected = try removeOutdatedNetwork(key: key, name: name)
     }
-    let listed = try engine.get("/networks", APIListFilters(("name", name)).query).array ?? []
+    let listed = try engine.get("/networks", query: APIListFilters(("name", name)).query).array ?? []
     if let found = listed.first(where: { $0["Name"].string == name }) { return found["Id"].string ?? "" }
-    progress.report("Network \(name)", "Creating")
+    progress.reportProgress(of: "Network \(name)", status: "Creating")
     let answer: JSON
     do throws(CLIError) {
       answer = try engine.post(
         "/networks/create",
-        body: makeNetworkCreateBody(name, network, makeResourceLabels(network, ComposeLabel.network, key, hash)))
+        body: makeNetworkCreateBody(name: name, definition: network, labels: makeResourceLabels(network, resourceKind: ComposeLabel.network, key: key, configHash: hash)))
     } catch {
-      progress.report("Network \(name)", "Error", .failed)
+      progress.reportProgress(of: "Network \(name)", status: "Error", state: .failed)
       throw CLIError("failed to create network \(name): \(error.message)")
     }
-    progress.report("Network \(name)", "Created", .done)
+    progress.reportProgress(of: "Network \(name)", status: "Created", state: .done)
     for replica in disconnected {
       try engine.post("/networks/\(pathEscaped(name))/connect", body: ["Container": .string(replica.id)])
     }
@@ -92,7 +92,7 @@ struct ProjectResourceProvisioner {
 
   /// Removes a network whose configuration has changed, after stopping and disconnecting its containers. Returns those
   /// containers.
-  private func removeOutdatedNetwork(_ key: String, _ name: String) throws(CLIError) -> [ComposeContainer] {
+  private func removeOutdatedNetwork(key: String, name: String) throws(CLIError) -> [ComposeContainer] {
     let users = project.services.filter { $0.value.networks.contains(key) }.map { $0.key }
     let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: project.name)).filter {
       users.contains($0.service)
@@ -103,11 +103,11 @@ struct ProjectResourceProvisioner {
         "/networks/\(pathEscaped(name))/disconnect", body: ["Container": .string(replica.id), "Force": true])
     }
     try engine.delete("/networks/\(pathEscaped(name))")
-    progress.report("Network \(name)", "Removed", .done)
+    progress.reportProgress(of: "Network \(name)", status: "Removed", state: .done)
     return replicas
   }
 
-  private func makeNetworkCreateBody(_ name: String, _ network: JSON, _ labels: JSON) -> JSON {
+  private func makeNetworkCreateBody(name: String, definition network: JSON, labels: JSON) -> JSON {
     var body: JSON = [
       "Name": .string(name), "Driver": .string(network["driver"].string ?? ""),
       "Internal": .bool(network["internal"].bool ?? false), "Attachable": .bool(network["attachable"].bool ?? false),
@@ -146,17 +146,17 @@ struct ProjectResourceProvisioner {
       do throws(CLIError) { found = try engine.get("/volumes/\(pathEscaped(name))") } catch {
         if !error.isNotFound { throw error }
         if isExternal { throw CLIError("external volume \(name.goQuoted) not found") }
-        try createVolume(key, name, volume)
+        try createVolume(key: key, name: name, definition: volume)
         continue
       }
-      if !isExternal { try reconcileExistingVolume(found, key, name, volume) }
+      if !isExternal { try reconcileExistingVolume(found, key: key, name: name, definition: volume) }
     }
     return result
   }
 
-  private func createVolume(_ key: String, _ name: String, _ volume: JSON) throws(CLIError) {
-    progress.report("Volume \(name)", "Creating")
-    let labels = makeResourceLabels(volume, ComposeLabel.volume, key, Self.volumeHash(volume))
+  private func createVolume(key: String, name: String, definition volume: JSON) throws(CLIError) {
+    progress.reportProgress(of: "Volume \(name)", status: "Creating")
+    let labels = makeResourceLabels(volume, resourceKind: ComposeLabel.volume, key: key, configHash: Self.volumeHash(volume))
     do throws(CLIError) {
       try engine.post(
         "/volumes/create",
@@ -165,13 +165,13 @@ struct ProjectResourceProvisioner {
           "Labels": labels,
         ])
     } catch {
-      progress.report("Volume \(name)", "Error", .failed)
+      progress.reportProgress(of: "Volume \(name)", status: "Error", state: .failed)
       throw error
     }
-    progress.report("Volume \(name)", "Created", .done)
+    progress.reportProgress(of: "Volume \(name)", status: "Created", state: .done)
   }
 
-  private func reconcileExistingVolume(_ found: JSON, _ key: String, _ name: String, _ volume: JSON) throws(CLIError) {
+  private func reconcileExistingVolume(_ found: JSON, key: String, name: String, definition volume: JSON) throws(CLIError) {
     let owner = found["Labels"][ComposeLabel.project].string
     if owner == nil {
       call.notices.warn(
@@ -193,8 +193,8 @@ struct ProjectResourceProvisioner {
     let containers = ContainerStopper(engine: engine, progress: progress)
     try containers.stop(replicas)
     try containers.remove(replicas, query: [:])
-    try engine.delete("/volumes/\(pathEscaped(name))", ["force": "1"])
-    try createVolume(key, name, volume)
+    try engine.delete("/volumes/\(pathEscaped(name))", query: ["force": "1"])
+    try createVolume(key: key, name: name, definition: volume)
   }
 
   /// Returns the hash used to detect that a volume's configuration has changed.

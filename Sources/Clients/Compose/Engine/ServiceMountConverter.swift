@@ -19,8 +19,8 @@ struct ServiceMountConverter {
     for volume in service["volumes"].array ?? [] where !taken.contains(volume["target"].string ?? "") {
       if let text = formatBindString(volume) { binds.append(text) } else { mounts.append(makeMountSpec(volume)) }
     }
-    mounts += try fileMounts("secrets", project.secrets, "/run/secrets/")
-    mounts += try fileMounts("configs", project.configs, "/")
+    mounts += try fileMounts(section: "secrets", definitions: project.secrets, defaultFolder: "/run/secrets/")
+    mounts += try fileMounts(section: "configs", definitions: project.configs, defaultFolder: "/")
     return (binds, mounts)
   }
 
@@ -54,15 +54,15 @@ struct ServiceMountConverter {
     if !resolveMountSource(volume).isEmpty { mount[field: "Source"] = .string(resolveMountSource(volume)) }
     mount[field: "Target"] = volume["target"]
     if volume["read_only"].bool == true { mount[field: "ReadOnly"] = true }
-    func copyMountOptions(_ key: String, _ title: String, _ names: [(String, String)]) {
+    func copyMountOptions(composeKey key: String, apiKey title: String, fieldNames names: [(String, String)]) {
       guard let given = volume[field: key] else { return }
       var result = JSON.object([])
       for (own, theirs) in names { if let value = given[field: own] { result[field: theirs] = value } }
       mount[field: title] = result
     }
-    copyMountOptions("bind", "BindOptions", [("propagation", "Propagation"), ("create_host_path", "CreateMountpoint")])
-    copyMountOptions("volume", "VolumeOptions", [("nocopy", "NoCopy"), ("labels", "Labels"), ("subpath", "Subpath")])
-    copyMountOptions("image", "ImageOptions", [("subpath", "Subpath")])
+    copyMountOptions(composeKey: "bind", apiKey: "BindOptions", fieldNames: [("propagation", "Propagation"), ("create_host_path", "CreateMountpoint")])
+    copyMountOptions(composeKey: "volume", apiKey: "VolumeOptions", fieldNames: [("nocopy", "NoCopy"), ("labels", "Labels"), ("subpath", "Subpath")])
+    copyMountOptions(composeKey: "image", apiKey: "ImageOptions", fieldNames: [("subpath", "Subpath")])
     if let tmpfs = volume[field: "tmpfs"] {
       mount[field: "TmpfsOptions"] = [
         "SizeBytes": .int(tmpfs["size"].string.flatMap { Int64($0) } ?? 0), "Mode": .int(tmpfs["mode"].int ?? 0),
@@ -72,7 +72,7 @@ struct ServiceMountConverter {
   }
 
   /// Returns bind mounts for file-based secrets or configs. Others are copied into the container before it starts.
-  private func fileMounts(_ key: String, _ known: SortedMap<String, JSON>, _ folder: String) throws(CLIError) -> [JSON]
+  private func fileMounts(section key: String, definitions known: SortedMap<String, JSON>, defaultFolder folder: String) throws(CLIError) -> [JSON]
   {
     var result: [JSON] = []
     for reference in service[key].array ?? [] {

@@ -25,8 +25,8 @@ struct ServiceStarter {
 
   private var engine: DaemonClient { call.engine }
 
-  func start() throws(CLIError) {
-    let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: project.name, hasHash: false))
+  func startAllServices() throws(CLIError) {
+    let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: project.name, requiresConfigHash: false))
     for wave in project.dependencyLevels {
       // Services in one group are independent, so a failure is thrown only after the others have started.
       var failure: CLIError?
@@ -59,10 +59,10 @@ struct ServiceStarter {
       throw CLIError("service \(service.name.goQuoted) has no container to start")
     }
     for replica in own.sorted(by: { $0.number < $1.number }) where replica.state != "running" {
-      try InlineSecretWriter(call: call, project: project, service: service).write(into: replica.id)
-      progress.reportContainer(replica.name, "Starting")
+      try InlineSecretWriter(call: call, project: project, service: service).copySecretsAndConfigs(intoContainer: replica.id)
+      progress.reportContainer(named: replica.name, status: "Starting")
       try engine.post("/containers/\(replica.id)/start")
-      progress.reportContainer(replica.name, "Started", .done)
+      progress.reportContainer(named: replica.name, status: "Started", state: .done)
       try onPoll()
     }
   }
@@ -74,18 +74,18 @@ struct InlineSecretWriter {
   let project: ComposeProject
   let service: ComposeProjectService
 
-  func write(into id: String) throws(CLIError) {
-    try copyInlineFiles("secrets", "secret", project.secrets, "/run/secrets/", id)
-    try copyInlineFiles("configs", "config", project.configs, "/", id)
+  func copySecretsAndConfigs(intoContainer id: String) throws(CLIError) {
+    try copyInlineFiles(section: "secrets", kind: "secret", definitions: project.secrets, defaultFolder: "/run/secrets/", containerID: id)
+    try copyInlineFiles(section: "configs", kind: "config", definitions: project.configs, defaultFolder: "/", containerID: id)
   }
 
   private func copyInlineFiles(
-    _ key: String, _ kind: String, _ known: SortedMap<String, JSON>, _ folder: String, _ id: String
+    section key: String, kind: String, definitions known: SortedMap<String, JSON>, defaultFolder folder: String, containerID id: String
   ) throws(CLIError) {
     for reference in service[key].array ?? [] {
       let source = reference["source"].string ?? ""
       let object = known[source] ?? .null
-      guard let content = try inlineContent(of: object, kind, source), !content.isEmpty else { continue }
+      guard let content = try inlineContent(of: object, kind: kind, sourceName: source), !content.isEmpty else { continue }
       if service["read_only"].bool == true {
         throw CLIError(
           "cannot create \(kind) \((object["name"].string ?? source).goQuoted) in read-only service \(service.name):"
@@ -100,12 +100,12 @@ struct InlineSecretWriter {
       var archive = TarArchive()
       archive.add(item)
       try call.engine.send(
-        "PUT", "/containers/\(id)/archive", ["noOverwriteDirNonDir": "true", "path": "/"], bytes: archive.bytes,
+        method: "PUT", path: "/containers/\(id)/archive", query: ["noOverwriteDirNonDir": "true", "path": "/"], bytes: archive.bytes,
         headers: [HTTPHeader("Content-Type", "application/x-tar")])
     }
   }
 
-  private func inlineContent(of object: JSON, _ kind: String, _ source: String) throws(CLIError) -> String? {
+  private func inlineContent(of object: JSON, kind: String, sourceName source: String) throws(CLIError) -> String? {
     if let text = object["content"].string { return text }
     guard let name = object["environment"].string else { return nil }
     if let value = project.contents["\(kind)s.\(source)"] { return value }

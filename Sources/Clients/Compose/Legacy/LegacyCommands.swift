@@ -25,14 +25,14 @@ enum LegacyComposeUpCommand {
 /// `docker-compose push`: pushes images and prints the output of `docker push`.
 enum LegacyComposePushCommand {
   static func run(_ call: ComposeInvocation) throws(CLIError) {
-    for (name, service) in try call.loadProject(call.arguments).services where service.hasBuild {
+    for (name, service) in try call.loadProject(services: call.arguments).services where service.hasBuild {
       guard let image = service.image else { continue }
       let reference = try ImageReference(argument: image).withDefaultTag
       call.session.warn("Pushing \(name) (\(reference.familiarName):\(reference.tag ?? "latest"))...")
       let login = HTTPHeader(
         "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
-      let answer = try call.engine.open(
-        "POST", "/images/\(pathEscaped(reference.familiarName))/push", ["tag": reference.tag ?? "latest"],
+      let answer = try call.engine.openStream(
+        method: "POST", path: "/images/\(pathEscaped(reference.familiarName))/push", query: ["tag": reference.tag ?? "latest"],
         headers: [login])
       var printer = ProgressPrinter(session: call.session)
       try printer.printMessageStream(answer)
@@ -43,11 +43,11 @@ enum LegacyComposePushCommand {
 /// `docker-compose build`: builds images and also reports the services that it skips.
 enum LegacyComposeBuildCommand {
   static func run(_ call: ComposeInvocation) throws(CLIError) {
-    let project = try call.loadProject(call.arguments)
+    let project = try call.loadProject(services: call.arguments)
     for (name, service) in project.services {
       if !call.arguments.isEmpty, !call.arguments.contains(name) { continue }
       call.session.warn(service.hasBuild ? "Building \(name)" : "\(name) uses an image, skipping")
-      if service.hasBuild { try ComposeBuildCommand.makeImageBuilder(call, project).build(service, labelled: false) }
+      if service.hasBuild { try ComposeBuildCommand.makeImageBuilder(call, project: project).buildImage(of: service, addingLabels: false) }
     }
   }
 }
@@ -69,7 +69,7 @@ extension ProjectImageProvider {
 /// Source: docker/compose 1.29.2 `compose/cli/main.py` (`ps`), `compose/container.py`, `compose/cli/formatter.py`.
 enum LegacyComposePsCommand {
   static func run(_ call: ComposeInvocation) throws(CLIError) {
-    let project = try call.loadProject(call.arguments)
+    let project = try call.loadProject(services: call.arguments)
     let replicas = try call.engine.listComposeContainers(
       ComposeContainerQuery(project: project.name, services: call.arguments)
     )
@@ -90,11 +90,11 @@ enum LegacyComposePsCommand {
         formatPorts(replica.json["Ports"]),
       ])
     }
-    call.session.write(formatTable(["Name", "Command", "State", "Ports"], rows))
+    call.session.write(formatTable(headers: ["Name", "Command", "State", "Ports"], rows: rows))
   }
 
   private static func formatCommand(_ config: JSON) -> String {
-    let words = (config["Entrypoint"].texts + config["Cmd"].texts).joined(separator: " ")
+    let words = (config["Entrypoint"].stringElements + config["Cmd"].stringElements).joined(separator: " ")
     return words.count > 30 ? words.prefix(26) + " ..." : words
   }
 
@@ -120,7 +120,7 @@ enum LegacyComposePsCommand {
   }
 
   /// Formats a table with centred headers and left-aligned cells.
-  static func formatTable(_ headers: [String], _ rows: [[String]]) -> String {
+  static func formatTable(headers: [String], rows: [[String]]) -> String {
     let widths = headers.indices.map { column in ([headers] + rows).map { displayWidth($0[column]) }.max() ?? 0 }
     let head = zip(headers, widths).map { title, width in
       (String(repeating: " ", count: (width - title.count) / 2) + title).padded(to: width)

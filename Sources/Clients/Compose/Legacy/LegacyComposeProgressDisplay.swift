@@ -25,8 +25,8 @@ final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
     "Removing": "Removing", "Restarting": "Restarting", "Killing": "Killing",
   ]
 
-  override func report(
-    _ id: String, _ status: String, _ state: State = .working, text: String = "", parent: String? = nil
+  override func reportProgress(
+    of id: String, status: String, state: ResourceProgressState = .working, text: String = "", parent: String? = nil
   ) {
     guard let (kind, name) = id.splitOnce(" ") else { return }
     switch (kind, status) {
@@ -35,7 +35,7 @@ final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
     case ("Network", "Removing"), ("Volume", "Removing"): call.session.warn("Removing \(kind.lowercased()) \(name)")
     case ("Service", "Building"): call.session.warn("Building \(name)")
     case ("Container", "Running"): call.session.warn("\(name) is up-to-date")
-    case ("Container", _): updateLine(displayName(name), status, state)
+    case ("Container", _): updateLine(named: displayName(name), status: status, state: state)
     default: break
     }
   }
@@ -47,12 +47,12 @@ final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
     return parts.count > 2 ? parts.dropFirst().dropLast().joined(separator: "_") : name
   }
 
-  override func begin(_ names: [String], _ status: String) {
+  override func reportInitialStatus(ofContainers names: [String], status: String) {
     if let verb = Self.verbs[status] { width = max(width, names.map { "\(verb) \(displayName($0))".count }.max() ?? 0) }
-    super.begin(names, status)
+    super.reportInitialStatus(ofContainers: names, status: status)
   }
 
-  private func updateLine(_ name: String, _ status: String, _ state: State) {
+  private func updateLine(named name: String, status: String, state: ResourceProgressState) {
     let isOpen = lines.contains { !$0.isDone && $0.title.hasSuffix(" " + name) }
     if let verb = Self.verbs[status] {
       if isOpen { return }
@@ -61,27 +61,27 @@ final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
       lines.append(ContainerProgressLine(title: title))
       call.session.host.write(Array("\(title.padded(to: width)) ... \r\n".utf8), to: .error)
     } else if state == .failed {
-      finishLine(name, "error", "31")
+      finishLine(named: name, result: "error", colour: "31")
     } else if ["Started", "Stopped", "Removed", "Killed"].contains(status) {
-      finishLine(name, "done", "32")
+      finishLine(named: name, result: "done", colour: "32")
     }
   }
 
-  private func finishLine(_ name: String, _ word: String, _ colour: String) {
+  private func finishLine(named name: String, result resultText: String, colour: String) {
     guard let place = lines.lastIndex(where: { !$0.isDone && $0.title.hasSuffix(" " + name) }) else { return }
     lines[place].isDone = true
     let title = lines[place].title.padded(to: width)
-    var text = "\(title) ... \(word)\r\n"
+    var text = "\(title) ... \(resultText)\r\n"
     if call.mode == .terminal {
       let up = lines.count - place
-      text = "\u{1B}[\(up)A\u{1B}[2K\r\(title) ... \u{1B}[\(colour)m\(word)\u{1B}[0m\r\u{1B}[\(up)B"
+      text = "\u{1B}[\(up)A\u{1B}[2K\r\(title) ... \u{1B}[\(colour)m\(resultText)\u{1B}[0m\r\u{1B}[\(up)B"
     }
     call.session.host.write(Array(text.utf8), to: .error)
   }
 
   /// Marks all unfinished lines as done, such as those of containers that were created but not started.
   override func finish() {
-    for line in lines where !line.isDone { finishLine(line.title.splitOnce(" ")?.after ?? "", "done", "32") }
+    for line in lines where !line.isDone { finishLine(named: line.title.splitOnce(" ")?.after ?? "", result: "done", colour: "32") }
     super.finish()
   }
 }

@@ -16,19 +16,19 @@ enum ComposeFileDefaults {
 
   private static func applyingServiceDefaults(_ json: JSON) -> JSON {
     var json = json
-    func setIfMissing(_ value: inout JSON, _ key: String, _ initial: JSON) {
+    func setIfMissing(in value: inout JSON, key: String, defaultValue initial: JSON) {
       if value[field: key] == nil { value[field: key] = initial }
     }
     if var build = json[field: "build"] {
-      setIfMissing(&build, "context", ".")
+      setIfMissing(in: &build, key: "context", defaultValue: ".")
       json[field: "build"] = build
     }
     if let ports = json[field: "ports"]?.array {
       json[field: "ports"] = .array(
         ports.map { port in
           var port = port
-          setIfMissing(&port, "protocol", "tcp")
-          setIfMissing(&port, "mode", "ingress")
+          setIfMissing(in: &port, key: "protocol", defaultValue: "tcp")
+          setIfMissing(in: &port, key: "mode", defaultValue: "ingress")
           return port
         })
     }
@@ -36,7 +36,7 @@ enum ComposeFileDefaults {
       json[field: "secrets"] = .array(
         secrets.map { secret in
           var secret = secret
-          setIfMissing(&secret, "target", .string("/run/secrets/\(secret["source"].string ?? "")"))
+          setIfMissing(in: &secret, key: "target", defaultValue: .string("/run/secrets/\(secret["source"].string ?? "")"))
           return secret
         })
     }
@@ -64,7 +64,7 @@ enum ComposeFileDefaults {
     }
     for service in document["services"].fields ?? [] {
       for port in service.value["ports"].array ?? [] {
-        if let address = port["host_ip"].string, NetworkAddress(address) == nil {
+        if let address = port["host_ip"].string, DualStackIPAddress(address) == nil {
           throw CLIError("services.\(service.key).ports.[]: invalid ip address: \(address)")
         }
       }
@@ -84,7 +84,7 @@ struct ComposePathResolver {
       switch section {
       case "services": return try entries.mapValues { (_, value) throws(CLIError) in try resolvingServicePaths(value) }
       case "configs", "secrets":
-        return try entries.mapValues { (_, value) throws(CLIError) in resolvingPath(value, "file") }
+        return try entries.mapValues { (_, value) throws(CLIError) in resolvingPath(in: value, atKey: "file") }
       case "volumes": return try entries.mapValues { (_, value) throws(CLIError) in resolvingVolumePaths(value) }
       default: return entries
       }
@@ -107,12 +107,12 @@ struct ComposePathResolver {
   private func resolvingServicePaths(_ json: JSON) throws(CLIError) -> JSON {
     try json.mapValues { (key, value) throws(CLIError) in
       switch key {
-      case "build": return resolvingPath(value, "context")
+      case "build": return resolvingPath(in: value, atKey: "context")
       case "develop":
         return try value.mapValues { (_, watches) throws(CLIError) in
-          try watches.mapElements { (watch) throws(CLIError) in resolvingPath(watch, "path") }
+          try watches.mapElements { (watch) throws(CLIError) in resolvingPath(in: watch, atKey: "path") }
         }
-      case "env_file": return try value.mapElements { (file) throws(CLIError) in resolvingPath(file, "path") }
+      case "env_file": return try value.mapElements { (file) throws(CLIError) in resolvingPath(in: file, atKey: "path") }
       case "label_file": return .array(ComposeValueNormalizer.toStringList(value).map { .string(absolutePath($0)) })
       case "volumes":
         return try value.mapElements { (mount) throws(CLIError) in
@@ -120,14 +120,14 @@ struct ComposePathResolver {
           if mount[field: "source"] == nil {
             throw CLIError("invalid mount config for type \"bind\": field Source must not be empty")
           }
-          return resolvingPath(mount, "source")
+          return resolvingPath(in: mount, atKey: "source")
         }
       default: return value
       }
     }
   }
 
-  private func resolvingPath(_ json: JSON, _ key: String) -> JSON {
+  private func resolvingPath(in json: JSON, atKey key: String) -> JSON {
     guard let path = json[key].string, !path.isEmpty else { return json }
     var json = json
     json[field: key] = .string(absolutePath(path))

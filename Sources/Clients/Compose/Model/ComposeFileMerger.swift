@@ -18,7 +18,7 @@ struct ComposeFileMerger {
   /// Whether to behave as docker-compose 1.29, which accepts `version` without a warning.
   var isLegacy = false
   /// Whether this file is being loaded because another file `extends` it. Validation is then left to that other file.
-  var isPart = false
+  var isExtendedFile = false
   /// The chain of files that include or extend this one, for detecting cycles.
   var including: [String] = []
   /// The paths that the current file tags with `!reset` or `!override`.
@@ -38,14 +38,14 @@ struct ComposeFileMerger {
     if including.count > InputLimits.nesting {
       throw CLIError("\(path): extends and include are \(InputLimits.tooDeep)")
     }
-    for (raw, resets) in try parseYAMLDocuments(bytes, path) { try mergeDocument(raw, resets, from: path) }
+    for (raw, resets) in try parseYAMLDocuments(bytes, filePath: path) { try mergeDocument(raw, resetTags: resets, from: path) }
   }
 
-  private func parseYAMLDocuments(_ bytes: [UInt8], _ path: String) throws(CLIError) -> [(
+  private func parseYAMLDocuments(_ bytes: [UInt8], filePath path: String) throws(CLIError) -> [(
     JSON, ComposeResetTagCollector
   )] {
     do throws(YAMLError) {
-      var stream = try YAMLStream(bytes)
+      var stream = try YAMLDocumentParser(bytes)
       var result: [(JSON, ComposeResetTagCollector)] = []
       while let root = try stream.next() {
         var resets = ComposeResetTagCollector()
@@ -64,13 +64,13 @@ struct ComposeFileMerger {
 
   /// Returns the file's top-level `name`. This is read before the file is loaded, so YAML syntax errors are reported
   /// here first.
-  static func declaredProjectName(_ bytes: [UInt8], _ path: String) throws(CLIError) -> String? {
+  static func declaredProjectName(in bytes: [UInt8], filePath path: String) throws(CLIError) -> String? {
     do throws(YAMLError) {
-      guard let root = try YAMLStream.firstDocument(in: bytes) else { return nil }
+      guard let root = try YAMLDocumentParser.firstDocument(in: bytes) else { return nil }
       switch root.content {
       case .mapping(let pairs): return pairs.first { $0.key.text == "name" }?.value.text
-      case .sequence: throw unmarshalError(root, "!!seq")
-      case .scalar(let text, _): throw unmarshalError(root, "!!str `\(text)`")
+      case .sequence: throw makeUnmarshalError(at: root, valueDescription: "!!seq")
+      case .scalar(let text, _): throw makeUnmarshalError(at: root, valueDescription: "!!str `\(text)`")
       }
     } catch {
       // Compose words the error for a duplicate top-level key differently from that for a nested key.
@@ -81,8 +81,8 @@ struct ComposeFileMerger {
     }
   }
 
-  private static func unmarshalError(_ root: YAMLNode, _ what: String) -> YAMLError {
-    let problem = "cannot unmarshal \(what) into cli.named"
+  private static func makeUnmarshalError(at root: YAMLNode, valueDescription: String) -> YAMLError {
+    let problem = "cannot unmarshal \(valueDescription) into cli.named"
     return YAMLError("yaml: unmarshal errors:\n  line \(root.line): \(problem)", problem: problem, line: root.line)
   }
 
@@ -92,20 +92,20 @@ struct ComposeFileMerger {
     return "failed to parse \(path): \((lines.first.map(String.init) ?? failure.message).trimmed())"
   }
 
-  private mutating func mergeDocument(_ raw: JSON, _ resets: ComposeResetTagCollector, from path: String)
+  private mutating func mergeDocument(_ raw: JSON, resetTags resets: ComposeResetTagCollector, from path: String)
     throws(CLIError)
   {
     guard raw.fields != nil else { throw CLIError("top-level object must be a mapping") }
     self.resets = resets.paths
     var file =
-      interpolates ? try ComposeVariableInterpolator(environment: environment, notices: notices).apply(to: raw) : raw
-    if !isPart || file["services"].fields != nil {
-      file = try resolvingExtends(file, path)
-      if !isPart { file = try resolvingIncludes(file, path) }
+      interpolates ? try ComposeVariableInterpolator(environment: environment, notices: notices).interpolate(raw) : raw
+    if !isExtendedFile || file["services"].fields != nil {
+      file = try resolvingExtends(in: file, filePath: path)
+      if !isExtendedFile { file = try resolvingIncludes(in: file, filePath: path) }
     }
-    for reset in resets.paths { document = ComposeResetTagCollector.removingValue(reset.parts[...], from: document) }
-    document = try ListDeduplicator.deduplicated(try ComposeOverrideRules.merged(document, file))
-    if !isPart {
+    for reset in resets.paths { document = ComposeResetTagCollector.removingValue(atPath: reset.parts[...], from: document) }
+    document = try ListDeduplicator.deduplicated(try ComposeOverrideRules.merged(base: document, override: file))
+    if !isExtendedFile {
       if let complaint = ComposeSchemaValidator.validationError(about: document) {
         throw CLIError("validating \(path): \(complaint)")
       }
@@ -121,18 +121,18 @@ struct ComposeFileMerger {
 
   // MARK: Extends
 
-  private func resolvingExtends(_ file: JSON, _ path: String) throws(CLIError) -> JSON {
+  private func resolvingExtends(in file: JSON, filePath path: String) throws(CLIError) -> JSON {
     guard let services = file[field: "services"] else { return file }
     if services.fields == nil { throw CLIError("services must be a mapping") }
     var file = file
     file[field: "services"] = try services.mapValues { (name, service) throws(CLIError) in
-      try resolvingExtends(service, named: name, among: services, path, [])
+      try resolvingExtends(of: service, named: name, among: services, filePath: path, visited: [])
     }
     return file
   }
 
   private func resolvingExtends(
-    _ service: JSON, named name: String, among services: JSON, _ path: String, _ seen: [String]
+    of service: JSON, named name: String, among services: JSON, filePath path: String, visited seen: [String]
   ) throws(CLIError) -> JSON {
     guard let extends = service[field: "extends"] else { return service }
     let mark = "\(name) in \(path)"
@@ -155,11 +155,11 @@ struct ComposeFileMerger {
       throw CLIError(
         "cannot extend service \(name.goQuoted) in \(path): service \(reference.goQuoted) not found\(place)")
     }
-    var whole = try resolvingExtends(base, named: reference, among: others, otherPath, seen + [mark])
+    var whole = try resolvingExtends(of: base, named: reference, among: others, filePath: otherPath, visited: seen + [mark])
     for reset in resets where reset.parts.count > 2 && reset.parts[1] == name {
-      whole = ComposeResetTagCollector.removingValue(reset.parts[2...], from: whole)
+      whole = ComposeResetTagCollector.removingValue(atPath: reset.parts[2...], from: whole)
     }
-    var merged = try ComposeOverrideRules.merged(whole, service, at: ComposeKeyPath(["services", "x"]))
+    var merged = try ComposeOverrideRules.merged(base: whole, override: service, at: ComposeKeyPath(["services", "x"]))
     merged[field: "extends"] = nil
     return merged
   }
@@ -168,10 +168,10 @@ struct ComposeFileMerger {
   private func loadExtendedFile(at path: String) throws(CLIError) -> JSON {
     var file = ComposeFileMerger(
       session: session, notices: notices, environment: environment, folder: parentFolder(path))
-    file.isPart = true
+    file.isExtendedFile = true
     file.interpolates = interpolates
     file.including = including + [path]
-    try file.mergeFile(try ProjectLoader.readComposeFile(path, session), from: path)
+    try file.mergeFile(try ProjectLoader.readComposeFile(at: path, in: session), from: path)
     return try ComposePathResolver(folder: file.folder, home: session.host.environmentVariable("HOME") ?? "")
       .resolvingPaths(
         file.document)
@@ -179,30 +179,30 @@ struct ComposeFileMerger {
 
   // MARK: Include
 
-  private func resolvingIncludes(_ file: JSON, _ path: String) throws(CLIError) -> JSON {
+  private func resolvingIncludes(in file: JSON, filePath path: String) throws(CLIError) -> JSON {
     guard let includes = file[field: "include"] else { return file }
     guard let list = includes.array else { throw CLIError("`include` must be a list, got \(includes.text)") }
     var file = file
     file[field: "include"] = nil
     for entry in list {
       let paths = (entry.string.map { [$0] } ?? ComposeValueNormalizer.toStringList(entry["path"])).map {
-        absolutePath($0, folder)
+        absolutePath($0, relativeTo: folder)
       }
       guard let main = paths.first else { continue }
       let chain = including + [path]
       if chain.contains(main) {
         throw CLIError("include cycle detected:\n\((chain + [main]).joined(separator: "\n include "))")
       }
-      let home = entry["project_directory"].string.map { absolutePath($0, folder) } ?? parentFolder(main)
+      let home = entry["project_directory"].string.map { absolutePath($0, relativeTo: folder) } ?? parentFolder(main)
       var variables = environment
-      let named = ComposeValueNormalizer.toStringList(entry["env_file"]).map { absolutePath($0, folder) }
+      let named = ComposeValueNormalizer.toStringList(entry["env_file"]).map { absolutePath($0, relativeTo: folder) }
       let own = home + "/.env"
       try variables.loadEnvFiles(named.isEmpty && session.host.fileExists(own) ? [own] : named)
       var other = ComposeFileMerger(session: session, notices: notices, environment: variables, folder: home)
       other.interpolates = interpolates
       other.isLegacy = isLegacy
       other.including = chain
-      for path in paths { try other.mergeFile(try ProjectLoader.readComposeFile(path, session), from: path) }
+      for path in paths { try other.mergeFile(try ProjectLoader.readComposeFile(at: path, in: session), from: path) }
       let resolved = try ComposePathResolver(folder: home, home: session.host.environmentVariable("HOME") ?? "")
         .resolvingPaths(ComposeFileDefaults.applyingDefaults(other.document))
       try mergeIncluded(resolved, into: &file)
@@ -224,7 +224,7 @@ struct ComposeFileMerger {
     }
   }
 
-  private func absolutePath(_ path: String, _ folder: String) -> String {
+  private func absolutePath(_ path: String, relativeTo folder: String) -> String {
     cleanPath(path.hasPrefix("/") ? path : folder + "/" + path)
   }
 }
@@ -266,10 +266,10 @@ struct ComposeResetTagCollector {
   }
 
   /// Returns the document without the value at a path.
-  static func removingValue(_ parts: ArraySlice<String>, from json: JSON) -> JSON {
+  static func removingValue(atPath parts: ArraySlice<String>, from json: JSON) -> JSON {
     guard let first = parts.first, let value = json[field: first] else { return json }
     var json = json
-    json[field: first] = parts.count == 1 ? nil : removingValue(parts.dropFirst(), from: value)
+    json[field: first] = parts.count == 1 ? nil : removingValue(atPath: parts.dropFirst(), from: value)
     return json
   }
 }

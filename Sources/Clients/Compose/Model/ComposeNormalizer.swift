@@ -9,7 +9,7 @@ struct ComposeNormalizer {
   let name: String
   let environment: ProjectEnvironment
 
-  func apply(to document: JSON) throws(CLIError) -> JSON {
+  func normalize(_ document: JSON) throws(CLIError) -> JSON {
     var document = document
     var usesDefault = false
     if let services = document[field: "services"] {
@@ -69,11 +69,11 @@ struct ComposeNormalizer {
 
   /// Returns the dependencies implied by `links`, shared namespaces and `volumes_from`, each with its `restart` flag.
   private func impliedDependencies(_ service: JSON) -> [(name: String, restarts: Bool)] {
-    var result = service["links"].texts.map { ($0.splitOnce(":")?.before ?? $0, true) }
+    var result = service["links"].stringElements.map { ($0.splitOnce(":")?.before ?? $0, true) }
     for key in ["network_mode", "ipc", "pid", "uts", "cgroup"] {
       if let text = service[key].string, text.hasPrefix("service:") { result.append((String(text.dropFirst(8)), true)) }
     }
-    for text in service["volumes_from"].texts where !text.hasPrefix("container:") {
+    for text in service["volumes_from"].stringElements where !text.hasPrefix("container:") {
       result.append((text.splitOnce(":")?.before ?? text, false))
     }
     return result

@@ -7,13 +7,13 @@ import SimBase
 /// Source: compose-spec/compose-go `override/merge.go`, `override/uncity.go`.
 enum ComposeOverrideRules {
   /// Returns the value `override` from a later file merged over the value `base` from the earlier files.
-  static func merged(_ old: JSON, _ new: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError) -> JSON {
-    if let special = try mergedBySpecialRule(old, new, path) { return special }
+  static func merged(base old: JSON, override new: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError) -> JSON {
+    if let special = try mergedBySpecialRule(base: old, override: new, at: path) { return special }
     if new.isNull { return old }
     switch old {
     case .object:
       guard new.fields != nil else { throw CLIError("cannot override \(path)") }
-      return try mergedMappings(old, new, path)
+      return try mergedMappings(base: old, override: new, at: path)
     case .array(let elements):
       guard let others = new.array else { throw CLIError("cannot override \(path)") }
       return .array(elements + others)
@@ -33,7 +33,7 @@ enum ComposeOverrideRules {
   private static let hosts = ["services.*.extra_hosts", "services.*.build.extra_hosts"]
 
   /// Merges a field that has its own merge rule. Returns nil for all other fields.
-  private static func mergedBySpecialRule(_ old: JSON, _ new: JSON, _ path: ComposeKeyPath) throws(CLIError) -> JSON? {
+  private static func mergedBySpecialRule(base old: JSON, override new: JSON, at path: ComposeKeyPath) throws(CLIError) -> JSON? {
     if path.parts.count < 3 { return nil }
     if replaced.contains(where: path.matches) { return new }
     if sequences.contains(where: path.matches) { return .array(keyValueList(old) + keyValueList(new)) }
@@ -41,28 +41,28 @@ enum ComposeOverrideRules {
       let known = keyValueList(old)
       return .array(known + keyValueList(new).filter { !known.contains($0) })
     }
-    if path.matches("networks.*.ipam.config") { return mergeAddressPools(old, new) }
+    if path.matches("networks.*.ipam.config") { return mergeAddressPools(base: old, override: new) }
     if path.matches("services.*.build") {
-      return try mergedMappings(expandBuildShorthand(old), expandBuildShorthand(new), path)
+      return try mergedMappings(base: expandBuildShorthand(old), override: expandBuildShorthand(new), at: path)
     }
     if path.matches("services.*.depends_on") || path.matches("services.*.networks") {
-      return try mergedMappings(expandNameList(old, path), expandNameList(new, path), path)
+      return try mergedMappings(base: expandNameList(old, at: path), override: expandNameList(new, at: path), at: path)
     }
     if path.matches("services.*.logging") {
       // Logging options are merged only if the drivers do not differ.
       let driver = old[field: "driver"]
       let other = new[field: "driver"]
-      return driver == other || driver == nil || other == nil ? try mergedMappings(old, new, path) : new
+      return driver == other || driver == nil || other == nil ? try mergedMappings(base: old, override: new, at: path) : new
     }
     return nil
   }
 
-  private static func mergedMappings(_ old: JSON, _ new: JSON, _ path: ComposeKeyPath) throws(CLIError) -> JSON {
+  private static func mergedMappings(base old: JSON, override new: JSON, at path: ComposeKeyPath) throws(CLIError) -> JSON {
     var result = old.fields == nil ? JSON.object([]) : old
     for field in new.fields ?? [] {
       let known = result[field: field.key]
       result[field: field.key] =
-        try known.map { (value) throws(CLIError) in try merged(value, field.value, at: path.appending(field.key)) }
+        try known.map { (value) throws(CLIError) in try merged(base: value, override: field.value, at: path.appending(field.key)) }
         ?? field.value
     }
     return result
@@ -73,7 +73,7 @@ enum ComposeOverrideRules {
   }
 
   /// Expands a list of names in `depends_on` or `networks` into the equivalent mapping.
-  private static func expandNameList(_ json: JSON, _ path: ComposeKeyPath) -> JSON {
+  private static func expandNameList(_ json: JSON, at path: ComposeKeyPath) -> JSON {
     guard let names = json.array else { return json }
     let isDependency = path.parts.last == "depends_on"
     let value: JSON = isDependency ? ["condition": "service_started", "required": true] : .null
@@ -92,7 +92,7 @@ enum ComposeOverrideRules {
   }
 
   /// Merges IPAM address pools, matching them by subnet.
-  private static func mergeAddressPools(_ old: JSON, _ new: JSON) -> JSON {
+  private static func mergeAddressPools(base old: JSON, override new: JSON) -> JSON {
     var result = old.array ?? []
     for pool in new.array ?? [] {
       if let place = result.firstIndex(where: { $0["subnet"] == pool["subnet"] }) {
@@ -120,7 +120,7 @@ enum ListDeduplicator {
     if value.fields != nil {
       return try value.mapValues { (key, held) throws(CLIError) in try deduplicated(held, at: path.appending(key)) }
     }
-    guard let elements = value.array, path.parts.count > 2, let name = keyExtractor(path) else { return value }
+    guard let elements = value.array, path.parts.count > 2, let name = keyExtractor(forListAt: path) else { return value }
     var result: [JSON] = []
     var places: [String: Int] = [:]
     let isPlain = pairs.contains(where: path.matches) && path.parts.last != "expose"
@@ -140,12 +140,12 @@ enum ListDeduplicator {
     return .array(result)
   }
 
-  private static func keyExtractor(_ path: ComposeKeyPath) -> ((JSON) -> String?)? {
+  private static func keyExtractor(forListAt path: ComposeKeyPath) -> ((JSON) -> String?)? {
     if pairs.contains(where: path.matches) { return { scalarText($0).splitOnce("=")?.before ?? scalarText($0) } }
-    if path.matches("services.*.volumes") { return { $0["target"].string ?? shortSyntaxTarget($0, default: 0) } }
-    if path.matches("services.*.devices") { return { $0["target"].string ?? shortSyntaxTarget($0, default: 0) } }
-    if path.matches("services.*.configs") { return { fileMountTarget($0, "") } }
-    if path.matches("services.*.secrets") { return { fileMountTarget($0, "/run/secrets") } }
+    if path.matches("services.*.volumes") { return { $0["target"].string ?? shortSyntaxTarget($0, defaultIndex: 0) } }
+    if path.matches("services.*.devices") { return { $0["target"].string ?? shortSyntaxTarget($0, defaultIndex: 0) } }
+    if path.matches("services.*.configs") { return { fileMountTarget($0, defaultFolder: "") } }
+    if path.matches("services.*.secrets") { return { fileMountTarget($0, defaultFolder: "/run/secrets") } }
     if path.matches("services.*.env_file") { return { $0["path"].string ?? scalarText($0) } }
     if path.matches("services.*.ports") {
       return { port in
@@ -161,12 +161,12 @@ enum ListDeduplicator {
 
   private static func scalarText(_ json: JSON) -> String { ComposeValueNormalizer.scalarToString(json) }
 
-  private static func shortSyntaxTarget(_ json: JSON, default place: Int) -> String {
+  private static func shortSyntaxTarget(_ json: JSON, defaultIndex: Int) -> String {
     let parts = scalarText(json).split(separator: ":").map(String.init)
     return parts.count > 1 ? parts[1] : parts.first ?? ""
   }
 
-  private static func fileMountTarget(_ json: JSON, _ folder: String) -> String {
+  private static func fileMountTarget(_ json: JSON, defaultFolder folder: String) -> String {
     json["target"].string ?? "\(folder)/\(json["source"].string ?? scalarText(json))"
   }
 }

@@ -68,10 +68,10 @@ struct ComposeProject: Sendable {
   enum SelectionScope { case dependencies, dependents, none }
 
   /// Returns the names of `roots` and their related services, related ones first. Empty `roots` means all services.
-  func serviceNames(from roots: [String], reaching reach: SelectionScope = .dependencies) throws(CLIError) -> [String] {
+  func serviceNames(from roots: [String], including reach: SelectionScope = .dependencies) throws(CLIError) -> [String] {
     var seen: Set<String> = []
     var order: [String] = []
-    func visit(_ name: String, isRequired: Bool) throws(CLIError) {
+    func visitService(named name: String, isRequired: Bool) throws(CLIError) {
       guard let service = services[name] else {
         if isRequired { throw CLIError("no such service: \(name)") }
         return
@@ -79,23 +79,23 @@ struct ComposeProject: Sendable {
       if !seen.insert(name).inserted { return }
       switch reach {
       case .dependencies:
-        for (other, dependency) in service.dependencies { try visit(other, isRequired: dependency.isRequired) }
+        for (other, dependency) in service.dependencies { try visitService(named: other, isRequired: dependency.isRequired) }
       case .dependents:
-        for (other, value) in services where value.dependencies.contains(name) { try visit(other, isRequired: true) }
+        for (other, value) in services where value.dependencies.contains(name) { try visitService(named: other, isRequired: true) }
       case .none: break
       }
       order.append(name)
     }
-    for name in roots.isEmpty ? services.keys : roots { try visit(name, isRequired: true) }
+    for name in roots.isEmpty ? services.keys : roots { try visitService(named: name, isRequired: true) }
     return order
   }
 
   /// Returns the project with only `roots` and their related services enabled.
-  func selectingServices(_ roots: [String], reaching reach: SelectionScope = .dependencies) throws(CLIError)
+  func selectingServices(_ roots: [String], including reach: SelectionScope = .dependencies) throws(CLIError)
     -> ComposeProject
   {
     if roots.isEmpty { return self }
-    let kept = Set(try serviceNames(from: roots, reaching: reach))
+    let kept = Set(try serviceNames(from: roots, including: reach))
     return disablingServices(services.keys.filter { !kept.contains($0) })
   }
 
@@ -118,19 +118,19 @@ struct ComposeProject: Sendable {
   }
 
   /// The project without the networks, volumes, secrets and configs that no service uses.
-  var withoutUnused: ComposeProject {
+  var withoutUnusedResources: ComposeProject {
     var result = self
-    func filterUsed(_ table: SortedMap<String, JSON>, _ used: (ComposeProjectService) -> [String]) -> SortedMap<
+    func filterUsedResources(_ table: SortedMap<String, JSON>, referencedKeys used: (ComposeProjectService) -> [String]) -> SortedMap<
       String, JSON
     > {
       let names = Set(services.flatMap { used($0.value) })
       return SortedMap(table.filter { names.contains($0.key) }.map { ($0.key, $0.value) })
     }
     func sourceNames(_ json: JSON) -> [String] { (json.array ?? []).compactMap { $0["source"].string } }
-    result.networks = filterUsed(networks) { $0.networks }
-    result.volumes = filterUsed(volumes) { $0.volumes }
-    result.secrets = filterUsed(secrets) { sourceNames($0["secrets"]) + sourceNames($0["build"]["secrets"]) }
-    result.configs = filterUsed(configs) { sourceNames($0["configs"]) }
+    result.networks = filterUsedResources(networks) { $0.networks }
+    result.volumes = filterUsedResources(volumes) { $0.volumes }
+    result.secrets = filterUsedResources(secrets) { sourceNames($0["secrets"]) + sourceNames($0["build"]["secrets"]) }
+    result.configs = filterUsedResources(configs) { sourceNames($0["configs"]) }
     return result
   }
 

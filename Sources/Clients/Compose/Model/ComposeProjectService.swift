@@ -16,7 +16,7 @@ struct ComposeProjectService: Sendable {
   var image: String? { json["image"].string }
   var hasBuild: Bool { json[field: "build"] != nil }
   var containerName: String? { json["container_name"].string }
-  var profiles: [String] { json["profiles"].texts }
+  var profiles: [String] { json["profiles"].stringElements }
 
   /// The desired number of containers.
   var scale: Int {
@@ -51,7 +51,7 @@ struct ComposeProjectService: Sendable {
   }
 
   /// Sets a field and keeps the fields in schema order, on which `hash` depends.
-  mutating func setField(_ key: String, _ value: JSON?) {
+  mutating func setField(_ key: String, to value: JSON?) {
     json[field: key] = value
     let order = ComposeSpecSchema.compose["Service"].map(\.name)
     json = .object(

@@ -10,21 +10,21 @@ struct ComposeVariableInterpolator {
   let notices: WarningPrinter
 
   /// Returns the value with its variables substituted.
-  func apply(to value: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError) -> JSON {
+  func interpolate(_ value: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError) -> JSON {
     switch value {
-    case .string(let text): return try castToFieldType(try substituteVariables(text, path), path)
+    case .string(let text): return try castToFieldType(try substituteVariables(in: text, at: path), at: path)
     case .array:
-      return try value.mapElements { (element) throws(CLIError) in try apply(to: element, at: path.appending("[]")) }
+      return try value.mapElements { (element) throws(CLIError) in try interpolate(element, at: path.appending("[]")) }
     case .object:
-      return try value.mapValues { (key, held) throws(CLIError) in try apply(to: held, at: path.appending(key)) }
+      return try value.mapValues { (key, held) throws(CLIError) in try interpolate(held, at: path.appending(key)) }
     default: return value
     }
   }
 
-  private func substituteVariables(_ text: String, _ path: ComposeKeyPath) throws(CLIError) -> String {
+  private func substituteVariables(in text: String, at path: ComposeKeyPath) throws(CLIError) -> String {
     if !text.contains("$") { return text }
     do throws(InterpolationError) {
-      let template = try VariableTemplate(text) { environment[$0] }
+      let template = try VariableSubstitutor(text) { environment[$0] }
       for name in template.unset {
         notices.warn("The \(name.goQuoted) variable is not set. Defaulting to a blank string.")
       }
@@ -53,7 +53,7 @@ struct ComposeVariableInterpolator {
       "networks.*.enable_ipv6", "volumes.*.external", "secrets.*.external", "configs.*.external",
     ]
 
-  private func castToFieldType(_ text: String, _ path: ComposeKeyPath) throws(CLIError) -> JSON {
+  private func castToFieldType(_ text: String, at path: ComposeKeyPath) throws(CLIError) -> JSON {
     func makeCastError(_ reason: String) -> CLIError {
       CLIError("error while interpolating \(path): failed to cast to expected type: \(reason)")
     }

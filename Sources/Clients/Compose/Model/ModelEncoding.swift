@@ -10,17 +10,17 @@ struct CanonicalComposeEncoder {
   var isJSON: Bool
 
   /// Returns the canonical form of a schema structure, omitting empty fields. Errors name the field's path.
-  func encodeStructure(_ name: String, _ value: JSON, at place: String = "") throws(CLIError) -> JSON {
+  func encodeStructure(named name: String, value: JSON, at keyPath: String = "") throws(CLIError) -> JSON {
     var result: [JSON.Field] = []
     for field in ComposeSpecSchema.compose[name] {
       let written = value[field: field.name]
       let settled = try written.map { (json) throws(CLIError) in
-        try encodeValue(field.kind, json, at: "\(place).\(field.name)")
+        try encodeValue(ofType: field.kind, value: json, at: "\(keyPath).\(field.name)")
       }
-      if let settled, survivesOmitEmpty(settled, field) {
+      if let settled, survivesOmitEmpty(settled, field: field) {
         result.append(.init(field.name, settled))
       } else if field.isAlwaysInJSON, isJSON {
-        result.append(.init(field.name, field.kind == "command" ? .null : try encodeStructure(field.kind, .object([]))))
+        result.append(.init(field.name, field.kind == "command" ? .null : try encodeStructure(named: field.kind, value: .object([]))))
       }
     }
     if !isJSON { result += (value.withSortedKeys.fields ?? []).filter { $0.key.hasPrefix("x-") } }
@@ -28,7 +28,7 @@ struct CanonicalComposeEncoder {
   }
 
   /// Returns whether Go's `omitempty` keeps the value. A pointer field keeps its zero value.
-  private func survivesOmitEmpty(_ value: JSON, _ field: ComposeSpecSchema.Field) -> Bool {
+  private func survivesOmitEmpty(_ value: JSON, field: ComposeSpecSchema.Field) -> Bool {
     switch value {
     case .null: return false
     case .bool(let truth): return truth || field.keepsZero
@@ -42,24 +42,24 @@ struct CanonicalComposeEncoder {
     }
   }
 
-  private func encodeValue(_ kind: String, _ value: JSON, at place: String) throws(CLIError) -> JSON {
+  private func encodeValue(ofType kind: String, value: JSON, at keyPath: String) throws(CLIError) -> JSON {
     if value.isNull { return .null }
     if kind.hasPrefix("[]") {
       var number = -1
       return try value.mapElements { (element) throws(CLIError) in
         number += 1
-        return try encodeStructure(String(kind.dropFirst(2)), element, at: "\(place)[\(number)]")
+        return try encodeStructure(named: String(kind.dropFirst(2)), value: element, at: "\(keyPath)[\(number)]")
       }
     }
     if kind.hasPrefix("{}") {
       let element = String(kind.dropFirst(2))
       return try JSON.object(value.sortedFields).mapValues { (key, entry) throws(CLIError) in
-        entry.isNull ? .null : try encodeStructure(element, entry, at: "\(place)[\(key)]")
+        entry.isNull ? .null : try encodeStructure(named: element, value: entry, at: "\(keyPath)[\(key)]")
       }
     }
-    if kind.first?.isUppercase == true { return try encodeStructure(kind, value, at: place) }
-    do throws(CLIError) { return try canonicalBasicValue(kind, value) } catch {
-      throw CLIError("decoding failed due to the following error(s):\n\n'\(place)' \(error.message)")
+    if kind.first?.isUppercase == true { return try encodeStructure(named: kind, value: value, at: keyPath) }
+    do throws(CLIError) { return try canonicalBasicValue(ofType: kind, value: value) } catch {
+      throw CLIError("decoding failed due to the following error(s):\n\n'\(keyPath)' \(error.message)")
     }
   }
 
@@ -68,8 +68,8 @@ struct CanonicalComposeEncoder {
     isJSON ? .object(fields) : YAMLWriter.sortedMapping(fields)
   }
 
-  private func canonicalBasicValue(_ kind: String, _ value: JSON) throws(CLIError) -> JSON {
-    func jsonArray(_ all: [String]) -> JSON { .array(all.map { .string($0) }) }
+  private func canonicalBasicValue(ofType kind: String, value: JSON) throws(CLIError) -> JSON {
+    func jsonArray(_ strings: [String]) -> JSON { .array(strings.map { .string($0) }) }
     switch kind {
     case "truth": return value.string.map { .bool(["true", "yes", "y", "on", "1"].contains($0.lowercased())) } ?? value
     case "whole", "count":
@@ -113,10 +113,10 @@ struct CanonicalComposeEncoder {
     case "hosts": return jsonArray(try formatExtraHosts(value).sorted())
     case "ulimits":
       return try JSON.object(value.sortedFields).mapValues { (_, limit) throws(CLIError) in
-        if limit.fields == nil { return try canonicalBasicValue("whole", limit) }
+        if limit.fields == nil { return try canonicalBasicValue(ofType: "whole", value: limit) }
         return [
-          "soft": try canonicalBasicValue("whole", limit["soft"]),
-          "hard": try canonicalBasicValue("whole", limit["hard"]),
+          "soft": try canonicalBasicValue(ofType: "whole", value: limit["soft"]),
+          "hard": try canonicalBasicValue(ofType: "whole", value: limit["hard"]),
         ]
       }
     default: return value
@@ -124,7 +124,7 @@ struct CanonicalComposeEncoder {
   }
 
   private func commandArguments(_ value: JSON) throws(CLIError) -> [String] {
-    guard let text = value.string else { return value.texts }
+    guard let text = value.string else { return value.stringElements }
     do throws(FlagError) { return try splitShellWords(text, hasComments: false) } catch {
       throw CLIError("invalid command line string")
     }
@@ -142,7 +142,7 @@ struct CanonicalComposeEncoder {
       }
     }
     var result: [String] = []
-    for text in value.texts {
+    for text in value.stringElements {
       guard let (name, addresses) = text.splitOnce("=") ?? text.splitOnce(":") else {
         throw CLIError("invalid additional host, missing IP: \(text)")
       }

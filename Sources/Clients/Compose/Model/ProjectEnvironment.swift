@@ -13,18 +13,18 @@ struct ProjectEnvironment {
   subscript(name: String) -> String? { fixed[name] ?? host.environmentVariable(name) ?? fromFiles[name] }
 
   /// Returns whether a boolean variable is true (`1`, `true`, `yes` and so on).
-  func isOn(_ name: String) -> Bool { ["1", "true", "yes", "y", "on", "t"].contains((self[name] ?? "").lowercased()) }
+  func isVariableTrue(_ name: String) -> Bool { ["1", "true", "yes", "y", "on", "t"].contains((self[name] ?? "").lowercased()) }
 
   /// Loads env files and adds their variables to `fromFiles`.
   mutating func loadEnvFiles(_ paths: [String]) throws(CLIError) {
     for path in paths {
-      let whole = host.absolute(path)
+      let whole = host.absolutePath(path)
       if !host.fileExists(whole) { throw CLIError("couldn't find env file: \(whole)") }
       if host.isFolder(whole) { throw CLIError("\(whole) is a directory") }
       let known = self
       var values = fromFiles
       do throws(CLIError) {
-        try DotEnvParser.read(whole, into: &values, host) { known[$0] }
+        try DotEnvParser.parseFile(at: whole, into: &values, host: host) { known[$0] }
       } catch {
         throw CLIError("failed to read \(whole): \(error.message)")
       }
@@ -42,9 +42,9 @@ struct DotEnvParser {
   private let known: (String) -> String?
 
   /// Parses the `.env` file at `path` into `values`. `externalLookup` resolves variables defined outside the file.
-  static func read(
-    _ path: String, into values: inout SortedMap<String, String>, _ host: any CLIHost,
-    known: @escaping (String) -> String?
+  static func parseFile(
+    at path: String, into values: inout SortedMap<String, String>, host: any CLIHost,
+    externalLookup known: @escaping (String) -> String?
   ) throws(CLIError) {
     let saved = DecodedTextFile(try host.contents(of: path))
     // Real Compose fails on the first character of a UTF-16 file.
@@ -110,14 +110,14 @@ struct DotEnvParser {
       line += 1
       if let comment = text.firstRange(of: " #") { text = String(text[..<comment.lowerBound]) }
       while text.last?.isWhitespace == true { text.removeLast() }
-      return try expandVariables(text, values)
+      return try expandVariables(in: text, using: values)
     }
     let start = rest
     rest.removeFirst()
     var text = ""
     while let character = rest.popFirst() {
       if character == "\n" { line += 1 }
-      if character == quote { return quote == "'" ? text : try expandVariables(decodeEscapes(text), values) }
+      if character == quote { return quote == "'" ? text : try expandVariables(in: decodeEscapes(text), using: values) }
       if character == "\\", let next = rest.popFirst() {
         text += next == quote ? String(next) : "\\" + String(next)
       } else {
@@ -142,10 +142,10 @@ struct DotEnvParser {
     return result
   }
 
-  private func expandVariables(_ text: String, _ values: SortedMap<String, String>) throws(CLIError) -> String {
+  private func expandVariables(in text: String, using values: SortedMap<String, String>) throws(CLIError) -> String {
     let known = known
     do throws(InterpolationError) {
-      return try VariableTemplate(text) { known($0) ?? values[$0] }.value
+      return try VariableSubstitutor(text) { known($0) ?? values[$0] }.value
     } catch {
       throw CLIError(error.message)
     }

@@ -15,24 +15,24 @@ struct ProjectLoader {
   private let name: String
 
   /// Finds and reads the project's Compose files. Throws if there are none.
-  init(_ options: ProjectOptions, _ session: CLISession, _ notices: WarningPrinter) throws(CLIError) {
+  init(options: ProjectOptions, session: CLISession, warningPrinter: WarningPrinter) throws(CLIError) {
     self.options = options
     self.session = session
-    self.notices = notices
+    self.notices = warningPrinter
     if let name = options.name, normalizeProjectName(name) != name { throw Self.invalidNameError(name) }
-    place = try ProjectLocation(options, session, notices)
+    place = try ProjectLocation(options, session, warningPrinter)
     environment = place.environment
     var contents: [String: [UInt8]] = [:]
-    for path in place.files { contents[path] = try Self.readComposeFile(path, session) }
+    for path in place.files { contents[path] = try Self.readComposeFile(at: path, in: session) }
     self.contents = contents
-    name = try Self.resolveProjectName(options, place, contents, environment, notices)
+    name = try Self.resolveProjectName(options: options, location: place, fileContents: contents, environment: environment, warningPrinter: warningPrinter)
     environment.fixed["COMPOSE_PROJECT_NAME"] = name
   }
 
   /// The contents of the files by path. They are cached because standard input can be read only once.
   private let contents: [String: [UInt8]]
 
-  static func readComposeFile(_ path: String, _ session: CLISession) throws(CLIError) -> [UInt8] {
+  static func readComposeFile(at path: String, in session: CLISession) throws(CLIError) -> [UInt8] {
     if path == "-" { return session.readAllInput() }
     do throws(HostFileError) { return try session.host.readFile(path) } catch {
       throw CLIError("open \(path): \(error.reason)")
@@ -47,9 +47,9 @@ struct ProjectLoader {
 
   /// Returns the project name from `-p`, else `COMPOSE_PROJECT_NAME`, else a file's `name`, else the directory.
   private static func resolveProjectName(
-    _ options: ProjectOptions, _ place: ProjectLocation, _ contents: [String: [UInt8]],
-    _ environment: ProjectEnvironment,
-    _ notices: WarningPrinter
+    options: ProjectOptions, location projectLocation: ProjectLocation, fileContents contents: [String: [UInt8]],
+    environment: ProjectEnvironment,
+    warningPrinter: WarningPrinter
   ) throws(CLIError) -> String {
     if let name = options.name, !name.isEmpty { return name }
     if let name = environment["COMPOSE_PROJECT_NAME"], !name.isEmpty {
@@ -57,17 +57,17 @@ struct ProjectLoader {
       return name
     }
     var named = ""
-    for path in place.files {
-      if let text = try ComposeFileMerger.declaredProjectName(contents[path] ?? [], path), !text.isEmpty {
+    for path in projectLocation.files {
+      if let text = try ComposeFileMerger.declaredProjectName(in: contents[path] ?? [], filePath: path), !text.isEmpty {
         named = text
       }
     }
     if !named.isEmpty, options.interpolates {
-      let value = try ComposeVariableInterpolator(environment: environment, notices: notices).apply(to: .string(named))
+      let value = try ComposeVariableInterpolator(environment: environment, notices: warningPrinter).interpolate(.string(named))
       named = value.string ?? ""
     }
     let own = normalizeProjectName(named)
-    return own.isEmpty ? normalizeProjectName(place.folder.split(separator: "/").last.map(String.init) ?? "") : own
+    return own.isEmpty ? normalizeProjectName(projectLocation.folder.split(separator: "/").last.map(String.init) ?? "") : own
   }
 
   /// Loads, normalizes and validates the project.
@@ -75,7 +75,7 @@ struct ProjectLoader {
     var document = try loadMergedDocument()
     if document.fields?.isEmpty ?? true { throw CLIError("empty compose file") }
     if name.isEmpty { throw CLIError("project name must not be empty") }
-    if options.normalizes { document = try ComposeNormalizer(name: name, environment: environment).apply(to: document) }
+    if options.normalizes { document = try ComposeNormalizer(name: name, environment: environment).normalize(document) }
     var project = try makeProject(of: document)
     project = project.withProfiles(profiles)
     if options.checksConsistency { try ProjectValidator(project: project).validate() }
@@ -110,25 +110,25 @@ struct ProjectLoader {
     project.folder = place.folder
     project.files = place.files
     project.environmentFiles = options.environmentFiles
-    if options.isLegacy || options.isCompatible || environment.isOn("COMPOSE_COMPATIBILITY") { project.separator = "_" }
+    if options.isLegacy || options.isCompatible || environment.isVariableTrue("COMPOSE_COMPATIBILITY") { project.separator = "_" }
     let writer = CanonicalComposeEncoder(isJSON: true)
-    func decodeSection(_ section: String, _ structure: String) throws(CLIError) -> SortedMap<String, JSON> {
+    func decodeSection(_ section: String, schemaName structure: String) throws(CLIError) -> SortedMap<String, JSON> {
       var result = SortedMap<String, JSON>()
       for field in document[section].fields ?? [] {
         result[field.key] = try writer.encodeStructure(
-          structure, field.value.isNull ? .object([]) : field.value, at: "\(section)[\(field.key)]")
+          named: structure, value: field.value.isNull ? .object([]) : field.value, at: "\(section)[\(field.key)]")
       }
       return result
     }
     for field in document["services"].fields ?? [] {
-      var json = try writer.encodeStructure("Service", field.value, at: "services[\(field.key)]")
+      var json = try writer.encodeStructure(named: "Service", value: field.value, at: "services[\(field.key)]")
       for other in field.value.sortedFields where other.key.hasPrefix("x-") { json[field: other.key] = other.value }
       project.services[field.key] = ComposeProjectService(name: field.key, json: json)
     }
-    project.networks = try decodeSection("networks", "Network")
-    project.volumes = try decodeSection("volumes", "Volume")
-    project.secrets = try decodeSection("secrets", "Secret")
-    project.configs = try decodeSection("configs", "Config")
+    project.networks = try decodeSection("networks", schemaName: "Network")
+    project.volumes = try decodeSection("volumes", schemaName: "Volume")
+    project.secrets = try decodeSection("secrets", schemaName: "Secret")
+    project.configs = try decodeSection("configs", schemaName: "Config")
     for (section, objects) in [("secrets", project.secrets), ("configs", project.configs)] {
       for (key, object) in objects {
         if let variable = object["environment"].string { project.contents["\(section).\(key)"] = environment[variable] }
@@ -142,17 +142,17 @@ struct ProjectLoader {
   private func resolveLabels(_ project: inout ComposeProject) throws(CLIError) {
     for (key, service) in project.services where !service["label_file"].isNull {
       var labels = SortedMap<String, String>()
-      for path in service["label_file"].texts {
+      for path in service["label_file"].stringElements {
         if !session.host.fileExists(path) {
           throw CLIError("label file \(path) not found: stat \(path): no such file or directory")
         }
-        do throws(CLIError) { try DotEnvParser.read(path, into: &labels, session.host) { _ in nil } } catch {
+        do throws(CLIError) { try DotEnvParser.parseFile(at: path, into: &labels, host: session.host) { _ in nil } } catch {
           throw CLIError("failed to read \(path): \(error.message)")
         }
       }
-      for (name, value) in service["labels"].textTable { labels[name] = value }
-      project.services[key]?.setField("labels", .object(labels.map { .init($0.key, .string($0.value)) }))
-      project.services[key]?.setField("label_file", nil)
+      for (name, value) in service["labels"].stringMap { labels[name] = value }
+      project.services[key]?.setField("labels", to: .object(labels.map { .init($0.key, .string($0.value)) }))
+      project.services[key]?.setField("label_file", to: nil)
     }
   }
 
@@ -175,7 +175,7 @@ struct ProjectLoader {
               variables[name] = value
             }
           } else {
-            try DotEnvParser.read(path, into: &variables, session.host) { known[$0] ?? own[$0].string }
+            try DotEnvParser.parseFile(at: path, into: &variables, host: session.host) { known[$0] ?? own[$0].string }
           }
         } catch {
           throw CLIError("failed to read \(path): \(error.message)")
@@ -185,8 +185,8 @@ struct ProjectLoader {
       for field in own.fields ?? [] {
         all[field: field.key] = field.value.isNull ? environment[field.key].map { .string($0) } ?? .null : field.value
       }
-      service.setField("environment", all == .object([]) ? nil : all)
-      service.setField("env_file", nil)
+      service.setField("environment", to: all == .object([]) ? nil : all)
+      service.setField("env_file", to: nil)
       project.services[key] = service
     }
   }

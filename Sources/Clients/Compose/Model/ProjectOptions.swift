@@ -50,44 +50,44 @@ struct ProjectLocation {
       let separator = environment["COMPOSE_PATH_SEPARATOR"].flatMap { $0.isEmpty ? nil : $0 } ?? ":"
       files = list.splitKeepingEmpty(separatedBy: separator)
     }
-    if files.isEmpty { findComposeFiles(from: folder, notices) }
+    if files.isEmpty { findComposeFiles(from: folder, warningPrinter: notices) }
     if files.isEmpty { throw CLIError("no configuration file provided: not found") }
-    files = files.map { [host] in $0 == "-" ? $0 : cleanPath(host.absolute($0)) }
+    files = files.map { [host] in $0 == "-" ? $0 : cleanPath(host.absolutePath($0)) }
     folder = projectDirectory(options)
     try loadDotEnvFiles(options)
   }
 
   /// Returns `--project-directory`, else the directory of the first file, else the working directory.
   private func projectDirectory(_ options: ProjectOptions) -> String {
-    if let folder = options.folder, !folder.isEmpty { return cleanPath(host.absolute(folder)) }
+    if let folder = options.folder, !folder.isEmpty { return cleanPath(host.absolutePath(folder)) }
     guard let first = files.first(where: { $0 != "-" }) else { return cleanPath(host.workingDirectory) }
-    let parts = cleanPath(host.absolute(first)).split(separator: "/").dropLast()
+    let parts = cleanPath(host.absolutePath(first)).split(separator: "/").dropLast()
     return "/" + parts.joined(separator: "/")
   }
 
   private mutating func loadDotEnvFiles(_ options: ProjectOptions) throws(CLIError) {
     if !options.environmentFiles.isEmpty { return try environment.loadEnvFiles(options.environmentFiles) }
-    if environment.isOn("COMPOSE_DISABLE_ENV_FILE") { return }
+    if environment.isVariableTrue("COMPOSE_DISABLE_ENV_FILE") { return }
     let path = folder + "/.env"
     if host.fileExists(path), !host.isFolder(path) { try environment.loadEnvFiles([path]) }
   }
 
   /// Searches `start` and its parents for a Compose file, and for an override file beside it.
-  private mutating func findComposeFiles(from start: String, _ notices: WarningPrinter) {
+  private mutating func findComposeFiles(from start: String, warningPrinter: WarningPrinter) {
     var parts = start.split(separator: "/")
-    func firstExistingFile(_ names: [String], _ title: String) -> [String] {
+    func firstExistingFile(among names: [String], fileKind title: String) -> [String] {
       let folder = parts.isEmpty ? "/" : "/" + parts.joined(separator: "/") + "/"
       let all = names.map { folder + $0 }.filter { host.fileExists($0) }
       if all.count > 1 {
-        notices.warn("Found multiple \(title) files with supported names: \(all.joined(separator: ", "))")
-        notices.warn("Using \(all[0])")
+        warningPrinter.warn("Found multiple \(title) files with supported names: \(all.joined(separator: ", "))")
+        warningPrinter.warn("Using \(all[0])")
       }
       return Array(all.prefix(1))
     }
     while true {
-      files = firstExistingFile(Self.names, "config")
+      files = firstExistingFile(among: Self.names, fileKind: "config")
       if !files.isEmpty {
-        files += firstExistingFile(Self.overrides, "override")
+        files += firstExistingFile(among: Self.overrides, fileKind: "override")
         return
       }
       if parts.popLast() == nil { return }

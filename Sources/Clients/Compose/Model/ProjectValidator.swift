@@ -16,7 +16,7 @@ struct ProjectValidator {
       try checkMountTargets(service)
     }
     var cleared: Set<String> = []
-    for name in project.services.keys { try detectCycle([name], &cleared) }
+    for name in project.services.keys { try detectDependencyCycle(path: [name], acyclicServices: &cleared) }
   }
 
   private func invalidProjectError(_ text: String) -> CLIError { CLIError(text + ": invalid compose project") }
@@ -29,11 +29,11 @@ struct ProjectValidator {
     if service["build"]["dockerfile_inline"].string != nil, service["build"]["dockerfile"].string != nil {
       throw invalidProjectError("service \(name.goQuoted) declares mutualy exclusive dockerfile and dockerfile_inline")
     }
-    let platforms = service["build"]["platforms"].texts
+    let platforms = service["build"]["platforms"].stringElements
     if let platform = service["platform"].string, !platforms.isEmpty, !platforms.contains(platform) {
       throw invalidProjectError("service.build.platforms MUST include service.platform \(platform.goQuoted)")
     }
-    let test = service["healthcheck"]["test"].texts
+    let test = service["healthcheck"]["test"].stringElements
     if let first = test.first, !["CMD", "CMD-SHELL", "NONE"].contains(first) {
       throw CLIError("healthcheck.test must start either by \"CMD\", \"CMD-SHELL\" or \"NONE\"")
     }
@@ -82,26 +82,26 @@ struct ProjectValidator {
 
   private func checkMountTargets(_ service: ComposeProjectService) throws(CLIError) {
     var mounts: [String: String] = [:]
-    func recordMount(_ target: String, _ place: String) throws(CLIError) {
-      if let other = mounts[target] { throw CLIError("\(place): target \(target) already mounted as \(other)") }
-      mounts[target] = place
+    func recordMount(target: String, declaredAt keyPath: String) throws(CLIError) {
+      if let other = mounts[target] { throw CLIError("\(keyPath): target \(target) already mounted as \(other)") }
+      mounts[target] = keyPath
     }
-    for (place, text) in service["tmpfs"].texts.enumerated() {
-      try recordMount(text.splitOnce(":")?.before ?? text, "services.\(service.name).tmpfs[\(place)]")
+    for (place, text) in service["tmpfs"].stringElements.enumerated() {
+      try recordMount(target: text.splitOnce(":")?.before ?? text, declaredAt: "services.\(service.name).tmpfs[\(place)]")
     }
     for (place, volume) in (service["volumes"].array ?? []).enumerated() {
-      try recordMount(volume["target"].string ?? "", "services.\(service.name).volumes[\(place)]")
+      try recordMount(target: volume["target"].string ?? "", declaredAt: "services.\(service.name).volumes[\(place)]")
     }
   }
 
-  private func detectCycle(_ path: [String], _ cleared: inout Set<String>) throws(CLIError) {
+  private func detectDependencyCycle(path: [String], acyclicServices cleared: inout Set<String>) throws(CLIError) {
     guard let last = path.last, !cleared.contains(last), let service = project.services[last] else { return }
     if path.count > InputLimits.nesting { throw CLIError("depends_on of \(path[0]) is \(InputLimits.tooDeep)") }
     for name in service.dependencies.keys {
       if let place = path.firstIndex(of: name) {
         throw CLIError("dependency cycle detected: \(path[place...].joined(separator: " -> ")) -> \(name)")
       }
-      try detectCycle(path + [name], &cleared)
+      try detectDependencyCycle(path: path + [name], acyclicServices: &cleared)
     }
     cleared.insert(last)
   }

@@ -14,7 +14,7 @@ enum ShortSyntaxExpander {
         return try entries.mapValues { (name, entry) throws(CLIError) in try expandService(entry, named: name) }
       case "networks", "volumes", "secrets", "configs":
         return try entries.mapValues { (name, entry) throws(CLIError) in
-          try expandExternal(entry, at: "\(section).\(name)", warn)
+          try expandExternal(entry, at: "\(section).\(name)", warn: warn)
         }
       default: return entries
       }
@@ -31,7 +31,7 @@ enum ShortSyntaxExpander {
         }
       case "depends_on": return expandDependsOn(value)
       case "networks":
-        return value.array == nil ? value : .object(value.texts.map { .init($0, .null) })
+        return value.array == nil ? value : .object(value.stringElements.map { .init($0, .null) })
       case "env_file": return .array(ComposeValueNormalizer.toList(value).map(expandEnvFile))
       case "ports": return .array(try expandPorts(value))
       case "volumes": return try value.mapElements(parseMount)
@@ -46,7 +46,7 @@ enum ShortSyntaxExpander {
 
   private static func expandDependsOn(_ json: JSON) -> JSON {
     if json.array != nil {
-      return .object(json.texts.map { .init($0, ["condition": "service_started", "required": true]) })
+      return .object(json.stringElements.map { .init($0, ["condition": "service_started", "required": true]) })
     }
     return .object(
       (json.fields ?? []).map { field in
@@ -80,7 +80,7 @@ enum ShortSyntaxExpander {
   }
 
   /// Converts the deprecated `external: {name: x}` to `name: x` and `external: true`.
-  private static func expandExternal(_ json: JSON, at path: String, _ warn: (String) -> Void) throws(CLIError) -> JSON {
+  private static func expandExternal(_ json: JSON, at path: String, warn: (String) -> Void) throws(CLIError) -> JSON {
     guard json["external"].fields != nil else { return json }
     var result = json
     result[field: "external"] = true
@@ -118,18 +118,18 @@ enum ShortSyntaxExpander {
         reason.replacing("invalid IP", with: "invalid ip").prefix(1).uppercased()
           + reason.replacing("IP", with: "ip").dropFirst())
     }
-    func makePortEntry(_ target: Int, _ published: String?) -> JSON {
+    func makePortEntry(target: Int, published: String?) -> JSON {
       var fields: [JSON.Field] = [.init("mode", "ingress")]
       if !mapping.address.isEmpty { fields.append(.init("host_ip", .string(mapping.address))) }
       fields.append(.init("target", .int(Int64(target))))
       if let published { fields.append(.init("published", .string(published))) }
       return .object(fields + [.init("protocol", .string(mapping.transport))])
     }
-    guard let published = mapping.published else { return mapping.targets.map { makePortEntry($0, nil) } }
+    guard let published = mapping.published else { return mapping.targets.map { makePortEntry(target: $0, published: nil) } }
     if mapping.targets.count == 1, published.count > 1 {
-      return [makePortEntry(mapping.targets.lowerBound, "\(published.lowerBound)-\(published.upperBound)")]
+      return [makePortEntry(target: mapping.targets.lowerBound, published: "\(published.lowerBound)-\(published.upperBound)")]
     }
-    return zip(mapping.targets, published).map { makePortEntry($0, String($1)) }
+    return zip(mapping.targets, published).map { makePortEntry(target: $0, published: String($1)) }
   }
 
   // MARK: Volumes

@@ -8,7 +8,7 @@ import SimBase
 /// **Differs from Docker:** the block is drawn at each event, not ten times a second.
 /// Source: docker/compose `pkg/progress/plain.go`, `pkg/progress/tty.go`.
 class ComposeProgressDisplay {
-  enum Mode: Sendable {
+  enum OutputMode: Sendable {
     case plain, terminal, quiet
 
     /// Selects the mode from the `--ansi` and `--progress` values.
@@ -27,36 +27,36 @@ class ComposeProgressDisplay {
     }
   }
 
-  enum State: Sendable { case working, done, warning, failed }
+  enum ResourceProgressState: Sendable { case working, done, warning, failed }
 
-  private struct Entry {
+  private struct ResourceProgressRow {
     var id: String
     /// The ID of the parent entry, under which this entry is indented.
     var parent: String?
     var text: String
     var status: String
-    var state: State
+    var state: ResourceProgressState
     var start: Timestamp
     var end: Timestamp?
   }
 
   private let session: CLISession
-  private let mode: Mode
+  private let mode: OutputMode
   private let title: String
-  private var entries: [Entry] = []
+  private var entries: [ResourceProgressRow] = []
   /// The number of lines drawn below the title; nil before the first draw.
-  private var drawn: Int?
+  private var drawnLineCount: Int?
   /// Lines to print after the final draw.
-  private var tail: [String] = []
+  private var deferredLines: [String] = []
 
-  init(session: CLISession, mode: Mode, title: String) {
+  init(session: CLISession, mode: OutputMode, title: String) {
     self.session = session
     self.mode = mode
     self.title = title
   }
 
   /// Shows a new status for a resource, such as `Started` for `Container shop-web-1`.
-  func report(_ id: String, _ status: String, _ state: State = .working, text: String = "", parent: String? = nil) {
+  func reportProgress(of id: String, status: String, state: ResourceProgressState = .working, text: String = "", parent: String? = nil) {
     switch mode {
     case .quiet: return
     case .plain: session.warn(" \(id) \(text) \(status)")
@@ -69,7 +69,7 @@ class ComposeProgressDisplay {
         entries[place].end = state == .working ? nil : entries[place].end ?? now
       } else {
         entries.append(
-          Entry(
+          ResourceProgressRow(
             id: id, parent: parent, text: text, status: status, state: state, start: now,
             end: state == .working ? nil : now))
       }
@@ -78,11 +78,11 @@ class ComposeProgressDisplay {
   }
 
   /// Shows the same initial status for several containers.
-  func begin(_ names: [String], _ status: String) { for name in names { report("Container \(name)", status) } }
+  func reportInitialStatus(ofContainers names: [String], status: String) { for name in names { reportProgress(of: "Container \(name)", status: status) } }
 
   /// Prints a message. On a terminal it is deferred until `finish()`.
   func printMessage(_ line: String) {
-    if mode == .terminal { tail.append(line) } else if mode == .plain { session.warn(line) }
+    if mode == .terminal { deferredLines.append(line) } else if mode == .plain { session.warn(line) }
   }
 
   /// Redraws the block to update the elapsed times of unfinished entries.
@@ -90,18 +90,18 @@ class ComposeProgressDisplay {
 
   /// Ends the display and prints the deferred messages.
   func finish() {
-    for line in tail { session.warn(line) }
-    tail = []
+    for line in deferredLines { session.warn(line) }
+    deferredLines = []
   }
 
   // MARK: On a terminal
 
   private func draw() {
     let width = session.host.terminalSize?.columns ?? 80
-    var text = String(repeating: "\u{1B}[1A", count: (drawn ?? 0) + 1) + (drawn == nil ? "\u{1B}[1B" : "") + "\u{1B}[0G"
+    var text = String(repeating: "\u{1B}[1A", count: (drawnLineCount ?? 0) + 1) + (drawnLineCount == nil ? "\u{1B}[1B" : "") + "\u{1B}[0G"
     let done = entries.count { $0.state != .working }
     let head = "[+] \(title) \(done)/\(entries.count)"
-    text += "\u{1B}[?25l" + (done == drawn ? coloured(head, "34") : head) + "\n"
+    text += "\u{1B}[?25l" + (done == drawnLineCount ? coloured(head, colour: "34") : head) + "\n"
     let column = entries.map { displayWidth("\($0.id) \($0.text)") }.max() ?? 0
     // Child entries are omitted if the block would not fit the terminal.
     let room = (session.host.terminalSize?.rows ?? 24) - 2
@@ -114,24 +114,24 @@ class ComposeProgressDisplay {
         count += 1
       }
     }
-    drawn = count
+    drawnLineCount = count
     session.host.write(Array((text + "\u{1B}[?25h").utf8), to: .error)
   }
 
-  private func formatEntryLine(_ entry: Entry, column: Int, width: Int) -> String {
+  private func formatEntryLine(_ entry: ResourceProgressRow, column: Int, width: Int) -> String {
     let text = "\(entry.id) \(entry.text)"
     let room = width - displayWidth(text) - column - 15
     let status = room > 0 && entry.status.count > room ? entry.status.prefix(room) + "..." : entry.status
     let duration = (entry.end ?? session.now) - entry.start
     let (mark, colour) = markAndColour(entry.state, after: duration)
-    let left = " \(coloured(mark, entry.state == .working ? "33" : colour)) \(text.padded(to: column)) "
-    let shown = colour.isEmpty ? status : coloured(status, colour)
-    let time = "\(formatFixedPoint(Double(duration.milliseconds) / 1000, 1))s "
+    let left = " \(coloured(mark, colour: entry.state == .working ? "33" : colour)) \(text.padded(to: column)) "
+    let shown = colour.isEmpty ? status : coloured(status, colour: colour)
+    let time = "\(formatFixedPoint(Double(duration.milliseconds) / 1000, decimals: 1))s "
     let used = 4 + max(column, displayWidth(text)) + displayWidth(status) + time.count
-    return left + shown + String(repeating: " ", count: max(0, width - used)) + coloured(time, "34")
+    return left + shown + String(repeating: " ", count: max(0, width - used)) + coloured(time, colour: "34")
   }
 
-  private func markAndColour(_ state: State, after duration: Duration) -> (mark: String, colour: String) {
+  private func markAndColour(_ state: ResourceProgressState, after duration: Duration) -> (mark: String, colour: String) {
     let wheel = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"]
     switch state {
     case .working: return (wheel[Int(max(0, duration.milliseconds) / 100) % wheel.count], "")
@@ -141,12 +141,12 @@ class ComposeProgressDisplay {
     }
   }
 
-  private func coloured(_ text: String, _ colour: String) -> String { "\u{1B}[\(colour)m\(text)\u{1B}[0m" }
+  private func coloured(_ text: String, colour: String) -> String { "\u{1B}[\(colour)m\(text)\u{1B}[0m" }
 }
 
 extension ComposeProgressDisplay {
   /// Shows a new status for the named container.
-  func reportContainer(_ name: String, _ status: String, _ state: State = .working) {
-    report("Container \(name)", status, state)
+  func reportContainer(named name: String, status: String, state: ResourceProgressState = .working) {
+    reportProgress(of: "Container \(name)", status: status, state: state)
   }
 }

@@ -19,7 +19,7 @@ struct LogPrinter {
 
   private static let colours = ["36", "33", "32", "35", "34", "36;1", "33;1", "32;1", "35;1", "34;1"]
 
-  private func coloured(_ text: String, _ name: String) -> String {
+  private func coloured(_ text: String, forContainer name: String) -> String {
     guard hasColours, let place = names.firstIndex(of: name) else { return text }
     return "\u{1B}[\(Self.colours[place % Self.colours.count])m\(text)\u{1B}[0m"
   }
@@ -28,17 +28,17 @@ struct LogPrinter {
   mutating func registerContainer(_ name: String) { if !names.contains(name) { names.append(name) } }
 
   /// Prints one line of a container's output.
-  mutating func printLine(_ text: String, of name: String, to stream: CLIStream = .output) {
+  mutating func printLine(_ text: String, ofContainer name: String, to stream: CLIStream = .output) {
     registerContainer(name)
     let width = (names.map(\.count).max() ?? 0) + 1
-    let prefix = hasPrefix ? coloured(name.padded(to: width) + " | ", name) : ""
+    let prefix = hasPrefix ? coloured(name.padded(to: width) + " | ", forContainer: name) : ""
     session.host.write(Array((prefix + text + "\n").utf8), to: stream)
   }
 
   /// Prints a container's status change, such as "exited with code 0".
-  mutating func printStatus(_ text: String, of name: String) {
+  mutating func printStatus(_ text: String, ofContainer name: String) {
     registerContainer(name)
-    session.write(coloured("\r\u{1B}[K\(name) \(text)\n", name))
+    session.write(coloured("\r\u{1B}[K\(name) \(text)\n", forContainer: name))
   }
 }
 

@@ -11,7 +11,7 @@ struct BuildContextArchive {
   let dockerfile: String
 
   /// Reads standard input, which holds either a context archive or just a Dockerfile.
-  init(inputOf session: CLISession, dockerfile named: String) throws(CLIError) {
+  init(standardInputOf session: CLISession, dockerfile named: String) throws(CLIError) {
     if named == "-" { throw CLIError("invalid argument: can't use stdin for both build context and dockerfile") }
     let input = session.readAllInput()
     dockerfile = named.isEmpty ? "Dockerfile" : named
@@ -32,9 +32,9 @@ struct BuildContextArchive {
   /// Packs a directory, applying `.dockerignore`. The Dockerfile may be inside it, outside it, or standard input (`-`).
   init(folder: String, dockerfile named: String, in session: CLISession) throws(CLIError) {
     let host = session.host
-    let root = cleanPath(host.absolute(folder))
+    let root = cleanPath(host.absolutePath(folder))
     guard host.isFolder(root) else { throw CLIError("unable to prepare context: path \(folder.goQuoted) not found") }
-    let file = try Self.resolvePath(ofDockerfile: named, root, host)
+    let file = try Self.resolvePath(ofDockerfile: named, contextRoot: root, host: host)
     let rules = (try? host.readFile(root + "/.dockerignore")).map { DecodedTextFile($0).text }
     var names = host.listDirectory(root)
     var archive = TarArchive()
@@ -52,15 +52,15 @@ struct BuildContextArchive {
     // The engine needs both files, and leaves them out itself where they are ignored.
     let ignored = rules.map { DockerIgnoreFile($0) }
     let kept = [dockerfile, ".dockerignore"]
-    for name in names { try archive.addContextPath(name, under: root, without: ignored, keeping: kept, from: host) }
+    for name in names { try archive.addContextPath(name, under: root, excluding: ignored, alwaysIncluding: kept, from: host) }
     bytes = archive.bytes
   }
 
-  private static func resolvePath(ofDockerfile named: String, _ root: String, _ host: any CLIHost) throws(CLIError)
+  private static func resolvePath(ofDockerfile named: String, contextRoot root: String, host: any CLIHost) throws(CLIError)
     -> String
   {
     if named == "-" { return named }
-    let paths = named.isEmpty ? [root + "/Dockerfile", root + "/dockerfile"] : [cleanPath(host.absolute(named))]
+    let paths = named.isEmpty ? [root + "/Dockerfile", root + "/dockerfile"] : [cleanPath(host.absolutePath(named))]
     if let path = paths.first(where: host.fileExists) { return path }
     throw CLIError(
       "unable to prepare context: unable to evaluate symlinks in Dockerfile path: lstat \(paths[0]): no such file or directory"
@@ -71,12 +71,12 @@ struct BuildContextArchive {
 extension TarArchive {
   /// Adds a path of the build context recursively, skipping what `.dockerignore` excludes.
   fileprivate mutating func addContextPath(
-    _ path: String, under root: String, without ignored: DockerIgnoreFile?, keeping kept: [String],
+    _ path: String, under root: String, excluding ignored: DockerIgnoreFile?, alwaysIncluding requiredPaths: [String],
     from host: any CLIHost
   ) throws(CLIError) {
     let full = root + "/" + path
-    let isOut = (ignored?.excludes(path) ?? false) && !kept.contains(path)
-    if let target = host.linkTarget(full), !kept.contains(where: { ($0 + "/").hasPrefix(path + "/") }) {
+    let isOut = (ignored?.excludes(path) ?? false) && !requiredPaths.contains(path)
+    if let target = host.linkTarget(full), !requiredPaths.contains(where: { ($0 + "/").hasPrefix(path + "/") }) {
       if !isOut { add(Item(path: path, kind: .link(target), mode: 0o777)) }
       return
     }
@@ -85,10 +85,10 @@ extension TarArchive {
       return
     }
     // `!` patterns may re-include files below an ignored directory.
-    if isOut, !(ignored?.hasExceptions ?? false), !kept.contains(where: { $0.hasPrefix(path + "/") }) { return }
+    if isOut, !(ignored?.hasExceptions ?? false), !requiredPaths.contains(where: { $0.hasPrefix(path + "/") }) { return }
     if !isOut { add(Item(path: path, kind: .directory, mode: host.fileMode(full) ?? 0o755)) }
     for name in host.listDirectory(full) {
-      try addContextPath(path + "/" + name, under: root, without: ignored, keeping: kept, from: host)
+      try addContextPath(path + "/" + name, under: root, excluding: ignored, alwaysIncluding: requiredPaths, from: host)
     }
   }
 }

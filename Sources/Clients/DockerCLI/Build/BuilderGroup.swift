@@ -3,14 +3,14 @@ import SimBase
 
 extension DockerCommandTree {
   static let builder = CLICommand.group(
-    "builder", "Manage builds", [ImageBuildCommand.command, BuilderPruneCommand.command])
+    name: "builder", summary: "Manage builds", subcommands: [ImageBuildCommand.command, BuilderPruneCommand.command])
 
   /// Returns the legacy-builder deprecation warning that `build` and `builder` print when the buildx plugin is missing,
   /// or nil for other commands.
   ///
   /// Source: docker/cli `cmd/docker/builder.go`.
-  static func legacyBuilderWarning(_ words: [String], _ host: any CLIHost) throws(CLIError) -> String? {
-    let isBuild = words.first == "build" || words.first == "builder" || words.prefix(2) == ["image", "build"]
+  static func legacyBuilderWarning(for arguments: [String], host: any CLIHost) throws(CLIError) -> String? {
+    let isBuild = arguments.first == "build" || arguments.first == "builder" || arguments.prefix(2) == ["image", "build"]
     if !isBuild { return nil }
     let deprecated = "DEPRECATED: The legacy builder is deprecated and will be removed in a future release.\n"
     let install = "Install the buildx component to build images with BuildKit:\n"
@@ -53,7 +53,7 @@ enum BuilderPruneCommand {
     var query = call.flags.filters().query
     if takesAll { query["all"] = "1" }
     if call.flags.isSet("keep-storage") { query["keep-storage"] = String(call.flags.byteSizeValue("keep-storage")) }
-    let answer = try call.session.engine().post("/build/prune", query)
+    let answer = try call.session.engine().post("/build/prune", query: query)
     let lines = (answer["CachesDeleted"].array ?? []).compactMap(\.string)
     if !lines.isEmpty { call.session.print("Deleted build cache objects:\n" + lines.joined(separator: "\n") + "\n") }
     call.session.print(PruneReportFormatter.formatReclaimedSpace(answer["SpaceReclaimed"].int ?? 0))

@@ -23,7 +23,7 @@ package enum ImageBuildCommand {
     } else {
       let packed =
         path == "-"
-        ? try BuildContextArchive(inputOf: session, dockerfile: named)
+        ? try BuildContextArchive(standardInputOf: session, dockerfile: named)
         : try BuildContextArchive(folder: path, dockerfile: named, in: session)
       context = packed.bytes
       query["dockerfile"] = packed.dockerfile
@@ -33,20 +33,20 @@ package enum ImageBuildCommand {
     if sends && !isQuiet { session.write(sending) }
     var printer = ProgressPrinter(session: session, holdsBack: isQuiet)
     do throws(CLIError) {
-      let answer = try session.engine().open(
-        "POST", "/build", query, bytes: context, headers: [HTTPHeader("Content-Type", "application/x-tar")])
+      let answer = try session.engine().openStream(
+        method: "POST", path: "/build", query: query, bytes: context, headers: [HTTPHeader("Content-Type", "application/x-tar")])
       try printer.printMessageStream(answer)
     } catch {
       // A quiet build prints its buffered output if it fails.
       if isQuiet {
-        session.host.write(Array(((sends ? sending : "") + (printer.held ?? "")).utf8), to: .error)
+        session.host.write(Array(((sends ? sending : "") + (printer.bufferedOutput ?? "")).utf8), to: .error)
       }
       throw error
     }
-    if let held = printer.held { session.write(held) }
+    if let held = printer.bufferedOutput { session.write(held) }
     let file = call.flags.stringValue("iidfile")
     guard !file.isEmpty, let id = printer.builtID else { return }
-    do throws(HostFileError) { try session.host.writeFile(session.host.absolute(file), Array(id.utf8)) } catch {
+    do throws(HostFileError) { try session.host.writeFile(session.host.absolutePath(file), contents: Array(id.utf8)) } catch {
       throw CLIError("open \(file): \(error.reason)")
     }
   }
@@ -107,8 +107,8 @@ enum BuildOptions {
     let sources = flags.allValues("cache-from")
     if !sources.isEmpty { query["cachefrom"] = JSON.array(sources.map { .string($0) }).text }
     if flags.isSet("platform") { query["platform"] = flags.stringValue("platform") }
-    query.append("t", flags.allValues("tag"))
-    query.append("extrahosts", flags.allValues("add-host"))
+    query.append("t", values: flags.allValues("tag"))
+    query.append("extrahosts", values: flags.allValues("add-host"))
     return query
   }
 }

@@ -3,8 +3,8 @@ import SimBase
 
 extension DockerCommandTree {
   static let config = CLICommand.group(
-    "config", "Manage Swarm configs", needs: .manager,
-    [
+    name: "config", summary: "Manage Swarm configs", requiredRole: .manager,
+    subcommands: [
       ConfigCreateCommand.command, SecretOrConfigCommands.configs.inspect, SecretOrConfigCommands.configs.list,
       SecretOrConfigCommands.configs.remove,
     ])

@@ -17,7 +17,7 @@ package enum ContainerAttachCommand {
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     let name = call.arguments[0]
-    let wait = try engine.open("POST", "/containers/\(pathEscaped(name))/wait")
+    let wait = try engine.openStream(method: "POST", path: "/containers/\(pathEscaped(name))/wait")
     let container = try engine.get("/containers/\(pathEscaped(name))/json")
     if container["State"]["Running"].bool != true {
       throw CLIError("You cannot attach to a stopped container, start it first")
@@ -34,7 +34,7 @@ package enum ContainerAttachCommand {
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
     attachment.forwardsInterrupt = call.flags.isOn("sig-proxy")
     let status = try attachment.streamUntilExit(
-      attachment.openAttachStream(in: call.session), until: wait, in: call.session)
+      attachment.openAttachStream(in: call.session), waitResponse: wait, in: call.session)
     if status != 0 { throw CLIError("", status: status) }
   }
 }

@@ -29,7 +29,7 @@ package struct ContainerAttachment {
   ) throws(CLIError) -> Int32 {
     if session.host.isInterrupted { throw CLIError("", status: 130) }
     let streams = try openAttachStream(in: session)
-    let wait = try session.engine().open("POST", "/containers/\(id)/wait", ["condition": condition])
+    let wait = try session.engine().openStream(method: "POST", path: "/containers/\(id)/wait", query: ["condition": condition])
     do throws(CLIError) {
       try start()
     } catch {
@@ -37,15 +37,15 @@ package struct ContainerAttachment {
       wait.close()
       throw error
     }
-    return try streamUntilExit(streams, until: wait, in: session)
+    return try streamUntilExit(streams, waitResponse: wait, in: session)
   }
 
   /// Copies the container's streams until it exits, and returns its exit status.
   package func streamUntilExit(
-    _ streams: any EngineStream, until wait: any EngineStream, in session: CLISession
+    _ streams: any EngineStream, waitResponse wait: any EngineStream, in session: CLISession
   ) throws(CLIError) -> Int32 {
     try relayStreams(streams, in: session)
-    guard session.host.isInterrupted else { return try Self.readExitStatus(wait) }
+    guard session.host.isInterrupted else { return try Self.readExitStatus(fromWaitResponse: wait) }
     guard forwardsInterrupt else {
       wait.close()
       return 130
@@ -54,13 +54,13 @@ package struct ContainerAttachment {
     let rest = try? ContainerAttachment(id: id, hasOutput: hasOutput, hasErrors: hasErrors).openAttachStream(
       in: session)
     defer { rest?.close() }
-    if (try? session.engine().post("/containers/\(id)/kill", ["signal": "INT"])) != nil, let rest {
+    if (try? session.engine().post("/containers/\(id)/kill", query: ["signal": "INT"])) != nil, let rest {
       try ContainerOutputReader(stream: rest, isFramed: !isTerminal).forEach { bytes, target in
         session.host.write(bytes, to: target)
         return true
       }
     }
-    return try Self.readExitStatus(wait)
+    return try Self.readExitStatus(fromWaitResponse: wait)
   }
 
   /// Opens the hijacked connection that carries the container's streams.
@@ -70,7 +70,7 @@ package struct ContainerAttachment {
     if hasOutput { query["stdout"] = "1" }
     if hasErrors { query["stderr"] = "1" }
     let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
-    return try session.engine().open("POST", "/containers/\(id)/attach", query, headers: headers)
+    return try session.engine().openStream(method: "POST", path: "/containers/\(id)/attach", query: query, headers: headers)
   }
 
   /// Sends standard input to the container, then copies the container's output until the stream ends.
@@ -83,7 +83,7 @@ package struct ContainerAttachment {
   }
 
   /// Reads the exit status from the response to a container wait request.
-  package static func readExitStatus(_ wait: any EngineStream) throws(CLIError) -> Int32 {
+  package static func readExitStatus(fromWaitResponse wait: any EngineStream) throws(CLIError) -> Int32 {
     var bytes: [UInt8] = []
     while let more = wait.read() { bytes += more }
     wait.close()

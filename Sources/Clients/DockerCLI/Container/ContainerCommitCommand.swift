@@ -28,8 +28,8 @@ package enum ContainerCommitCommand {
       query["tag"] = reference.tag
     }
     if !call.flags.isOn("pause") { query["pause"] = "0" }
-    query.append("changes", call.flags.allValues("change"))
-    let answer = try call.session.engine().post("/commit", query)
+    query.append("changes", values: call.flags.allValues("change"))
+    let answer = try call.session.engine().post("/commit", query: query)
     call.session.print(answer["Id"].string ?? "")
   }
 }

@@ -37,8 +37,8 @@ package enum ContainerCopyCommand {
       throw CLIError("\(call.arguments[0].isEmpty ? "source" : "destination") can not be empty")
     }
     switch (source.container, target.container) {
-    case (let container?, nil): try copyFromContainer(container, source.path, to: target.path, call)
-    case (nil, let container?): try copyIntoContainer(source.path, to: container, target.path, call)
+    case (let container?, nil): try copyFromContainer(container, path: source.path, to: target.path, invocation: call)
+    case (nil, let container?): try copyIntoContainer(localPath: source.path, container: container, targetPath: target.path, invocation: call)
     case (nil, nil): throw CLIError("must specify at least one container source")
     default: throw CLIError("copying between containers is not supported")
     }
@@ -70,17 +70,17 @@ package enum ContainerCopyCommand {
   // MARK: Out of a container
 
   private static func copyFromContainer(
-    _ container: String, _ path: String, to target: String, _ call: CommandInvocation
+    _ container: String, path: String, to target: String, invocation: CommandInvocation
   ) throws(CLIError) {
-    let host = call.session.host
+    let host = invocation.session.host
     if target != "-" {
-      let folder = parentFolder(cleanPath(host.absolute(target)))
+      let folder = parentFolder(cleanPath(host.absolutePath(target)))
       if !host.fileExists(folder) {
         throw CLIError("invalid output path: directory \(folder.goQuoted) does not exist")
       }
     }
-    let stream = try call.session.engine().open(
-      "GET", "/containers/\(pathEscaped(container))/archive", ["path": path])
+    let stream = try invocation.session.engine().openStream(
+      method: "GET", path: "/containers/\(pathEscaped(container))/archive", query: ["path": path])
     defer { stream.close() }
     var bytes: [UInt8] = []
     while let more = stream.read() {
@@ -91,8 +91,8 @@ package enum ContainerCopyCommand {
       throw CLIError("unexpected EOF")
     }
     let place = CopyDestination(
-      path: host.absolute(target), isThere: host.fileExists(host.absolute(target)),
-      isFolder: host.isFolder(host.absolute(target)))
+      path: host.absolutePath(target), isThere: host.fileExists(host.absolutePath(target)),
+      isFolder: host.isFolder(host.absolutePath(target)))
     let root = try destinationPath(of: path, isFolder: first.isDirectory, at: place)
     let prefix = first.path
     for item in archive.items {
@@ -103,9 +103,9 @@ package enum ContainerCopyCommand {
           throw CLIError("open \(itemPath): \(error.reason)")
         }
       }
-      try extractArchiveItem(item, at: itemPath, host)
+      try extractArchiveItem(item, at: itemPath, host: host)
     }
-    printCopySummary(bytes.count, "to \(place.path)", call)
+    printCopySummary(byteCount: bytes.count, messageSuffix: "to \(place.path)", invocation: invocation)
   }
 
   /// Returns the path that the source file or directory will have after the copy.
@@ -123,16 +123,16 @@ package enum ContainerCopyCommand {
   }
 
   /// Extracts one archive item to the local file system.
-  package static func extractArchiveItem(_ item: TarArchive.Item, at path: String, _ host: any CLIHost) throws(CLIError)
+  package static func extractArchiveItem(_ item: TarArchive.Item, at path: String, host: any CLIHost) throws(CLIError)
   {
     do throws(HostFileError) {
       switch item.kind {
       case .directory:
         try host.makeFolder(path)
-        try host.setMode(path, item.mode)
+        try host.setMode(of: path, to: item.mode)
       case .file(let bytes):
-        try host.replaceFile(path, bytes)
-        try host.setMode(path, item.mode)
+        try host.replaceFile(path, contents: bytes)
+        try host.setMode(of: path, to: item.mode)
       // Links are skipped, because their targets are in the container.
       case .link, .hardLink: break
       }
@@ -144,13 +144,13 @@ package enum ContainerCopyCommand {
   // MARK: Into a container
 
   private static func copyIntoContainer(
-    _ path: String, to container: String, _ target: String, _ call: CommandInvocation
+    localPath path: String, container: String, targetPath target: String, invocation: CommandInvocation
   ) throws(CLIError) {
-    let host = call.session.host
-    let engine = call.session.engine()
+    let host = invocation.session.host
+    let engine = invocation.session.engine()
     let resource = "/containers/\(pathEscaped(container))/archive"
     var place = CopyDestination(path: target)
-    if let mode = try? engine.fetchPathMode(resource, target) {
+    if let mode = try? engine.fetchPathMode(endpoint: resource, path: target) {
       place.isThere = true
       place.isFolder = mode & 1 << 31 != 0
     }
@@ -158,9 +158,9 @@ package enum ContainerCopyCommand {
     var folder = target
     if path == "-" {
       if !place.isFolder { throw CLIError("destination \"\(container):\(target)\" must be a directory") }
-      bytes = call.session.readAllInput()
+      bytes = invocation.session.readAllInput()
     } else {
-      let source = host.absolute(path)
+      let source = host.absolutePath(path)
       let isFolder = host.isFolder(source)
       if !host.fileExists(source) { throw CLIError("lstat \(lstatErrorPath(source)): no such file or directory") }
       let landing = try destinationPath(of: source + (path.hasSuffix("/.") ? "/." : ""), isFolder: isFolder, at: place)
@@ -171,8 +171,8 @@ package enum ContainerCopyCommand {
       bytes = archive.bytes
     }
     try engine.send(
-      "PUT", resource, ["noOverwriteDirNonDir": "true", "path": folder], bytes: bytes)
-    if path != "-" { printCopySummary(bytes.count, "to \(container):\(target)", call) }
+      method: "PUT", path: resource, query: ["noOverwriteDirNonDir": "true", "path": folder], bytes: bytes)
+    if path != "-" { printCopySummary(byteCount: bytes.count, messageSuffix: "to \(container):\(target)", invocation: invocation) }
   }
 
   /// Returns the path that Docker names in its `lstat` error: directory and name joined, which doubles a root slash.
@@ -183,16 +183,16 @@ package enum ContainerCopyCommand {
     return parentFolder(path) + "/" + (path.split(separator: "/").last ?? "")
   }
 
-  private static func printCopySummary(_ count: Int, _ rest: String, _ call: CommandInvocation) {
-    if call.flags.isOn("quiet") || !call.session.host.isTerminal(.output) { return }
-    call.session.warn("Successfully copied \(formatDecimalSize(Double(count), digits: 3)) \(rest)")
+  private static func printCopySummary(byteCount count: Int, messageSuffix rest: String, invocation: CommandInvocation) {
+    if invocation.flags.isOn("quiet") || !invocation.session.host.isTerminal(.output) { return }
+    invocation.session.warn("Successfully copied \(formatDecimalSize(Double(count), digits: 3)) \(rest)")
   }
 }
 
 extension DaemonClient {
   /// Returns the mode of a path in a container, as Go `os.FileMode` bits.
-  fileprivate func fetchPathMode(_ resource: String, _ path: String) throws(CLIError) -> Int64 {
-    let answer = try send("HEAD", resource, ["path": path])
+  fileprivate func fetchPathMode(endpoint resource: String, path: String) throws(CLIError) -> Int64 {
+    let answer = try send(method: "HEAD", path: resource, query: ["path": path])
     let stat = Base64.decode(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
     return (try? JSON.parse(stat))?["mode"].int ?? 0
   }

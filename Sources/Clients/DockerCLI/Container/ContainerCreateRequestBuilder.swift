@@ -71,7 +71,7 @@ struct ContainerCreateRequestBuilder {
       }
       if source.isEmpty || rest.isEmpty { throw CLIError("invalid spec: \(text): empty section between colons") }
       let isPath = source.hasPrefix(".") || source.hasPrefix("~")
-      binds.append((isPath ? cleanPath(host.absolute(source)) : source) + ":" + rest)
+      binds.append((isPath ? cleanPath(host.absolutePath(source)) : source) + ":" + rest)
     }
     return (binds, anonymous)
   }
@@ -88,7 +88,7 @@ struct ContainerCreateRequestBuilder {
           exposed.insert(key)
           var binding = type.zero
           binding["HostIP"] = .string(mapping.address)
-          binding["HostPort"] = .string(mapping.hostPort(of: target))
+          binding["HostPort"] = .string(mapping.hostPort(forContainerPort: target))
           bindings[key, default: .slice(type, [])].elements.append(binding)
         }
       }
@@ -122,12 +122,12 @@ struct ContainerCreateRequestBuilder {
 
   private func makeHostConfig(binds: [String], bindings: GoValue) throws(CLIError) -> GoValue {
     var config = GoType.structure(containerStructs["container.HostConfig"]).zero
-    func setListField(_ field: String, _ flag: String) { config[field] = stringsOrNil(flags.allValues(flag)) }
-    func setStringField(_ field: String, _ flag: String) { config[field] = .string(flags.stringValue(flag)) }
-    func setSizeField(_ field: String, _ flag: String) {
+    func setListField(_ field: String, fromFlag flag: String) { config[field] = stringsOrNil(flags.allValues(flag)) }
+    func setStringField(_ field: String, fromFlag flag: String) { config[field] = .string(flags.stringValue(flag)) }
+    func setSizeField(_ field: String, fromFlag flag: String) {
       config[field] = .int(flags.stringValue(flag) == "-1" ? -1 : flags.byteSizeValue(flag))
     }
-    func setIntField(_ field: String, _ flag: String) { config[field] = .int(flags.intValue(flag)) }
+    func setIntField(_ field: String, fromFlag flag: String) { config[field] = .int(flags.intValue(flag)) }
     config["Binds"] = stringsOrNil(binds)
     config["PortBindings"] = bindings
     config["LogConfig"]["Type"] = .string(flags.stringValue("log-driver"))
@@ -140,26 +140,26 @@ struct ContainerCreateRequestBuilder {
       throw CLIError("conflicting options: cannot specify both --restart and --rm")
     }
     config["AutoRemove"] = .bool(flags.isOn("rm"))
-    setStringField("VolumeDriver", "volume-driver")
-    setListField("VolumesFrom", "volumes-from")
+    setStringField("VolumeDriver", fromFlag: "volume-driver")
+    setListField("VolumesFrom", fromFlag: "volumes-from")
     config["ConsoleSize"] = .slice(.int, [.int(0), .int(0)])
     config["Annotations"] = .strings(flags.keyValueMap("annotation"))
     config["CapAdd"] = stringsOrNil(normalizedCapabilities(flags.allValues("cap-add")))
     config["CapDrop"] = stringsOrNil(normalizedCapabilities(flags.allValues("cap-drop")))
-    setStringField("CgroupnsMode", "cgroupns")
+    setStringField("CgroupnsMode", fromFlag: "cgroupns")
     for (field, flag) in [("DNS", "dns"), ("DNSOptions", "dns-option"), ("DNSSearch", "dns-search")] {
       config[field] = .strings(flags.allValues(flag))
     }
     config["ExtraHosts"] = stringsOrNil(
       flags.allValues("add-host").compactMap(parseHostMapping).map { "\($0.name):\($0.address)" })
-    setListField("GroupAdd", "group-add")
+    setListField("GroupAdd", fromFlag: "group-add")
     for (field, flag) in [
       ("IpcMode", "ipc"), ("PidMode", "pid"), ("UTSMode", "uts"), ("UsernsMode", "userns"), ("Isolation", "isolation"),
       ("Runtime", "runtime"), ("CgroupParent", "cgroup-parent"), ("CpusetCpus", "cpuset-cpus"),
       ("CpusetMems", "cpuset-mems"),
-    ] { setStringField(field, flag) }
-    setListField("Links", "link")
-    setIntField("OomScoreAdj", "oom-score-adj")
+    ] { setStringField(field, fromFlag: flag) }
+    setListField("Links", fromFlag: "link")
+    setIntField("OomScoreAdj", fromFlag: "oom-score-adj")
     config["Privileged"] = .bool(flags.isOn("privileged"))
     config["PublishAllPorts"] = .bool(flags.isOn("publish-all"))
     config["ReadonlyRootfs"] = .bool(flags.isOn("read-only"))
@@ -169,14 +169,14 @@ struct ContainerCreateRequestBuilder {
     if flags.allValues("security-opt").contains(unconfined) {
       for field in ["MaskedPaths", "ReadonlyPaths"] { config[field] = .strings([]) }
     }
-    setStringField("ContainerIDFile", "cidfile")
+    setStringField("ContainerIDFile", fromFlag: "cidfile")
     config["StorageOpt"] = .strings(flags.keyValueMap("storage-opt"))
     config["Tmpfs"] = .strings(
       SortedMap(flags.allValues("tmpfs").map { $0.splitOnce(":").map { ($0.before, $0.after) } ?? ($0, "") }))
-    setSizeField("ShmSize", "shm-size")
+    setSizeField("ShmSize", fromFlag: "shm-size")
     config["Sysctls"] = .strings(flags.keyValueMap("sysctl"))
-    setIntField("CPUShares", "cpu-shares")
-    setSizeField("Memory", "memory")
+    setIntField("CPUShares", fromFlag: "cpu-shares")
+    setSizeField("Memory", fromFlag: "memory")
     config["NanoCPUs"] = .int((try? parseCPUCount(flags.stringValue("cpus"))) ?? 0)
     config["BlkioWeight"] = .uint(flags.uintValue("blkio-weight"))
     for kind in ["WeightDevice", "DeviceReadBps", "DeviceWriteBps", "DeviceReadIOps", "DeviceWriteIOps"] {
@@ -185,17 +185,17 @@ struct ContainerCreateRequestBuilder {
     for (field, flag) in [
       ("CPUPeriod", "cpu-period"), ("CPUQuota", "cpu-quota"), ("CPURealtimePeriod", "cpu-rt-period"),
       ("CPURealtimeRuntime", "cpu-rt-runtime"),
-    ] { setIntField(field, flag) }
+    ] { setIntField(field, fromFlag: flag) }
     config["Devices"] = parseDeviceFlags()
-    setListField("DeviceCgroupRules", "device-cgroup-rule")
-    setSizeField("KernelMemory", "kernel-memory")
-    setSizeField("MemoryReservation", "memory-reservation")
-    setSizeField("MemorySwap", "memory-swap")
+    setListField("DeviceCgroupRules", fromFlag: "device-cgroup-rule")
+    setSizeField("KernelMemory", fromFlag: "kernel-memory")
+    setSizeField("MemoryReservation", fromFlag: "memory-reservation")
+    setSizeField("MemorySwap", fromFlag: "memory-swap")
     config["MemorySwappiness"] = .int(flags.intValue("memory-swappiness"))
     config["OomKillDisable"] = .bool(flags.isOn("oom-kill-disable"))
     config["PidsLimit"] = .int(flags.intValue("pids-limit"))
     config["Ulimits"] = .slice(.any, flags.allValues("ulimit").compactMap { try? parseUlimit($0) })
-    config["Mounts"] = .slice(.any, flags.allValues("mount").compactMap { try? MountFlagParser.parse($0, host) })
+    config["Mounts"] = .slice(.any, flags.allValues("mount").compactMap { try? MountFlagParser.parse($0, host: host) })
     if flags.isSet("init") { config["Init"] = .bool(flags.isOn("init")) }
     return config
   }
@@ -231,15 +231,15 @@ struct ContainerCreateRequestBuilder {
       // A Container Device Interface (CDI) device has a vendor, a class and a name: `vendor.com/gpu=0`.
       if !(text.contains("/") && text.contains("=")) { throw CLIError("\(path) is not an absolute path") }
     }
-    func validateNamespaceMode(_ flag: String, _ name: String, _ known: [String]) throws(CLIError) {
+    func validateNamespaceMode(flag: String, displayName name: String, allowedModes known: [String]) throws(CLIError) {
       let text = flags.stringValue(flag)
       if text.isEmpty || known.contains(text) || flag == "pid" && text.hasPrefix("container:") { return }
       throw CLIError("--\(flag): invalid \(name) mode")
     }
-    try validateNamespaceMode("pid", "PID", ["host"])
-    try validateNamespaceMode("uts", "UTS", ["host"])
-    try validateNamespaceMode("userns", "USER", ["host"])
-    try validateNamespaceMode("cgroupns", "CGROUP", ["host", "private"])
+    try validateNamespaceMode(flag: "pid", displayName: "PID", allowedModes: ["host"])
+    try validateNamespaceMode(flag: "uts", displayName: "UTS", allowedModes: ["host"])
+    try validateNamespaceMode(flag: "userns", displayName: "USER", allowedModes: ["host"])
+    try validateNamespaceMode(flag: "cgroupns", displayName: "CGROUP", allowedModes: ["host", "private"])
     for text in flags.allValues("security-opt") where !text.contains("=") && !text.contains(":") {
       if text != "no-new-privileges" { throw CLIError("Invalid --security-opt: \(text.goQuoted)") }
     }
@@ -316,7 +316,7 @@ struct ContainerCreateRequestBuilder {
 
 extension PortMapping {
   /// Returns the host port for a container port: a number, a range for the engine to choose from, or an empty string.
-  func hostPort(of target: Int) -> String {
+  func hostPort(forContainerPort target: Int) -> String {
     guard let published else { return "" }
     if targets.count == 1, published.count > 1 { return "\(published.lowerBound)-\(published.upperBound)" }
     return String(published.lowerBound + target - targets.lowerBound)

@@ -52,11 +52,11 @@ package enum ContainerExecCommand {
     if id.isEmpty { throw CLIError("exec ID empty") }
     let start = makeJSONObject([.init("Detach", .bool(isDetached)), .init("Tty", .bool(isTerminal)), consoleSize])
     if isDetached {
-      try engine.send("POST", "/exec/\(id)/start", body: start)
+      try engine.send(method: "POST", path: "/exec/\(id)/start", body: start)
       return
     }
     let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
-    let stream = try engine.open("POST", "/exec/\(id)/start", body: start, headers: headers)
+    let stream = try engine.openStream(method: "POST", path: "/exec/\(id)/start", body: start, headers: headers)
     try ContainerAttachment(id: id, hasInput: hasInput, hasOutput: true, hasErrors: true, isTerminal: isTerminal)
       .relayStreams(stream, in: session)
     let status = try engine.get("/exec/\(id)/json")["ExitCode"].int ?? 0

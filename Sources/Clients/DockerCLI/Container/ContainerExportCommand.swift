@@ -9,8 +9,8 @@ package enum ContainerExportCommand {
     aliases: ["docker container export", "docker export"], arity: .exactly(1),
     options: [Option("output", "o", "Write to a file, instead of STDOUT")],
     run: { (call: CommandInvocation) throws(CLIError) in
-      let output = try TarOutputDestination(call, refusal: "failed to export container", verb: "export")
-      let stream = try call.session.engine().open("GET", "/containers/\(pathEscaped(call.arguments[0]))/export")
+      let output = try TarOutputDestination(call, errorPrefix: "failed to export container", verb: "export")
+      let stream = try call.session.engine().openStream(method: "GET", path: "/containers/\(pathEscaped(call.arguments[0]))/export")
       try output.writeStream(stream)
     })
 }
@@ -23,9 +23,9 @@ struct TarOutputDestination {
 
   /// Uses the path from `--output`. Throws if the output is a terminal or the file's directory does not exist.
   /// `verb` names the action in the terminal error, and `errorPrefix` begins the missing-directory error.
-  init(_ call: CommandInvocation, refusal: String, verb: String) throws(CLIError) {
-    session = call.session
-    path = call.flags.stringValue("output")
+  init(_ invocation: CommandInvocation, errorPrefix refusal: String, verb: String) throws(CLIError) {
+    session = invocation.session
+    path = invocation.flags.stringValue("output")
     self.refusal = refusal
     if path.isEmpty {
       if session.host.isTerminal(.output) {
@@ -34,7 +34,7 @@ struct TarOutputDestination {
       return
     }
     let folder = parentFolder(path)
-    if !session.host.fileExists(session.host.absolute(folder)) {
+    if !session.host.fileExists(session.host.absolutePath(folder)) {
       throw CLIError("\(refusal): invalid output path: stat \(folder): no such file or directory")
     }
   }
@@ -48,7 +48,7 @@ struct TarOutputDestination {
     }
     if path.isEmpty { return }
     do throws(HostFileError) {
-      try session.host.replaceFile(session.host.resolvingSymlinks(session.host.absolute(path)), bytes)
+      try session.host.replaceFile(session.host.resolvingSymlinks(session.host.absolutePath(path)), contents: bytes)
     } catch {
       throw CLIError("\(refusal): open \(path): \(error.reason)")
     }

@@ -1,5 +1,5 @@
 extension DockerCommandTree {
-  static let container = CLICommand.group("container", "Manage containers", containerCommands)
+  static let container = CLICommand.group(name: "container", summary: "Manage containers", subcommands: containerCommands)
 
   /// The subcommands of `docker container`. Most are also top-level commands, some under another name.
   private static let containerCommands: [CLICommand] = [
@@ -23,7 +23,7 @@ extension CLICommand {
   /// Returns a copy of the command under another name, such as `docker ps` for `docker container ls`.
   func renamed(_ name: String) -> CLICommand {
     var command = self
-    command.use = usageLine(name)
+    command.use = usageLine(path: name)
     command.otherNames = []
     return command
   }

@@ -12,7 +12,7 @@ enum ContainerInspectCommand {
         call.arguments, format: call.flags.stringValue("format"), badFormatStatus: 64, in: call.session
       ) { (name: String) throws(CLIError) in
         InspectOutputPrinter.InspectedObject(
-          ordered: try call.session.engine().getRaw("/containers/\(pathEscaped(name))/json", query),
+          ordered: try call.session.engine().getRaw("/containers/\(pathEscaped(name))/json", query: query),
           named: "container.InspectResponse")
       }
     })

@@ -13,12 +13,12 @@ enum ContainerLifecycleCommands {
     .markingDeprecated("use --timeout instead")
 
   static let stop = makeCommand(
-    "stop", options: "[OPTIONS] ", "Stop one or more running containers", [signal, timeout, time])
+    name: "stop", optionsUsage: "[OPTIONS] ", summary: "Stop one or more running containers", options: [signal, timeout, time])
   static let restart = makeCommand(
-    "restart", options: "[OPTIONS] ", "Restart one or more containers", [signal, timeout, time])
-  static let kill = makeCommand("kill", options: "[OPTIONS] ", "Kill one or more running containers", [signal])
-  static let pause = makeCommand("pause", "Pause all processes within one or more containers")
-  static let unpause = makeCommand("unpause", "Unpause all processes within one or more containers")
+    name: "restart", optionsUsage: "[OPTIONS] ", summary: "Restart one or more containers", options: [signal, timeout, time])
+  static let kill = makeCommand(name: "kill", optionsUsage: "[OPTIONS] ", summary: "Kill one or more running containers", options: [signal])
+  static let pause = makeCommand(name: "pause", summary: "Pause all processes within one or more containers")
+  static let unpause = makeCommand(name: "unpause", summary: "Unpause all processes within one or more containers")
 
   static let wait = CLICommand(
     use: "wait CONTAINER [CONTAINER...]", short: "Block until one or more containers stop, then print their exit codes",
@@ -38,7 +38,7 @@ enum ContainerLifecycleCommands {
       let new = call.arguments[1].trimmed()
       if old.isEmpty || new.isEmpty { throw CLIError("Error: Neither old nor new names may be empty") }
       do throws(CLIError) {
-        try call.session.engine().post("/containers/\(pathEscaped(old))/rename", ["name": new])
+        try call.session.engine().post("/containers/\(pathEscaped(old))/rename", query: ["name": new])
       } catch {
         call.session.warn(error.message)
         throw CLIError("Error: failed to rename container named \(old)")
@@ -46,7 +46,7 @@ enum ContainerLifecycleCommands {
     })
 
   private static func makeCommand(
-    _ verb: String, options hint: String = "", _ short: String, _ options: [Option] = []
+    name verb: String, optionsUsage hint: String = "", summary short: String, options: [Option] = []
   ) -> CLICommand {
     CLICommand(
       use: "\(verb) \(hint)CONTAINER [CONTAINER...]", short: short,
@@ -61,7 +61,7 @@ enum ContainerLifecycleCommands {
           query["t"] = call.flags.valueIfGiven("timeout") ?? call.flags.valueIfGiven("time")
         }
         try call.forEachArgument { (name: String) throws(CLIError) in
-          try call.session.engine().post("/containers/\(pathEscaped(name))/\(verb)", query)
+          try call.session.engine().post("/containers/\(pathEscaped(name))/\(verb)", query: query)
           call.session.print(name)
         }
       })

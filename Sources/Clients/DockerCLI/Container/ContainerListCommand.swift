@@ -47,7 +47,7 @@ package enum ContainerListCommand {
     let asksForSize = try templateUsesSize(format) && !isQuiet && !flags.isSet("size")
     if flags.isOn("size") || asksForSize { query["size"] = "1" }
     if isQuiet, format != "raw" { format = "" }
-    let containers = try call.session.engine().get("/containers/json", query).array ?? []
+    let containers = try call.session.engine().get("/containers/json", query: query).array ?? []
     let isTruncated = !flags.isOn("no-trunc")
     let now = call.session.now
     let rows = containers.map { makeTableRow($0, isTruncated: isTruncated, now: now) }
@@ -70,7 +70,7 @@ package enum ContainerListCommand {
       throw CLIError("failed to parse template: \(error.message)")
     }
     do throws(TemplateError) {
-      _ = try template.run(
+      _ = try template.execute(
         on: .object(makeTableRow(.object([]), isTruncated: true, now: Timestamp(unixNanoseconds: 0))))
     } catch {
       throw CLIError("failed to execute template: \(error.message)")
@@ -101,15 +101,15 @@ package enum ContainerListCommand {
       "formatter.ContainerContext",
       [
         ("ID", .string(isTruncated ? truncatedID(id) : id)), ("Names", .string(names.joined(separator: ","))),
-        ("Image", .string(formatImageName(container, isTruncated))),
-        ("Command", .string((isTruncated ? truncateWithEllipsis(command, 20) : command).goQuoted)),
+        ("Image", .string(formatImageName(of: container, isTruncated: isTruncated))),
+        ("Command", .string((isTruncated ? truncateWithEllipsis(command, toColumns: 20) : command).goQuoted)),
         ("CreatedAt", .string(formatGoTime(created))),
         ("RunningFor", .string(formatAgeSince(created, now: now) + " ago")),
         ("Ports", .string(ContainerPortFormatter.formatPorts(container["Ports"].array ?? []))),
         ("State", .string(container["State"].string ?? "")), ("Status", .string(container["Status"].string ?? "")),
         ("Size", .string(whole > 0 ? "\(size) (virtual \(formatDecimalSize(Double(whole), digits: 3)))" : size)),
         ("Labels", .string(formatLabels(container["Labels"]))),
-        ("Mounts", .string(mounts.map { isTruncated ? truncateWithEllipsis($0, 15) : $0 }.joined(separator: ","))),
+        ("Mounts", .string(mounts.map { isTruncated ? truncateWithEllipsis($0, toColumns: 15) : $0 }.joined(separator: ","))),
         ("LocalVolumes", .string(String(volumes))), ("Networks", .string(networks.joined(separator: ","))),
         ("Platform", .pointer(.any, nil)),
       ], labels: labels)
@@ -120,7 +120,7 @@ package enum ContainerListCommand {
     (labels.fields ?? []).map { "\($0.key)=\($0.value.string ?? "")" }.sorted().joined(separator: ",")
   }
 
-  private static func formatImageName(_ container: JSON, _ isTruncated: Bool) -> String {
+  private static func formatImageName(of container: JSON, isTruncated: Bool) -> String {
     let image = container["Image"].string ?? ""
     if image.isEmpty { return "<no image>" }
     guard isTruncated else { return image }

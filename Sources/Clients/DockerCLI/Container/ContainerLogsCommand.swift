@@ -15,9 +15,9 @@ enum ContainerLogsCommand {
       let container = try engine.get("/containers/\(pathEscaped(call.arguments[0]))/json")
       var query = try LogOptions.makeLogsQuery(call)
       if let until = call.flags.valueIfGiven("until") {
-        query["until"] = try parseTimeFlag(until, now: call.session.now, of: "until")
+        query["until"] = try parseTimeFlag(until, now: call.session.now, flagName: "until")
       }
-      let stream = try engine.open("GET", "/containers/\(container["Id"].string ?? "")/logs", query)
+      let stream = try engine.openStream(method: "GET", path: "/containers/\(container["Id"].string ?? "")/logs", query: query)
       defer { stream.close() }
       try ContainerOutputReader(stream: stream, isFramed: container["Config"]["Tty"].bool != true).copy(
         to: call.session)

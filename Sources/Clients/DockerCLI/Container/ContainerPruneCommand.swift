@@ -10,8 +10,8 @@ enum ContainerPruneCommand {
     run: { (call: CommandInvocation) throws(CLIError) in
       let question = "WARNING! This will remove all stopped containers.\nAre you sure you want to continue?"
       if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
-      let answer = try call.session.engine().post("/containers/prune", call.flags.filters().query)
-      call.session.write(PruneReportFormatter.formatDeletedList("Deleted Containers:", answer["ContainersDeleted"]))
+      let answer = try call.session.engine().post("/containers/prune", query: call.flags.filters().query)
+      call.session.write(PruneReportFormatter.formatDeletedList(title: "Deleted Containers:", names: answer["ContainersDeleted"]))
       call.session.print(PruneReportFormatter.formatReclaimedSpace(answer["SpaceReclaimed"].int ?? 0))
     })
 }

@@ -28,7 +28,7 @@ enum ContainerRemoveCommand {
         continue
       }
       do throws(CLIError) {
-        try call.session.engine().delete("/containers/\(pathEscaped(name))", query)
+        try call.session.engine().delete("/containers/\(pathEscaped(name))", query: query)
         call.session.print(argument)
       } catch {
         // With `--force`, a missing container is not an error.

@@ -12,7 +12,7 @@ enum ContainerRunCommand {
     aliases: ["docker container run", "docker run"], arity: .atLeast(1),
     options: ContainerRunOptions.shared + ContainerRunOptions.run + [help], endsFlagsAtArgument: true,
     run: { (call: CommandInvocation) throws(CLIError) in
-      do throws(CLIError) { try createAndStartContainer(call) } catch { throw addingUsageHint(error, call) }
+      do throws(CLIError) { try createAndStartContainer(call) } catch { throw addingUsageHint(to: error, invocation: call) }
     })
 
   static let create = CLICommand(
@@ -24,7 +24,7 @@ enum ContainerRunCommand {
         call.session.print(try createContainer(call, isAttached: true))
       } catch {
         // Flag errors get the `docker:` prefix and a usage hint; engine errors are printed unchanged.
-        throw error.status == 125 ? addingUsageHint(error, call) : error
+        throw error.status == 125 ? addingUsageHint(to: error, invocation: call) : error
       }
     })
 
@@ -33,7 +33,7 @@ enum ContainerRunCommand {
 
   /// Adds the `docker:` prefix and a usage hint to an error from before the container's process starts. The exit
   /// status is 125, or as in a shell, 127 for a missing command and 126 for one that cannot be executed.
-  private static func addingUsageHint(_ failure: CLIError, _ call: CommandInvocation) -> CLIError {
+  private static func addingUsageHint(to failure: CLIError, invocation: CommandInvocation) -> CLIError {
     if failure.message.isEmpty || failure == notTerminal || failure == attachDetachConflict { return failure }
     let text = failure.message
     let isOfFlags = failure.status == 125
@@ -47,12 +47,12 @@ enum ContainerRunCommand {
     } else if text.includes("permission denied") || text.includes("is a directory") {
       status = 126
     }
-    return CLIError("docker: \(text)\n\nRun '\(call.path) --help' for more information", status: status)
+    return CLIError("docker: \(text)\n\nRun '\(invocation.path) --help' for more information", status: status)
   }
 
-  private static func createAndStartContainer(_ call: CommandInvocation) throws(CLIError) {
-    let flags = call.flags
-    let session = call.session
+  private static func createAndStartContainer(_ invocation: CommandInvocation) throws(CLIError) {
+    let flags = invocation.flags
+    let session = invocation.session
     let isDetached = flags.isOn("detach")
     if isDetached, !flags.allValues("attach").isEmpty {
       throw attachDetachConflict
@@ -60,11 +60,11 @@ enum ContainerRunCommand {
     if flags.isOn("interactive"), flags.isOn("tty"), !isDetached, !session.host.isTerminal(.input) {
       throw notTerminal
     }
-    let id = try createContainer(call, isAttached: !isDetached)
+    let id = try createContainer(invocation, isAttached: !isDetached)
     let condition = flags.isOn("rm") ? "removed" : "next-exit"
     let engine = session.engine()
     if isDetached {
-      let wait = try engine.open("POST", "/containers/\(id)/wait", ["condition": condition])
+      let wait = try engine.openStream(method: "POST", path: "/containers/\(id)/wait", query: ["condition": condition])
       defer { wait.close() }
       // The ID is printed whether or not the start succeeds.
       session.print(id)
@@ -83,17 +83,17 @@ enum ContainerRunCommand {
   }
 
   /// Creates the container and returns its ID.
-  private static func createContainer(_ call: CommandInvocation, isAttached: Bool) throws(CLIError) -> String {
-    let flags = call.flags
-    let session = call.session
-    let image = call.arguments[0]
+  private static func createContainer(_ invocation: CommandInvocation, isAttached: Bool) throws(CLIError) -> String {
+    let flags = invocation.flags
+    let session = invocation.session
+    let image = invocation.arguments[0]
     let request = ContainerCreateRequestBuilder(
-      flags: flags, host: session.host, image: image, command: Array(call.arguments.dropFirst()),
+      flags: flags, host: session.host, image: image, command: Array(invocation.arguments.dropFirst()),
       isAttached: isAttached)
     let body: JSON
     do throws(CLIError) { body = try request.makeRequestBody() } catch { throw CLIError(error.message, status: 125) }
     let idFile = flags.stringValue("cidfile")
-    if !idFile.isEmpty, session.host.fileExists(session.host.absolute(idFile)) {
+    if !idFile.isEmpty, session.host.fileExists(session.host.absolutePath(idFile)) {
       throw CLIError(
         "container ID file found, make sure the other container isn't running or delete \(idFile)")
     }
@@ -105,10 +105,10 @@ enum ContainerRunCommand {
     }
     try checkPullPolicy(flags)
     let policy = flags.stringValue("pull")
-    if policy == "always" { try pullImage(image, call) }
+    if policy == "always" { try pullImage(image, invocation: invocation) }
     let answer: JSON
     do throws(CLIError) {
-      answer = try session.engine().post("/containers/create", query, body: body)
+      answer = try session.engine().post("/containers/create", query: query, body: body)
     } catch {
       // Any 404 is assumed to mean that the image is missing.
       guard error.isNotFound, policy == "missing" else { throw error }
@@ -117,14 +117,14 @@ enum ContainerRunCommand {
         reference = reference?.withDefaultTag
         session.warn("Unable to find image '\(reference?.familiar ?? image)' locally")
       }
-      try pullImage(image, call)
-      answer = try session.engine().post("/containers/create", query, body: body)
+      try pullImage(image, invocation: invocation)
+      answer = try session.engine().post("/containers/create", query: query, body: body)
     }
     for warning in answer["Warnings"].array ?? [] { session.warn("WARNING: \(warning.string ?? "")") }
     let id = answer["Id"].string ?? ""
     if !idFile.isEmpty {
       do throws(HostFileError) {
-        try session.host.writeFile(session.host.absolute(idFile), Array(id.utf8))
+        try session.host.writeFile(session.host.absolutePath(idFile), contents: Array(id.utf8))
       } catch {
         throw CLIError("failed to create the container ID file: open \(idFile): \(error.reason)")
       }
@@ -154,11 +154,11 @@ enum ContainerRunCommand {
       "invalid pull option: '\(policy)': must be one of \"always\", \"missing\" or \"never\"", status: 125)
   }
 
-  private static func pullImage(_ image: String, _ call: CommandInvocation) throws(CLIError) {
+  private static func pullImage(_ image: String, invocation: CommandInvocation) throws(CLIError) {
     var reference = try ImageReference(argument: image)
     reference = reference.withDefaultTag
     try ImagePullCommand.pullImage(
-      reference, platform: call.flags.stringValue("platform"), in: call.session, to: .error,
-      isQuiet: call.flags.isOn("quiet"))
+      reference, platform: invocation.flags.stringValue("platform"), in: invocation.session, to: .error,
+      isQuiet: invocation.flags.isOn("quiet"))
   }
 }

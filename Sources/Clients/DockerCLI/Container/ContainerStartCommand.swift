@@ -21,7 +21,7 @@ enum ContainerStartCommand {
     let engine = call.session.engine()
     if call.flags.isOn("attach") || call.flags.isOn("interactive") {
       if call.arguments.count > 1 { throw CLIError("you cannot start and attach multiple containers at once") }
-      return try startAttached(call, engine)
+      return try startAttached(call, engine: engine)
     }
     var failed: [String] = []
     for name in call.arguments {
@@ -36,15 +36,15 @@ enum ContainerStartCommand {
     if !failed.isEmpty { throw CLIError("Error: failed to start containers: \(failed.joined(separator: ", "))") }
   }
 
-  private static func startAttached(_ call: CommandInvocation, _ engine: DaemonClient) throws(CLIError) {
-    let container = try engine.get("/containers/\(pathEscaped(call.arguments[0]))/json")
+  private static func startAttached(_ invocation: CommandInvocation, engine: DaemonClient) throws(CLIError) {
+    let container = try engine.get("/containers/\(pathEscaped(invocation.arguments[0]))/json")
     let config = container["Config"]
     let attachment = ContainerAttachment(
-      id: container["Id"].string ?? "", hasInput: call.flags.isOn("interactive") && config["OpenStdin"].bool == true,
+      id: container["Id"].string ?? "", hasInput: invocation.flags.isOn("interactive") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
     let removesItself = container["HostConfig"]["AutoRemove"].bool == true
     let status = try attachment.attachStartAndWait(
-      waitingFor: removesItself ? "removed" : "next-exit", in: call.session
+      waitingFor: removesItself ? "removed" : "next-exit", in: invocation.session
     ) {
       () throws(CLIError) in try engine.post("/containers/\(attachment.id)/start")
     }

@@ -31,19 +31,19 @@ package enum ContainerStatsCommand {
       var names = call.arguments
       if names.isEmpty {
         let query: URLQueryParameters = call.flags.isOn("all") ? ["all": "1"] : [:]
-        names = (try engine.get("/containers/json", query).array ?? []).map { truncatedID($0["Id"].string ?? "") }
+        names = (try engine.get("/containers/json", query: query).array ?? []).map { truncatedID($0["Id"].string ?? "") }
       }
       // A sample takes the engine a second or two, so all requests are sent before any response is read.
       var streams: [any EngineStream] = []
       for name in names {
-        streams.append(try engine.open("GET", "/containers/\(pathEscaped(name))/stats", ["stream": "0"]))
+        streams.append(try engine.openStream(method: "GET", path: "/containers/\(pathEscaped(name))/stats", query: ["stream": "0"]))
       }
       var rows: [TableRow] = []
       for (name, stream) in zip(names, streams) {
         var bytes: [UInt8] = []
         while let more = stream.read() { bytes += more }
         stream.close()
-        rows.append(makeTableRow(name, (try? JSON.parse(bytes)) ?? .null, isTruncated: !call.flags.isOn("no-trunc")))
+        rows.append(makeTableRow(container: name, stats: (try? JSON.parse(bytes)) ?? .null, isTruncated: !call.flags.isOn("no-trunc")))
       }
       if !isOneShot { call.session.write("\u{1B}[H") }
       let text = try listing.formatRows(rows, format: format, quiet: false)
@@ -53,11 +53,11 @@ package enum ContainerStatsCommand {
     } while !call.session.host.isInterrupted
   }
 
-  private static func makeTableRow(_ container: String, _ stats: JSON, isTruncated: Bool) -> TableRow {
+  private static func makeTableRow(container: String, stats: JSON, isTruncated: Bool) -> TableRow {
     let id = stats["id"].string ?? ""
     let name = String((stats["name"].string ?? "").drop { $0 == "/" })
     let (used, limit) = memoryUsage(stats)
-    func formatPercent(_ value: Double) -> GoValue { .string(formatFixedPoint(value, 2) + "%") }
+    func formatPercent(_ value: Double) -> GoValue { .string(formatFixedPoint(value, decimals: 2) + "%") }
     func formatSizePair(_ a: Double, _ b: Double) -> GoValue {
       .string(formatDecimalSize(a, digits: 3) + " / " + formatDecimalSize(b, digits: 3))
     }
@@ -78,10 +78,10 @@ package enum ContainerStatsCommand {
 
   /// Returns the CPU usage in percent since the previous sample.
   private static func cpuPercent(_ stats: JSON) -> Double {
-    func containerCPUTime(_ key: String) -> Double { stats[key]["cpu_usage"]["total_usage"].double ?? 0 }
-    func systemCPUTime(_ key: String) -> Double { stats[key]["system_cpu_usage"].double ?? 0 }
-    let own = containerCPUTime("cpu_stats") - containerCPUTime("precpu_stats")
-    let whole = systemCPUTime("cpu_stats") - systemCPUTime("precpu_stats")
+    func containerCPUTime(sampleKey key: String) -> Double { stats[key]["cpu_usage"]["total_usage"].double ?? 0 }
+    func systemCPUTime(sampleKey key: String) -> Double { stats[key]["system_cpu_usage"].double ?? 0 }
+    let own = containerCPUTime(sampleKey: "cpu_stats") - containerCPUTime(sampleKey: "precpu_stats")
+    let whole = systemCPUTime(sampleKey: "cpu_stats") - systemCPUTime(sampleKey: "precpu_stats")
     var count = stats["cpu_stats"]["online_cpus"].double ?? 0
     if count == 0 { count = Double(stats["cpu_stats"]["cpu_usage"]["percpu_usage"].array?.count ?? 0) }
     return own > 0 && whole > 0 ? own / whole * count * 100 : 0

@@ -8,7 +8,7 @@ enum ContainerTopCommand {
     run: { (call: CommandInvocation) throws(CLIError) in
       let options = call.arguments.dropFirst().joined(separator: " ")
       let query: URLQueryParameters = options.isEmpty ? [:] : ["ps_args": options]
-      let answer = try call.session.engine().get("/containers/\(pathEscaped(call.arguments[0]))/top", query)
+      let answer = try call.session.engine().get("/containers/\(pathEscaped(call.arguments[0]))/top", query: query)
       func formatRow(_ cells: JSON) -> String {
         (cells.array ?? []).compactMap(\.string).joined(separator: "\t") + "\n"
       }

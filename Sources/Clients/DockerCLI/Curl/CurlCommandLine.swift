@@ -43,7 +43,7 @@ public enum CurlCommandLine {
       return 2
     }
     do throws(TransferError) {
-      try performTransfer(url, flags, host)
+      try performTransfer(url: url, flags: flags, host: host)
       return 0
     } catch {
       if !flags.isOn("silent") || flags.isOn("show-error") {
@@ -53,7 +53,7 @@ public enum CurlCommandLine {
     }
   }
 
-  private static func performTransfer(_ url: String, _ flags: ParsedFlags, _ host: any CLIHost) throws(TransferError) {
+  private static func performTransfer(url: String, flags: ParsedFlags, host: any CLIHost) throws(TransferError) {
     let bare = url.hasPrefix("http://") ? String(url.dropFirst(7)) : url
     if bare.includes("://") {
       throw TransferError(status: 1, text: "Protocol \"\(bare.prefix { $0 != ":" })\" not supported")
@@ -61,7 +61,7 @@ public enum CurlCommandLine {
     let authority = String(bare.prefix { $0 != "/" && $0 != "?" })
     var target = String(bare.dropFirst(authority.count).prefix { $0 != "#" })
     if !target.hasPrefix("/") { target = "/" + target }
-    let body = try makeRequestBody(flags, host)
+    let body = try makeRequestBody(flags: flags, host: host)
     if flags.isOn("get"), !body.isEmpty {
       target += (target.contains("?") ? "&" : "?") + String(decoding: body, as: UTF8.self)
     }
@@ -79,7 +79,7 @@ public enum CurlCommandLine {
       headers.append(HTTPHeader(name, value.trimmed()))
     }
     let answer = try sendRequest(
-      EngineRequest(method, target, headers: headers, body: sends ? body : []), to: authority, flags, host)
+      EngineRequest(method, target, headers: headers, body: sends ? body : []), to: authority, flags: flags, host: host)
     if flags.isOn("fail"), answer.status >= 400 {
       throw TransferError(status: 22, text: "The requested URL returned error: \(answer.status)")
     }
@@ -93,7 +93,7 @@ public enum CurlCommandLine {
     let path = flags.stringValue("output")
     if path.isEmpty {
       host.write(output, to: .output)
-    } else if (try? host.writeFile(host.absolute(path), output)) == nil {
+    } else if (try? host.writeFile(host.absolutePath(path), contents: output)) == nil {
       throw TransferError(status: 23, text: "Failure writing output to destination")
     }
     let note = flags.stringValue("write-out").replacing("\\n", with: "\n").replacing("\\t", with: "\t")
@@ -104,7 +104,7 @@ public enum CurlCommandLine {
   }
 
   private static func sendRequest(
-    _ request: EngineRequest, to authority: String, _ flags: ParsedFlags, _ host: any CLIHost
+    _ request: EngineRequest, to authority: String, flags: ParsedFlags, host: any CLIHost
   ) throws(TransferError) -> EngineResponse {
     let socket = flags.stringValue("unix-socket")
     let (name, port) = authority.splitOnce(":") ?? (authority, "80")
@@ -113,7 +113,7 @@ public enum CurlCommandLine {
     if socket.isEmpty, port != "2375" { throw refused }
     do throws(EngineUnreachableError) {
       let client = try host.makeEngineClient(
-        for: socket.isEmpty ? "tcp://\(authority)" : "unix://\(host.absolute(socket))")
+        for: socket.isEmpty ? "tcp://\(authority)" : "unix://\(host.absolutePath(socket))")
       return try client.send(request)
     } catch {
       throw refused
@@ -121,7 +121,7 @@ public enum CurlCommandLine {
   }
 
   /// Returns the request body: the values of all data flags joined by `&`. `@PATH` stands for a file's contents.
-  private static func makeRequestBody(_ flags: ParsedFlags, _ host: any CLIHost) throws(TransferError) -> [UInt8] {
+  private static func makeRequestBody(flags: ParsedFlags, host: any CLIHost) throws(TransferError) -> [UInt8] {
     var parts: [[UInt8]] = []
     for flag in ["json", "data", "data-binary", "data-raw", "data-urlencode"] {
       for text in flags.allValues(flag) {
@@ -135,7 +135,7 @@ public enum CurlCommandLine {
             parts.append(Array(text.utf8))
             continue
           }
-          let bytes = try readFileOrStdin(String(text.dropFirst()), host)
+          let bytes = try readFileOrStdin(String(text.dropFirst()), host: host)
           parts.append(flag == "data" ? bytes.filter { $0 != 10 && $0 != 13 } : bytes)
         }
       }
@@ -143,13 +143,13 @@ public enum CurlCommandLine {
     return Array(parts.joined(separator: [UInt8(ascii: flags.isSet("json") ? "\n" : "&")]))
   }
 
-  private static func readFileOrStdin(_ path: String, _ host: any CLIHost) throws(TransferError) -> [UInt8] {
+  private static func readFileOrStdin(_ path: String, host: any CLIHost) throws(TransferError) -> [UInt8] {
     if path == "-" {
       var bytes: [UInt8] = []
       while let more = host.readInput() { bytes += more }
       return bytes
     }
-    guard let bytes = try? host.readFile(host.absolute(path)) else {
+    guard let bytes = try? host.readFile(host.absolutePath(path)) else {
       throw TransferError(status: 26, text: "Failed to open \(path)")
     }
     return bytes

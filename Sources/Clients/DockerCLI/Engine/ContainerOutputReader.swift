@@ -19,7 +19,7 @@ package enum LogOptions {
     if call.flags.isOn("timestamps") { query["timestamps"] = "1" }
     if call.flags.isOn("details") { query["details"] = "1" }
     if let since = call.flags.valueIfGiven("since") {
-      query["since"] = try parseTimeFlag(since, now: call.session.now, of: "since")
+      query["since"] = try parseTimeFlag(since, now: call.session.now, flagName: "since")
     }
     return query
   }
@@ -28,7 +28,7 @@ package enum LogOptions {
 /// Converts a time flag (RFC 3339, Unix seconds, or a duration ago) to the API's `seconds.nanoseconds` format.
 ///
 /// Source: docker/docker `api/types/time/timestamp.go`.
-package func parseTimeFlag(_ text: String, now: Timestamp, of name: String) throws(CLIError) -> String {
+package func parseTimeFlag(_ text: String, now: Timestamp, flagName name: String) throws(CLIError) -> String {
   func formatUnixSeconds(_ date: Timestamp) -> String {
     let whole = date.unixNanoseconds / 1_000_000_000
     let rest = date.unixNanoseconds % 1_000_000_000

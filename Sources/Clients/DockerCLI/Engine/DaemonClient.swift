@@ -48,88 +48,88 @@ package final class DaemonClient {
   package func sleep(_ duration: Duration) { client?.sleep(duration) }
 
   /// Sends a GET request and returns the parsed JSON response.
-  package func get(_ path: String, _ query: URLQueryParameters = URLQueryParameters()) throws(CLIError) -> JSON {
-    try parseJSON(send("GET", path, query).body)
+  package func get(_ path: String, query: URLQueryParameters = URLQueryParameters()) throws(CLIError) -> JSON {
+    try parseJSON(send(method: "GET", path: path, query: query).body)
   }
 
   /// Sends a GET request and returns the unparsed response body.
-  package func getRaw(_ path: String, _ query: URLQueryParameters = URLQueryParameters()) throws(CLIError) -> [UInt8] {
-    try send("GET", path, query).body
+  package func getRaw(_ path: String, query: URLQueryParameters = URLQueryParameters()) throws(CLIError) -> [UInt8] {
+    try send(method: "GET", path: path, query: query).body
   }
 
   /// Sends a POST request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
   package func post(
-    _ path: String, _ query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil, headers: [HTTPHeader] = []
+    _ path: String, query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil, headers: [HTTPHeader] = []
   ) throws(CLIError) -> JSON {
-    let answer = try send("POST", path, query, body: body, headers: headers)
+    let answer = try send(method: "POST", path: path, query: query, body: body, headers: headers)
     return answer.body.isEmpty ? .null : try parseJSON(answer.body)
   }
 
   /// Sends a DELETE request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
-  package func delete(_ path: String, _ query: URLQueryParameters = URLQueryParameters()) throws(CLIError) -> JSON {
-    let answer = try send("DELETE", path, query)
+  package func delete(_ path: String, query: URLQueryParameters = URLQueryParameters()) throws(CLIError) -> JSON {
+    let answer = try send(method: "DELETE", path: path, query: query)
     return answer.body.isEmpty ? .null : try parseJSON(answer.body)
   }
 
   /// Sends a request and reads the whole response. Throws for an HTTP error status.
   @discardableResult
   package func send(
-    _ method: String, _ path: String, _ query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil,
+    method: String, path: String, query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil,
     bytes: [UInt8]? = nil,
     headers: [HTTPHeader] = []
   ) throws(CLIError) -> EngineResponse {
-    let request = makeRequest(method, path, query, body: body, bytes: bytes, headers: headers)
-    let client = try connectedClient(by: request)
+    let request = makeRequest(method: method, path: path, query: query, body: body, bytes: bytes, headers: headers)
+    let client = try connectedClient(for: request)
     let answer: EngineResponse
     do throws(EngineUnreachableError) { answer = try client.send(request) } catch {
-      throw connectionError(error, request)
+      throw connectionError(error, request: request)
     }
-    if answer.status >= 400 { throw Self.daemonError(answer) }
+    if answer.status >= 400 { throw Self.daemonError(from: answer) }
     return answer
   }
 
   /// Sends requests without bodies concurrently and returns their results in the same order.
-  package func send(together requests: [(method: String, path: String, query: URLQueryParameters)]) -> [Result<
+  package func sendConcurrently(_ requests: [(method: String, path: String, query: URLQueryParameters)]) -> [Result<
     JSON, CLIError
   >] {
-    let all = requests.map { makeRequest($0.method, $0.path, $0.query, body: nil, bytes: nil, headers: []) }
+    let all = requests.map { makeRequest(method: $0.method, path: $0.path, query: $0.query, body: nil, bytes: nil, headers: []) }
     guard let client, unreachable == nil else {
-      return all.map { .failure(connectionError(unreachable ?? EngineUnreachableError(reason: "EOF"), $0)) }
+      return all.map { .failure(connectionError(unreachable ?? EngineUnreachableError(reason: "EOF"), request: $0)) }
     }
-    return zip(all, client.send(together: all)).map { request, answer in
+    return zip(all, client.send(concurrently: all)).map { request, answer in
       switch answer {
-      case .failure(let error): .failure(connectionError(error, request))
-      case .success(let answer) where answer.status >= 400: .failure(Self.daemonError(answer))
+      case .failure(let error): .failure(connectionError(error, request: request))
+      case .success(let answer) where answer.status >= 400: .failure(Self.daemonError(from: answer))
       case .success(let answer): .success((try? JSON.parse(answer.body)) ?? .null)
       }
     }
   }
 
   /// Sends a request and returns its response as a stream. Throws for an HTTP error status.
-  package func open(
-    _ method: String, _ path: String, _ query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil,
+  package func openStream(
+    method: String, path: String, query: URLQueryParameters = URLQueryParameters(), body: JSON? = nil,
     bytes: [UInt8]? = nil,
     headers: [HTTPHeader] = []
   ) throws(CLIError) -> any EngineStream {
-    let request = makeRequest(method, path, query, body: body, bytes: bytes, headers: headers)
-    let client = try connectedClient(by: request)
+    let request = makeRequest(method: method, path: path, query: query, body: body, bytes: bytes, headers: headers)
+    let client = try connectedClient(for: request)
     let stream: any EngineStream
     do throws(EngineUnreachableError) { stream = try client.open(request) } catch {
-      throw connectionError(error, request)
+      throw connectionError(error, request: request)
     }
     if stream.head.status >= 400 {
       var answer = stream.head
       while let more = stream.read() { answer.body += more }
       stream.close()
-      throw Self.daemonError(answer)
+      throw Self.daemonError(from: answer)
     }
     return stream
   }
 
   private func makeRequest(
-    _ method: String, _ path: String, _ query: URLQueryParameters, body: JSON?, bytes: [UInt8]?, headers: [HTTPHeader]
+    method: String, path: String, query: URLQueryParameters, body: JSON?, bytes: [UInt8]?, headers: [HTTPHeader]
   ) -> EngineRequest {
     var headers = headers
     var bytes = bytes ?? []
@@ -146,32 +146,32 @@ package final class DaemonClient {
     do throws(JSONError) { return try JSON.parse(bytes) } catch { throw CLIError(error.message) }
   }
 
-  private func connectedClient(by request: EngineRequest) throws(CLIError) -> any EngineClient {
-    if let unreachable { throw connectionError(unreachable, request) }
-    guard let client else { throw connectionError(EngineUnreachableError(reason: "EOF"), request) }
+  private func connectedClient(for request: EngineRequest) throws(CLIError) -> any EngineClient {
+    if let unreachable { throw connectionError(unreachable, request: request) }
+    guard let client else { throw connectionError(EngineUnreachableError(reason: "EOF"), request: request) }
     return client
   }
 
   /// Returns the error for an unreachable engine. Docker's message names the cause only for TLS failures.
-  private func connectionError(_ error: EngineUnreachableError, _ request: EngineRequest) -> CLIError {
+  private func connectionError(_ error: EngineUnreachableError, request: EngineRequest) -> CLIError {
     if usesTLS, let address, !error.reason.hasPrefix("dial ") {
       let method = request.method.prefix(1) + request.method.dropFirst().lowercased()
       let url = "https" + address.drop { $0 != ":" } + request.target
       return CLIError("error during connect: \(method) \(url.goQuoted): \(error.reason)")
     }
     return CLIError(
-      "Cannot connect to the Docker daemon at \(address ?? EngineAddress.standard)."
+      "Cannot connect to the Docker daemon at \(address ?? EngineAddressParser.standard)."
         + " Is the docker daemon running?")
   }
 
-  private static func daemonError(_ answer: EngineResponse) -> CLIError {
+  private static func daemonError(from response: EngineResponse) -> CLIError {
     let message: String
-    if let document = try? JSON.parse(answer.body), let text = document["message"].string {
+    if let document = try? JSON.parse(response.body), let text = document["message"].string {
       message = text
     } else {
-      message = String(decoding: answer.body, as: UTF8.self)
+      message = String(decoding: response.body, as: UTF8.self)
     }
-    return CLIError("Error response from daemon: \(message.trimmed())", httpStatus: answer.status)
+    return CLIError("Error response from daemon: \(message.trimmed())", httpStatus: response.status)
   }
 }
 
@@ -179,7 +179,7 @@ extension JSON {
   /// The JSON text as Go's encoder writes it, with `<`, `>` and `&` escaped.
   package var goText: String {
     var writer = JSONWriter(escapingHTML: true)
-    writer.value(self)
+    writer.writeValue(self)
     return String(decoding: writer.bytes, as: UTF8.self)
   }
 }
@@ -199,7 +199,7 @@ package struct URLQueryParameters: ExpressibleByDictionaryLiteral {
   }
 
   /// Adds a field once for each value.
-  package mutating func append(_ key: String, _ values: [String]) {
+  package mutating func append(_ key: String, values: [String]) {
     if !values.isEmpty { repeated[key, default: []] += values }
   }
 
@@ -217,14 +217,14 @@ package struct APIListFilters {
   private var fields = SortedMap<String, SortedMap<String, Bool>>()
 
   package init() {}
-  package init(_ pairs: (String, String)...) { for (key, value) in pairs { add(key, value) } }
+  package init(_ pairs: (String, String)...) { for (key, value) in pairs { add(key: key, value: value) } }
 
   package var isEmpty: Bool { fields.isEmpty }
 
-  package mutating func add(_ key: String, _ value: String) { fields[key, default: SortedMap()][value] = true }
+  package mutating func add(key: String, value: String) { fields[key, default: SortedMap()][value] = true }
 
   package func contains(_ key: String) -> Bool { fields.contains(key) }
-  package func values(_ key: String) -> [String] { fields[key]?.keys ?? [] }
+  package func values(forKey key: String) -> [String] { fields[key]?.keys ?? [] }
   package mutating func remove(_ key: String) { fields.removeValue(key) }
 
   /// A query with the `filters` parameter, or an empty query if there are no filters.

@@ -23,8 +23,8 @@ package struct EngineSwarmStatus: Equatable {
   }
 
   /// Returns whether the engine has the required swarm role.
-  package func meets(_ need: RoleRequirement) -> Bool {
-    switch need {
+  package func meets(_ requirement: RoleRequirement) -> Bool {
+    switch requirement {
     case .manager: isManager
     case .member: state != "inactive"
     }

@@ -22,25 +22,25 @@ package struct SimpleEngineClient {
   package func sleep(_ duration: Duration) { engine.sleep(duration) }
 
   /// Sends a GET request and returns the parsed JSON response.
-  package func get(_ path: String, _ parameters: QueryParameters = [:]) throws(CLIError) -> JSON {
-    try engine.get(path, makeQuery(parameters))
+  package func get(_ path: String, query parameters: QueryParameters = [:]) throws(CLIError) -> JSON {
+    try engine.get(path, query: makeQuery(parameters))
   }
 
   /// Sends a POST request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
-  package func post(_ path: String, _ parameters: QueryParameters = [:], body: JSON? = nil) throws(CLIError) -> JSON {
-    try engine.post(path, makeQuery(parameters), body: body)
+  package func post(_ path: String, query parameters: QueryParameters = [:], body: JSON? = nil) throws(CLIError) -> JSON {
+    try engine.post(path, query: makeQuery(parameters), body: body)
   }
 
   /// Sends a DELETE request.
-  package func delete(_ path: String, _ parameters: QueryParameters = [:]) throws(CLIError) {
-    try engine.delete(path, makeQuery(parameters))
+  package func delete(_ path: String, query parameters: QueryParameters = [:]) throws(CLIError) {
+    try engine.delete(path, query: makeQuery(parameters))
   }
 
   /// Sends a HEAD request and returns the response, or nil for a 404.
-  package func head(_ path: String, _ parameters: QueryParameters) throws(CLIError) -> EngineResponse? {
+  package func head(_ path: String, query parameters: QueryParameters) throws(CLIError) -> EngineResponse? {
     do throws(CLIError) {
-      return try engine.send("HEAD", path, makeQuery(parameters))
+      return try engine.send(method: "HEAD", path: path, query: makeQuery(parameters))
     } catch {
       if error.isNotFound { return nil }
       throw error
@@ -48,23 +48,23 @@ package struct SimpleEngineClient {
   }
 
   /// Sends a PUT request with `bytes` as its body.
-  package func put(_ path: String, _ parameters: QueryParameters, bytes: [UInt8]) throws(CLIError) {
-    try engine.send("PUT", path, makeQuery(parameters), bytes: bytes)
+  package func put(_ path: String, query parameters: QueryParameters, bytes: [UInt8]) throws(CLIError) {
+    try engine.send(method: "PUT", path: path, query: makeQuery(parameters), bytes: bytes)
   }
 
   /// Sends a GET request and returns the response as a stream.
-  package func open(_ path: String, _ parameters: QueryParameters) throws(CLIError) -> any EngineStream {
-    try engine.open("GET", path, makeQuery(parameters))
+  package func openStream(_ path: String, query parameters: QueryParameters) throws(CLIError) -> any EngineStream {
+    try engine.openStream(method: "GET", path: path, query: makeQuery(parameters))
   }
 
   /// Sends a GET request and reads the streamed response to its end.
-  package func download(_ path: String, _ parameters: QueryParameters) throws(CLIError) -> [UInt8] {
-    readAll(try open(path, parameters))
+  package func download(_ path: String, query parameters: QueryParameters) throws(CLIError) -> [UInt8] {
+    readAll(try openStream(path, query: parameters))
   }
 
   /// Pulls an image without printing progress. Throws if the progress stream reports an error.
   package func pullImage(_ image: String, tag: String) throws(CLIError) {
-    let progress = readAll(try engine.open("POST", "/images/create", ["fromImage": image, "tag": tag]))
+    let progress = readAll(try engine.openStream(method: "POST", path: "/images/create", query: ["fromImage": image, "tag": tag]))
     for line in progress.split(separator: UInt8(ascii: "\n")) {
       if let failure = (try? JSON.parse(Array(line)))?["error"].string { throw CLIError(failure) }
     }
@@ -73,7 +73,7 @@ package struct SimpleEngineClient {
   /// Sends a POST request and upgrades the connection to a bidirectional stream.
   package func openHijackedStream(_ path: String, body: JSON) throws(CLIError) -> any EngineStream {
     let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
-    return try engine.open("POST", path, body: body, headers: headers)
+    return try engine.openStream(method: "POST", path: path, body: body, headers: headers)
   }
 
   private func readAll(_ stream: any EngineStream) -> [UInt8] {

@@ -17,7 +17,7 @@ package struct TLSOptions: Sendable {
       let path = TLSOptions.unquoted(flags.stringValue(name))
       // The client certificate and key are optional unless a flag names them.
       let isOptional = name != "tlscacert" && !flags.isSet(name)
-      return isOptional && !host.fileExists(host.absolute(path)) ? "" : path
+      return isOptional && !host.fileExists(host.absolutePath(path)) ? "" : path
     }
   }
 
@@ -26,7 +26,7 @@ package struct TLSOptions: Sendable {
     var texts: [String] = []
     for path in paths {
       do throws(HostFileError) {
-        texts.append(path.isEmpty ? "" : String(decoding: try host.readFile(host.absolute(path)), as: UTF8.self))
+        texts.append(path.isEmpty ? "" : String(decoding: try host.readFile(host.absolutePath(path)), as: UTF8.self))
       } catch {
         throw CLIError("Failed to initialize: unable to resolve docker endpoint: open \(path): \(error.reason)")
       }

@@ -13,45 +13,45 @@ struct DockerTemplateFunctions: TemplateFunctions {
 
   let names = ["json", "split", "join", "title", "lower", "upper", "pad", "truncate"]
 
-  func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
+  func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue {
     switch call.name {
     case "json":
       let value = try call.singleArgument()
       // A row has its own `MarshalJSON`, which escapes HTML characters.
       if case .object = value, !isForHeaders { return .string(value.json.goText) }
       return isForHeaders ? value : .string(value.json.text)
-    case "lower": return try transformText(call) { $0.lowercased() }
-    case "upper": return try transformText(call) { $0.uppercased() }
-    case "title": return try transformText(call, capitalized)
+    case "lower": return try transformTextArgument(of: call) { $0.lowercased() }
+    case "upper": return try transformTextArgument(of: call) { $0.uppercased() }
+    case "title": return try transformTextArgument(of: call, using: capitalized)
     case "split":
       if isForHeaders { return call.arguments.first ?? .none }
-      _ = try call.requireArguments(2)
+      _ = try call.requireArguments(count: 2)
       let text = try call.stringArgument()
-      let separator = try call.stringArgument(1)
+      let separator = try call.stringArgument(at: 1)
       return .strings(separator.isEmpty ? text.map { String($0) } : text.splitKeepingEmpty(separatedBy: separator))
     case "join":
       if isForHeaders { return call.arguments.first ?? .none }
-      guard case .slice(.string, let list) = try call.requireArguments(2)[0] else {
-        throw call.wrongTypeError("[]string", at: 0)
+      guard case .slice(.string, let list) = try call.requireArguments(count: 2)[0] else {
+        throw call.wrongTypeError(expected: "[]string", at: 0)
       }
-      return .string((list ?? []).compactMap(\.string).joined(separator: try call.stringArgument(1)))
+      return .string((list ?? []).compactMap(\.string).joined(separator: try call.stringArgument(at: 1)))
     case "pad":
-      _ = try call.requireArguments(3)
+      _ = try call.requireArguments(count: 3)
       let text = try call.stringArgument()
-      let left = try call.nonNegativeInteger(1)
-      let right = try call.nonNegativeInteger(2)
+      let left = try call.nonNegativeIntegerArgument(at: 1)
+      let right = try call.nonNegativeIntegerArgument(at: 2)
       if text.isEmpty { return .string("") }
       if max(left, right) > InputLimits.expandedBytes { throw TemplateFunctionError(message: InputLimits.tooLong) }
       return .string(String(repeating: " ", count: left) + text + String(repeating: " ", count: right))
     default:
       if isForHeaders { return call.arguments.first ?? .none }
-      _ = try call.requireArguments(2)
-      let bytes = Array(try call.stringArgument().utf8.prefix(try call.nonNegativeInteger(1)))
+      _ = try call.requireArguments(count: 2)
+      let bytes = Array(try call.stringArgument().utf8.prefix(try call.nonNegativeIntegerArgument(at: 1)))
       return .string(String(decoding: bytes, as: UTF8.self))
     }
   }
 
-  private func transformText(_ call: TemplateCall, _ change: (String) -> String) throws(TemplateFunctionError)
+  private func transformTextArgument(of call: TemplateFunctionCall, using change: (String) -> String) throws(TemplateFunctionError)
     -> GoValue
   {
     _ = try call.singleArgument()

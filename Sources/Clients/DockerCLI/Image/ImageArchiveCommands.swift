@@ -8,19 +8,19 @@ enum ImageArchiveCommands {
     use: "save [OPTIONS] IMAGE [IMAGE...]",
     short: "Save one or more images to a tar archive (streamed to STDOUT by default)",
     aliases: ["docker image save", "docker save"], arity: .atLeast(1),
-    options: [Option("output", "o", "Write to a file, instead of STDOUT"), makePlatformOption("Save")],
+    options: [Option("output", "o", "Write to a file, instead of STDOUT"), makePlatformOption(helpVerb: "Save")],
     run: { (call: CommandInvocation) throws(CLIError) in
-      let output = try TarOutputDestination(call, refusal: "failed to save image", verb: "save")
+      let output = try TarOutputDestination(call, errorPrefix: "failed to save image", verb: "save")
       var query = URLQueryParameters()
-      query.append("names", call.arguments)
-      try output.writeStream(try call.session.engine().open("GET", "/images/get", query))
+      query.append("names", values: call.arguments)
+      try output.writeStream(try call.session.engine().openStream(method: "GET", path: "/images/get", query: query))
     })
 
   static let load = CLICommand(
     use: "load [OPTIONS]", short: "Load an image from a tar archive or STDIN",
     aliases: ["docker image load", "docker load"],
     options: [
-      Option("input", "i", "Read from tar archive file, instead of STDIN"), makePlatformOption("Load"),
+      Option("input", "i", "Read from tar archive file, instead of STDIN"), makePlatformOption(helpVerb: "Load"),
       Option("quiet", "q", .bool, "Suppress the load output"),
     ], run: runLoad)
 
@@ -34,7 +34,7 @@ enum ImageArchiveCommands {
       Option("platform", nil, "Set platform if server is multi-platform capable"),
     ], run: runImport)
 
-  private static func makePlatformOption(_ verb: String) -> Option {
+  private static func makePlatformOption(helpVerb verb: String) -> Option {
     Option(
       "platform", nil,
       "\(verb) only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")")
@@ -48,8 +48,8 @@ enum ImageArchiveCommands {
     }
     let isQuiet = call.flags.isOn("quiet") || !session.host.isTerminal(.output)
     let bytes = path.isEmpty ? session.readAllInput() : try readArchive(of: path, in: session)
-    let answer = try session.engine().open(
-      "POST", "/images/load", ["quiet": isQuiet ? "1" : "0"], bytes: bytes,
+    let answer = try session.engine().openStream(
+      method: "POST", path: "/images/load", query: ["quiet": isQuiet ? "1" : "0"], bytes: bytes,
       headers: [HTTPHeader("Content-Type", "application/x-tar")])
     var printer = ProgressPrinter(session: session)
     try printer.printMessageStream(answer)
@@ -72,15 +72,15 @@ enum ImageArchiveCommands {
       reference = reference.withDefaultTag
     }
     for flag in ["message", "platform"] where call.flags.isSet(flag) { query[flag] = call.flags.stringValue(flag) }
-    query.append("changes", call.flags.allValues("change"))
-    let answer = try session.engine().open("POST", "/images/create", query, bytes: bytes)
+    query.append("changes", values: call.flags.allValues("change"))
+    let answer = try session.engine().openStream(method: "POST", path: "/images/create", query: query, bytes: bytes)
     var printer = ProgressPrinter(session: session)
     try printer.printMessageStream(answer)
   }
 
   private static func readArchive(of path: String, in session: CLISession) throws(CLIError) -> [UInt8] {
     do throws(HostFileError) {
-      return try session.host.readFile(session.host.absolute(path))
+      return try session.host.readFile(session.host.absolutePath(path))
     } catch {
       throw CLIError("open \(path): \(error.reason)")
     }

@@ -1,7 +1,7 @@
 extension DockerCommandTree {
   static let image = CLICommand.group(
-    "image", "Manage images",
-    [
+    name: "image", summary: "Manage images",
+    subcommands: [
       ImageBuildCommand.command, ImageArchiveCommands.import, ImageArchiveCommands.load, ImageArchiveCommands.save,
       ImageHistoryCommand.command,
       ImageInspectCommand.command, ImageListCommand.command, ImagePruneCommand.command, ImagePullCommand.command,

@@ -41,7 +41,7 @@ enum ImageHistoryCommand {
         [
           ("ID", .string(isTruncated ? truncatedID(id) : id)), ("CreatedAt", .string(stamp)),
           ("CreatedSince", .string(isHuman ? age : stamp)),
-          ("CreatedBy", .string(isTruncated ? truncateWithEllipsis(by, 45) : by)),
+          ("CreatedBy", .string(isTruncated ? truncateWithEllipsis(by, toColumns: 45) : by)),
           ("Size", .string(isHuman ? formatDecimalSize(Double(size), digits: 3) : String(size))),
           ("Comment", .string(layer["Comment"].string ?? "")),
         ])

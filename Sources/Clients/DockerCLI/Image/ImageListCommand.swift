@@ -30,11 +30,11 @@ enum ImageListCommand {
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     var filters = call.flags.filters()
-    if let name = call.arguments.first { filters.add("reference", name) }
+    if let name = call.arguments.first { filters.add(key: "reference", value: name) }
     var query = filters.query
     if call.flags.isOn("all") { query["all"] = "1" }
-    let images = try call.session.engine().get("/images/json", query).array ?? []
-    let format = call.listOutputFormat(setting: "imagesFormat")
+    let images = try call.session.engine().get("/images/json", query: query).array ?? []
+    let format = call.listOutputFormat(configKey: "imagesFormat")
     let showsDigest = call.flags.isOn("digests") || format.includes("{{.Digest}}")
     let now = call.session.now
     let isTruncated = !call.flags.isOn("no-trunc")
@@ -60,27 +60,27 @@ enum ImageListCommand {
     let digests = stringList("RepoDigests").compactMap { try? ImageReference($0) }
     if tags.isEmpty {
       let names = digests.isEmpty ? [nil] : digests.map(Optional.init)
-      return names.map { makeTableRow(image, $0?.familiarName, nil, $0?.digest, isTruncated, now) }
+      return names.map { makeTableRow(image: image, repository: $0?.familiarName, tag: nil, digest: $0?.digest, isTruncated: isTruncated, now: now) }
     }
     var rows: [TableRow] = []
     for reference in tags {
       let own = digests.filter { $0.name == reference.name }.map(\.digest)
       for digest in showsDigest && !own.isEmpty ? own : [nil] {
-        rows.append(makeTableRow(image, reference.familiarName, reference.tag, digest, isTruncated, now))
+        rows.append(makeTableRow(image: image, repository: reference.familiarName, tag: reference.tag, digest: digest, isTruncated: isTruncated, now: now))
       }
     }
     return rows
   }
 
   private static func makeTableRow(
-    _ image: JSON, _ repository: String?, _ tag: String?, _ digest: String?, _ isTruncated: Bool, _ now: Timestamp
+    image: JSON, repository: String?, tag: String?, digest: String?, isTruncated: Bool, now: Timestamp
   ) -> TableRow {
     let id = image["Id"].string ?? ""
     let created = Timestamp(unixNanoseconds: (image["Created"].int ?? 0) * 1_000_000_000)
     let size = image["Size"].int ?? 0
     let shared = image["SharedSize"].int ?? -1
     let containers = image["Containers"].int ?? -1
-    func textOrNotAvailable(_ value: Int64, _ text: String) -> GoValue { .string(value == -1 ? "N/A" : text) }
+    func textOrNotAvailable(value: Int64, formattedText text: String) -> GoValue { .string(value == -1 ? "N/A" : text) }
     return TableRow(
       "formatter.imageContext",
       [
@@ -91,9 +91,9 @@ enum ImageListCommand {
           .string(created.unixNanoseconds <= 0 ? "N/A" : formatAgeSince(created, now: now) + " ago")
         ),
         ("CreatedAt", .string(formatGoTime(created))), ("Size", .string(formatDecimalSize(Double(size), digits: 3))),
-        ("Containers", textOrNotAvailable(containers, String(containers))),
+        ("Containers", textOrNotAvailable(value: containers, formattedText: String(containers))),
         ("VirtualSize", .string(formatDecimalSize(Double(size)))),
-        ("SharedSize", textOrNotAvailable(shared, formatDecimalSize(Double(shared)))),
+        ("SharedSize", textOrNotAvailable(value: shared, formattedText: formatDecimalSize(Double(shared)))),
         (
           "UniqueSize",
           .string(shared == -1 ? "N/A" : formatDecimalSize(Double(size - shared)))

@@ -17,18 +17,18 @@ enum ImagePruneCommand {
       takesAll ? "all images without at least one container associated to them." : "all dangling images."
     let question = "WARNING! This will remove \(what)\nAre you sure you want to continue?"
     if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
-    let (text, space) = try pruneImages(call.flags.filters(), all: takesAll, call.session.engine())
+    let (text, space) = try pruneImages(matching: call.flags.filters(), all: takesAll, engine: call.session.engine())
     call.session.write(text)
     call.session.print(PruneReportFormatter.formatReclaimedSpace(space))
   }
 
   /// Prunes images and returns the report to print and the number of bytes reclaimed.
-  static func pruneImages(_ filters: APIListFilters, all: Bool, _ engine: DaemonClient) throws(CLIError) -> (
+  static func pruneImages(matching filters: APIListFilters, all: Bool, engine: DaemonClient) throws(CLIError) -> (
     text: String, space: Int64
   ) {
     var filters = filters
-    filters.add("dangling", String(!all))
-    let answer = try engine.post("/images/prune", filters.query)
+    filters.add(key: "dangling", value: String(!all))
+    let answer = try engine.post("/images/prune", query: filters.query)
     let lines = (answer["ImagesDeleted"].array ?? []).map { change in
       change["Untagged"].string.map { "untagged: \($0)\n" } ?? "deleted: \(change["Deleted"].string ?? "")\n"
     }

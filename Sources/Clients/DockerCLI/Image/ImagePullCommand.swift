@@ -40,7 +40,7 @@ package enum ImagePullCommand {
     if !platform.isEmpty { query["platform"] = platform }
     let login = HTTPHeader(
       "X-Registry-Auth", RegistryCredentialLookup(session: session).authHeader(for: reference.name))
-    let answer = try session.engine().open("POST", "/images/create", query, headers: [login])
+    let answer = try session.engine().openStream(method: "POST", path: "/images/create", query: query, headers: [login])
     var printer = ProgressPrinter(session: session, isQuiet: isQuiet, stream: stream)
     try printer.printMessageStream(answer)
   }

@@ -36,8 +36,8 @@ enum ImagePushCommand {
     if let tag = reference.tag { query["tag"] = tag }
     let login = HTTPHeader(
       "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
-    let answer = try call.session.engine().open(
-      "POST", "/images/\(pathEscaped(reference.familiarName))/push", query, headers: [login])
+    let answer = try call.session.engine().openStream(
+      method: "POST", path: "/images/\(pathEscaped(reference.familiarName))/push", query: query, headers: [login])
     var printer = ProgressPrinter(session: call.session, isQuiet: isQuiet)
     try printer.printMessageStream(answer)
     if isQuiet { call.session.print(reference.canonical) }

@@ -24,7 +24,7 @@ enum ImageRemoveCommand {
     var isFatal = false
     for image in call.arguments {
       do throws(CLIError) {
-        for change in try call.session.engine().delete("/images/\(pathEscaped(image))", query).array ?? [] {
+        for change in try call.session.engine().delete("/images/\(pathEscaped(image))", query: query).array ?? [] {
           if let id = change["Deleted"].string {
             call.session.print("Deleted: \(id)")
           } else {

@@ -26,18 +26,18 @@ enum ImageSearchCommand {
     if call.flags.intValue("limit") > 0 { query["limit"] = String(call.flags.intValue("limit")) }
     let login = HTTPHeader(
       "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: "docker.io"))
-    let answer = try call.session.engine().send("GET", "/images/search", query, headers: [login])
+    let answer = try call.session.engine().send(method: "GET", path: "/images/search", query: query, headers: [login])
     let found = (try? JSON.parse(answer.body))?.array ?? []
     let rows = found.map { image in
       let text = (image["description"].string ?? "").replacing("\n", with: " ").replacing("\r", with: " ")
-      func okMarker(_ key: String) -> GoValue { .string(image[key].bool == true ? "[OK]" : "") }
+      func okMarkerIfTrue(field key: String) -> GoValue { .string(image[key].bool == true ? "[OK]" : "") }
       return TableRow(
         "registry.searchContext",
         [
           ("Name", .string(image["name"].string ?? "")),
-          ("Description", .string(call.flags.isOn("no-trunc") ? text : truncateWithEllipsis(text, 45))),
-          ("StarCount", .string(String(image["star_count"].int ?? 0))), ("IsOfficial", okMarker("is_official")),
-          ("IsAutomated", okMarker("is_automated")),
+          ("Description", .string(call.flags.isOn("no-trunc") ? text : truncateWithEllipsis(text, toColumns: 45))),
+          ("StarCount", .string(String(image["star_count"].int ?? 0))), ("IsOfficial", okMarkerIfTrue(field: "is_official")),
+          ("IsAutomated", okMarkerIfTrue(field: "is_automated")),
         ])
     }
     call.session.write(try listing.formatRows(rows, format: call.flags.stringValue("format"), quiet: false))

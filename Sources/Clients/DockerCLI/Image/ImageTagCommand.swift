@@ -22,6 +22,6 @@ enum ImageTagCommand {
       if reference.digest != nil { throw CLIError("refusing to create a tag with a digest reference") }
       reference = reference.withDefaultTag
       try call.session.engine().post(
-        "/images/\(pathEscaped(source))/tag", ["repo": reference.familiarName, "tag": reference.tag ?? ""])
+        "/images/\(pathEscaped(source))/tag", query: ["repo": reference.familiarName, "tag": reference.tag ?? ""])
     })
 }

@@ -46,27 +46,27 @@ enum DockerInspectCommand {
     let format = call.flags.stringValue("format")
     try InspectOutputPrinter.printObjects(call.arguments, format: format, badFormatStatus: 64, in: call.session) {
       (name: String) throws(CLIError) in
-      try findObject(name, wanted, call)
+      try findObject(named: name, ofType: wanted, invocation: call)
     }
   }
 
-  private static func findObject(_ name: String, _ wanted: String, _ call: CommandInvocation) throws(CLIError)
+  private static func findObject(named name: String, ofType requestedType: String, invocation: CommandInvocation) throws(CLIError)
     -> InspectOutputPrinter.InspectedObject
   {
-    let engine = call.session.engine()
+    let engine = invocation.session.engine()
     var isManager: Bool?
-    for kind in kinds where wanted.isEmpty || kind.name == wanted {
-      if wanted.isEmpty, kind.isOfSwarm {
+    for kind in kinds where requestedType.isEmpty || kind.name == requestedType {
+      if requestedType.isEmpty, kind.isOfSwarm {
         if isManager == nil { isManager = try engine.get("/info")["Swarm"]["ControlAvailable"].bool ?? false }
         if isManager != true { continue }
       }
       var query = URLQueryParameters()
       if kind.name == "service" { query["insertDefaults"] = "true" }
-      if kind.name == "container", call.flags.isOn("size") { query["size"] = "1" }
+      if kind.name == "container", invocation.flags.isOn("size") { query["size"] = "1" }
       do throws(CLIError) {
-        let document = try engine.getRaw(kind.path + pathEscaped(name) + kind.suffix, query)
-        if call.flags.isOn("size"), kind.name != "container" {
-          call.session.warn("WARNING: --size ignored for \(kind.name)")
+        let document = try engine.getRaw(kind.path + pathEscaped(name) + kind.suffix, query: query)
+        if invocation.flags.isOn("size"), kind.name != "container" {
+          invocation.session.warn("WARNING: --size ignored for \(kind.name)")
         }
         guard let type = kind.type else {
           return InspectOutputPrinter.InspectedObject(ordered: document, named: kind.name)
@@ -76,7 +76,7 @@ enum DockerInspectCommand {
         let isSkippable =
           error.isNotFound || error.message.includes("not supported")
           || error.message.includes("invalid reference format")
-        if isSkippable, wanted.isEmpty { continue }
+        if isSkippable, requestedType.isEmpty { continue }
         throw error
       }
     }

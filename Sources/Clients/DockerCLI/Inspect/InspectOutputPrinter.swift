@@ -41,7 +41,7 @@ struct InspectOutputPrinter {
     for name in names {
       do throws(CLIError) {
         let element = try find(name)
-        if let template { output += try renderTemplate(template, to: element) + "\n" } else { elements.append(element) }
+        if let template { output += try renderTemplate(template, with: element) + "\n" } else { elements.append(element) }
       } catch {
         failures.record(CLIError(error.message))
       }
@@ -52,11 +52,11 @@ struct InspectOutputPrinter {
   }
 
   /// Runs a template on an object's Go struct, and falls back to the raw JSON if that fails.
-  private static func renderTemplate(_ template: Template, to element: InspectedObject) throws(CLIError) -> String {
+  private static func renderTemplate(_ template: Template, with element: InspectedObject) throws(CLIError) -> String {
     do throws(TemplateError) {
       if let typed = element.typed {
         do throws(TemplateError) {
-          return try template.run(on: typed)
+          return try template.execute(on: typed)
         } catch  where element.raw == nil {
           throw error
         } catch {
@@ -64,7 +64,7 @@ struct InspectOutputPrinter {
         }
       }
       let document = (try? JSON.parse(element.raw ?? [])) ?? .null
-      return try template.run(on: GoValue(untyped: document), missingKeyIsError: true)
+      return try template.execute(on: GoValue(untyped: document), missingKeyIsError: true)
     } catch {
       throw CLIError("template parsing error: \(error.message)")
     }

@@ -66,7 +66,7 @@ enum InspectResponseConverter {
     case .object(let members):
       var fields: [GoStruct.Field] = []
       var values: [GoValue] = []
-      func appendField(_ key: String, _ value: GoValue) {
+      func appendField(key: String, value: GoValue) {
         fields.append(.init(names[key] ?? key, key: key, .any))
         values.append(value)
       }
@@ -75,10 +75,10 @@ enum InspectResponseConverter {
         if isMap, !member.value.isNull, let entries = member.value.fields {
           let holdsTexts = member.key == "Labels" || entries.first?.value.string != nil
           appendField(
-            member.key,
-            .map(holdsTexts ? .string : .any, SortedMap(entries.map { ($0.key, makeGoValue($0.value, named: "")) })))
+            key: member.key,
+            value: .map(holdsTexts ? .string : .any, SortedMap(entries.map { ($0.key, makeGoValue($0.value, named: "")) })))
         } else {
-          appendField(member.key, makeGoValue(member.value, named: member.key))
+          appendField(key: member.key, value: makeGoValue(member.value, named: member.key))
         }
       }
       for (key, zero) in optional[name] ?? [] where !fields.contains(where: { $0.key == key }) {

@@ -71,18 +71,18 @@ enum NetworkCreateCommand {
       configs[subnet] = config
     }
     for range in ranges {
-      let subnet = try containingSubnet(of: range.splitOnce("/")?.before ?? range, subnets, "range \(range)")
+      let subnet = try containingSubnet(of: range.splitOnce("/")?.before ?? range, among: subnets, addressKind: "range \(range)")
       configs[existing: subnet]["IPRange"] = .string(range)
     }
     for gateway in gateways {
-      let subnet = try containingSubnet(of: gateway, subnets, "gateway \(gateway)")
+      let subnet = try containingSubnet(of: gateway, among: subnets, addressKind: "gateway \(gateway)")
       if let other = configs[subnet]?["Gateway"].string, !other.isEmpty {
         throw CLIError("cannot configure multiple gateways (\(gateway), \(other)) for the same subnet (\(subnet))")
       }
       configs[existing: subnet]["Gateway"] = .string(gateway)
     }
     for (name, address) in flags.keyValueMap("aux-address") {
-      let subnet = try containingSubnet(of: address, subnets, "aux-address \(address)")
+      let subnet = try containingSubnet(of: address, among: subnets, addressKind: "aux-address \(address)")
       var addresses = configs[subnet]?["AuxAddress"].textMap ?? SortedMap()
       addresses[name] = address
       configs[existing: subnet]["AuxAddress"] = .strings(addresses)
@@ -90,24 +90,24 @@ enum NetworkCreateCommand {
     return .slice(type, configs.values)
   }
 
-  private static func containingSubnet(of address: String, _ subnets: [String], _ what: String) throws(CLIError)
+  private static func containingSubnet(of address: String, among subnets: [String], addressKind: String) throws(CLIError)
     -> String
   {
-    for subnet in subnets where try subnetContainsAddress(subnet, address) { return subnet }
-    throw CLIError("no matching subnet for \(what)")
+    for subnet in subnets where try subnetContainsAddress(subnet: subnet, address: address) { return subnet }
+    throw CLIError("no matching subnet for \(addressKind)")
   }
 
   private static func subnetsOverlap(_ a: String, _ b: String) throws(CLIError) -> Bool {
     try parseSubnet(a).overlaps(try parseSubnet(b))
   }
 
-  private static func subnetContainsAddress(_ subnet: String, _ address: String) throws(CLIError) -> Bool {
+  private static func subnetContainsAddress(subnet: String, address: String) throws(CLIError) -> Bool {
     let network = try parseSubnet(subnet)
-    return NetworkAddress(address).map(network.contains) ?? false
+    return DualStackIPAddress(address).map(network.contains) ?? false
   }
 
-  private static func parseSubnet(_ text: String) throws(CLIError) -> NetworkPrefix {
-    guard let parsed = NetworkPrefix(text) else { throw CLIError("invalid subnet: invalid CIDR address: \(text)") }
+  private static func parseSubnet(_ text: String) throws(CLIError) -> DualStackSubnet {
+    guard let parsed = DualStackSubnet(text) else { throw CLIError("invalid subnet: invalid CIDR address: \(text)") }
     return parsed
   }
 }

@@ -1,7 +1,7 @@
 extension DockerCommandTree {
   static let network = CLICommand.group(
-    "network", "Manage networks",
-    [
+    name: "network", summary: "Manage networks",
+    subcommands: [
       NetworkConnectCommands.connect, NetworkCreateCommand.command, NetworkConnectCommands.disconnect,
       NetworkInspectCommand.command,
       NetworkListCommand.command, NetworkPruneCommand.command, NetworkRemoveCommand.command,

@@ -12,7 +12,7 @@ enum NetworkInspectCommand {
         call.arguments, format: call.flags.stringValue("format"), badFormatStatus: 64, in: call.session
       ) { (name: String) throws(CLIError) in
         try InspectOutputPrinter.InspectedObject(
-          document: call.session.engine().getRaw("/networks/\(pathEscaped(name))", query), as: "network.Inspect")
+          document: call.session.engine().getRaw("/networks/\(pathEscaped(name))", query: query), as: "network.Inspect")
       }
     })
 }

@@ -23,15 +23,15 @@ enum NetworkListCommand {
     raw: "network_id: {{.ID}}\nname: {{.Name}}\ndriver: {{.Driver}}\nscope: {{.Scope}}\n")
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let networks = try call.session.engine().get("/networks", call.flags.filters().query).array ?? []
+    let networks = try call.session.engine().get("/networks", query: call.flags.filters().query).array ?? []
     let isTruncated = !call.flags.isOn("no-trunc")
-    let rows = networks.sorted(naturallyBy: { $0["Name"].string ?? "" }).map { makeTableRow($0, isTruncated) }
+    let rows = networks.sorted(naturallyBy: { $0["Name"].string ?? "" }).map { makeTableRow($0, isTruncated: isTruncated) }
     call.session.write(
       try listing.formatRows(
-        rows, format: call.listOutputFormat(setting: "networksFormat"), quiet: call.flags.isOn("quiet")))
+        rows, format: call.listOutputFormat(configKey: "networksFormat"), quiet: call.flags.isOn("quiet")))
   }
 
-  private static func makeTableRow(_ network: JSON, _ isTruncated: Bool) -> TableRow {
+  private static func makeTableRow(_ network: JSON, isTruncated: Bool) -> TableRow {
     let id = network["Id"].string ?? ""
     let labels = parseLabelMap(network["Labels"])
     return TableRow(

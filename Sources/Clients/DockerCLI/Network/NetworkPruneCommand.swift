@@ -12,15 +12,15 @@ enum NetworkPruneCommand {
         "WARNING! This will remove all custom networks not used by at least one container.\n"
         + "Are you sure you want to continue?"
       if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
-      let answer = try call.session.engine().post("/networks/prune", call.flags.filters().query)
-      call.session.write(PruneReportFormatter.formatDeletedList("Deleted Networks:", answer["NetworksDeleted"]))
+      let answer = try call.session.engine().post("/networks/prune", query: call.flags.filters().query)
+      call.session.write(PruneReportFormatter.formatDeletedList(title: "Deleted Networks:", names: answer["NetworksDeleted"]))
     })
 }
 
 /// Formats the output of the `prune` commands.
 enum PruneReportFormatter {
   /// Returns the title, the removed names and a blank line, or an empty string if nothing was removed.
-  static func formatDeletedList(_ title: String, _ names: JSON) -> String {
+  static func formatDeletedList(title: String, names: JSON) -> String {
     let names = (names.array ?? []).compactMap(\.string)
     return names.isEmpty ? "" : title + "\n" + names.map { $0 + "\n" }.joined() + "\n"
   }

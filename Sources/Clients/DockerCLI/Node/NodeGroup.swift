@@ -2,8 +2,8 @@ import EngineTypes
 
 extension DockerCommandTree {
   static let node = CLICommand.group(
-    "node", "Manage Swarm nodes", needs: .manager,
-    [
+    name: "node", summary: "Manage Swarm nodes", requiredRole: .manager,
+    subcommands: [
       NodeRoleCommands.demote, NodeInspectCommand.command, NodeListCommand.command, NodeRoleCommands.promote,
       NodePsCommand.command, NodeRemoveCommand.command,
       NodeUpdateCommand.command,
@@ -11,7 +11,7 @@ extension DockerCommandTree {
 }
 
 /// Returns the ID of the connected node if `name` is the literal `self`. Other names are returned unchanged.
-func resolveNodeReference(_ name: String, _ engine: DaemonClient) throws(CLIError) -> String {
+func resolveNodeReference(_ name: String, engine: DaemonClient) throws(CLIError) -> String {
   guard name == "self" else { return name }
   let swarm = try engine.get("/info")["Swarm"]
   if let id = swarm["NodeID"].string, !id.isEmpty { return id }

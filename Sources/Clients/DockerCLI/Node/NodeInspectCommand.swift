@@ -13,7 +13,7 @@ enum NodeInspectCommand {
     let engine = call.session.engine()
     let format = try call.inspectFormat()
     func fetchNode(_ name: String) throws(CLIError) -> InspectOutputPrinter.InspectedObject {
-      let node = try engine.get("/nodes/\(pathEscaped(try resolveNodeReference(name, engine)))")
+      let node = try engine.get("/nodes/\(pathEscaped(try resolveNodeReference(name, engine: engine)))")
       return InspectOutputPrinter.InspectedObject(typed: GoValue(node, as: "swarm.Node"), raw: nil)
     }
     let write = { (node: GoValue) in String(formatPrettyNode(node).dropLast()) }
@@ -22,8 +22,8 @@ enum NodeInspectCommand {
 
   private static func formatPrettyNode(_ node: GoValue) -> String {
     var text = "ID:\t\t\t\(node["ID"].string ?? "")\n"
-    func appendLine(_ label: String, _ value: GoValue) { text += "\(label)\(value.string ?? "")\n" }
-    func appendLabels(_ title: String, _ labels: GoValue) {
+    func appendLine(label: String, value: GoValue) { text += "\(label)\(value.string ?? "")\n" }
+    func appendLabels(title: String, labels: GoValue) {
       guard labels.isTrue else { return }
       text += title + ":\n"
       for (key, value) in labels.textMap { text += " - \(key)\(value.isEmpty ? "" : "=" + value)\n" }
@@ -31,25 +31,25 @@ enum NodeInspectCommand {
     let spec = node["Spec"]
     let description = node["Description"]
     let status = node["Status"]
-    if spec["Name"].isTrue { appendLine("Name:\t\t\t", spec["Name"]) }
-    appendLabels("Labels", spec["Labels"])
-    appendLine("Hostname:              \t", description["Hostname"])
+    if spec["Name"].isTrue { appendLine(label: "Name:\t\t\t", value: spec["Name"]) }
+    appendLabels(title: "Labels", labels: spec["Labels"])
+    appendLine(label: "Hostname:              \t", value: description["Hostname"])
     if case .time(let joined) = node["CreatedAt"] { text += "Joined at:             \t\(formatPrettyDate(joined))\n" }
     text += "Status:\n State:\t\t\t\(capitalizedWord(status["State"].string ?? ""))\n"
     if status["Message"].isTrue {
       text += " Message:              \t\(capitalizedWord(status["Message"].string ?? ""))\n"
     }
     text += " Availability:         \t\(capitalizedWord(spec["Availability"].string ?? ""))\n"
-    if status["Addr"].isTrue { appendLine(" Address:\t\t", status["Addr"]) }
+    if status["Addr"].isTrue { appendLine(label: " Address:\t\t", value: status["Addr"]) }
     if let manager = node["ManagerStatus"].target {
       text += "Manager Status:\n"
-      appendLine(" Address:\t\t", manager["Addr"])
+      appendLine(label: " Address:\t\t", value: manager["Addr"])
       text += " Raft Status:\t\t\(capitalizedWord(manager["Reachability"].string ?? ""))\n"
       text += " Leader:\t\t\(manager["Leader"].isTrue ? "Yes" : "No")\n"
     }
     text += "Platform:\n"
-    appendLine(" Operating System:\t", description["Platform"]["OS"])
-    appendLine(" Architecture:\t\t", description["Platform"]["Architecture"])
+    appendLine(label: " Operating System:\t", value: description["Platform"]["OS"])
+    appendLine(label: " Architecture:\t\t", value: description["Platform"]["Architecture"])
     text += "Resources:\n CPUs:\t\t\t\((description["Resources"]["NanoCPUs"].integer ?? 0) / 1_000_000_000)\n"
     let memory = description["Resources"]["MemoryBytes"].integer ?? 0
     text += " Memory:\t\t\(memory == 0 ? "" : formatBinarySize(Double(memory)))\n"
@@ -61,8 +61,8 @@ enum NodeInspectCommand {
         if !names.isEmpty { text += " \(kind):\t\t\(names.joined(separator: ", "))\n" }
       }
     }
-    appendLine("Engine Version:\t\t", description["Engine"]["EngineVersion"])
-    appendLabels("Engine Labels", description["Engine"]["Labels"])
+    appendLine(label: "Engine Version:\t\t", value: description["Engine"]["EngineVersion"])
+    appendLabels(title: "Engine Labels", labels: description["Engine"]["Labels"])
     let tls = description["TLSInfo"]
     if tls["TrustRoot"].isTrue {
       text += "TLS Info:\n TrustRoot:\n\(tls["TrustRoot"].string ?? "")\n"

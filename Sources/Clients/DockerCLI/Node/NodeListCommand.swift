@@ -22,15 +22,15 @@ enum NodeListCommand {
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
-    let nodes = try engine.get("/nodes", call.flags.filters().query).array ?? []
+    let nodes = try engine.get("/nodes", query: call.flags.filters().query).array ?? []
     let isQuiet = call.flags.isOn("quiet")
     let swarm = nodes.isEmpty || isQuiet ? JSON.null : try engine.get("/info")["Swarm"]
-    let rows = nodes.sorted(naturallyBy: { $0["Description"]["Hostname"].string ?? "" }).map { makeTableRow($0, swarm) }
+    let rows = nodes.sorted(naturallyBy: { $0["Description"]["Hostname"].string ?? "" }).map { makeTableRow(node: $0, swarm: swarm) }
     call.session.write(
-      try listing.formatRows(rows, format: call.listOutputFormat(setting: "nodesFormat"), quiet: isQuiet))
+      try listing.formatRows(rows, format: call.listOutputFormat(configKey: "nodesFormat"), quiet: isQuiet))
   }
 
-  private static func makeTableRow(_ node: JSON, _ swarm: JSON) -> TableRow {
+  private static func makeTableRow(node: JSON, swarm: JSON) -> TableRow {
     let id = node["ID"].string ?? ""
     let manager = node["ManagerStatus"]
     let reachability = manager["Leader"].bool == true ? "Leader" : capitalizedWord(manager["Reachability"].string ?? "")

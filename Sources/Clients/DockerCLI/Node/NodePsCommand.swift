@@ -19,9 +19,9 @@ enum NodePsCommand {
     var filters = call.flags.filters()
     for name in call.arguments.isEmpty ? ["self"] : call.arguments {
       do throws(CLIError) {
-        let node = try engine.get("/nodes/\(pathEscaped(try resolveNodeReference(name, engine)))")
-        filters.add("node", node["ID"].string ?? "")
-        tasks += try engine.get("/tasks", filters.query).array ?? []
+        let node = try engine.get("/nodes/\(pathEscaped(try resolveNodeReference(name, engine: engine)))")
+        filters.add(key: "node", value: node["ID"].string ?? "")
+        tasks += try engine.get("/tasks", query: filters.query).array ?? []
       } catch {
         failures.record(error)
       }

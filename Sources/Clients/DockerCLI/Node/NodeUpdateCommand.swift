@@ -34,6 +34,6 @@ enum NodeUpdateCommand {
   /// Updates a node's spec, passing the version at which the node was read.
   static func sendNodeUpdate(_ node: GoValue, to engine: DaemonClient) throws(CLIError) {
     let version = String(node["Version"]["Index"].integer ?? 0)
-    try engine.post("/nodes/\(node["ID"].string ?? "")/update", ["version": version], body: node["Spec"].json)
+    try engine.post("/nodes/\(node["ID"].string ?? "")/update", query: ["version": version], body: node["Spec"].json)
   }
 }

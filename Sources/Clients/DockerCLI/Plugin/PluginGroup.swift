@@ -4,8 +4,8 @@ import SimBase
 
 extension DockerCommandTree {
   static let plugin = CLICommand.group(
-    "plugin", "Manage plugins",
-    [
+    name: "plugin", summary: "Manage plugins",
+    subcommands: [
       PluginCommands.create, PluginCommands.disable, PluginCommands.enable, PluginCommands.inspect,
       PluginCommands.install, PluginCommands.list, PluginCommands.push, PluginCommands.remove, PluginCommands.set,
       PluginCommands.upgrade,
@@ -47,14 +47,14 @@ enum PluginCommands {
     use: "enable [OPTIONS] PLUGIN", short: "Enable a plugin", arity: .exactly(1),
     options: [Option("timeout", nil, .int, default: "30", "HTTP client timeout (in seconds)")],
     run: { (call: CommandInvocation) throws(CLIError) in
-      try postAction(call, "enable", ["timeout": String(call.flags.intValue("timeout"))])
+      try postPluginAction(call, action: "enable", query: ["timeout": String(call.flags.intValue("timeout"))])
     })
 
   static let disable = CLICommand(
     use: "disable [OPTIONS] PLUGIN", short: "Disable a plugin", arity: .exactly(1),
     options: [Option("force", "f", .bool, "Force the disable of an active plugin")],
     run: { (call: CommandInvocation) throws(CLIError) in
-      try postAction(call, "disable", call.flags.isOn("force") ? ["force": "1"] : [:])
+      try postPluginAction(call, action: "disable", query: call.flags.isOn("force") ? ["force": "1"] : [:])
     })
 
   static let remove = CLICommand(
@@ -64,7 +64,7 @@ enum PluginCommands {
     run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
         try call.session.engine().delete(
-          "/plugins/\(pathEscaped(name))", call.flags.isOn("force") ? ["force": "1"] : [:])
+          "/plugins/\(pathEscaped(name))", query: call.flags.isOn("force") ? ["force": "1"] : [:])
         call.session.print(name)
       }
     })
@@ -87,7 +87,7 @@ enum PluginCommands {
     options: [Option("disable-content-trust", nil, .bool, default: "true", "Skip image signing")],
     run: { (call: CommandInvocation) throws(CLIError) in
       let name = try parsePluginReference(call.arguments[0])
-      try postWithProgress("/plugins/\(pathEscaped(name.familiar))/push", [:], of: name, call)
+      try postWithProgress(path: "/plugins/\(pathEscaped(name.familiar))/push", query: [:], plugin: name, invocation: call)
     })
 
   static let install = CLICommand(
@@ -99,9 +99,9 @@ enum PluginCommands {
     run: { (call: CommandInvocation) throws(CLIError) in
       let remote = try parsePluginReference(call.arguments[0])
       let name = call.flags.isSet("alias") ? call.flags.stringValue("alias") : remote.familiar
-      try postWithProgress("/plugins/pull", ["remote": remote.familiar, "name": name], of: remote, call)
+      try postWithProgress(path: "/plugins/pull", query: ["remote": remote.familiar, "name": name], plugin: remote, invocation: call)
       if !call.flags.isOn("disable") {
-        try call.session.engine().post("/plugins/\(pathEscaped(name))/enable", ["timeout": "0"])
+        try call.session.engine().post("/plugins/\(pathEscaped(name))/enable", query: ["timeout": "0"])
       }
       call.session.print("Installed plugin \(call.arguments[0])")
     })
@@ -119,7 +119,7 @@ enum PluginCommands {
       if plugin["Enabled"].bool == true { throw CLIError("the plugin must be disabled before upgrading") }
       let remote = try parsePluginReference(
         call.arguments.count > 1 ? call.arguments[1] : plugin["PluginReference"].string ?? "")
-      try postWithProgress("/plugins/\(pathEscaped(name))/upgrade", ["remote": remote.familiar], of: remote, call)
+      try postWithProgress(path: "/plugins/\(pathEscaped(name))/upgrade", query: ["remote": remote.familiar], plugin: remote, invocation: call)
     })
 
   private static let listing = ListFormatter(
@@ -132,7 +132,7 @@ enum PluginCommands {
     rawQuiet: "plugin_id: {{.ID}}")
 
   private static func runList(_ call: CommandInvocation) throws(CLIError) {
-    let plugins = try call.session.engine().get("/plugins", call.flags.filters().query).array ?? []
+    let plugins = try call.session.engine().get("/plugins", query: call.flags.filters().query).array ?? []
     let isTruncated = !call.flags.isOn("no-trunc")
     let rows = plugins.sorted(naturallyBy: { $0["Name"].string ?? "" }).map { plugin in
       let id = plugin["Id"].string ?? ""
@@ -141,18 +141,18 @@ enum PluginCommands {
         "plugin.pluginContext",
         [
           ("ID", .string(isTruncated ? truncatedID(id) : id)), ("Name", .string(plugin["Name"].string ?? "")),
-          ("Description", .string(isTruncated ? truncateWithEllipsis(text, 45) : text)),
+          ("Description", .string(isTruncated ? truncateWithEllipsis(text, toColumns: 45) : text)),
           ("Enabled", .bool(plugin["Enabled"].bool == true)),
           ("PluginReference", .string(plugin["PluginReference"].string ?? "")),
         ])
     }
-    let format = call.listOutputFormat(setting: "pluginsFormat")
+    let format = call.listOutputFormat(configKey: "pluginsFormat")
     call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.isOn("quiet")))
   }
 
   private static func runCreate(_ call: CommandInvocation) throws(CLIError) {
     let host = call.session.host
-    let folder = cleanPath(host.absolute(call.arguments[1]))
+    let folder = cleanPath(host.absolutePath(call.arguments[1]))
     _ = try parsePluginReference(call.arguments[0])
     for name in ["", "/config.json", "/rootfs"] where !host.fileExists(folder + name) {
       throw CLIError("stat \(folder)\(name): no such file or directory")
@@ -160,16 +160,16 @@ enum PluginCommands {
     var archive = TarArchive()
     for name in host.listDirectory(folder) { try archive.addLocalPath(folder + "/" + name, as: name, from: host) }
     try call.session.engine().send(
-      "POST", "/plugins/create", ["name": call.arguments[0]], bytes: archive.bytes,
+      method: "POST", path: "/plugins/create", query: ["name": call.arguments[0]], bytes: archive.bytes,
       headers: [HTTPHeader("Content-Type", "application/x-tar")])
     call.session.print(call.arguments[0])
   }
 
-  private static func postAction(_ call: CommandInvocation, _ verb: String, _ query: URLQueryParameters)
+  private static func postPluginAction(_ invocation: CommandInvocation, action verb: String, query: URLQueryParameters)
     throws(CLIError)
   {
-    try call.session.engine().post("/plugins/\(pathEscaped(call.arguments[0]))/\(verb)", query)
-    call.session.print(call.arguments[0])
+    try invocation.session.engine().post("/plugins/\(pathEscaped(invocation.arguments[0]))/\(verb)", query: query)
+    invocation.session.print(invocation.arguments[0])
   }
 
   private static func parsePluginReference(_ text: String) throws(CLIError) -> ImageReference {
@@ -177,12 +177,12 @@ enum PluginCommands {
   }
 
   private static func postWithProgress(
-    _ path: String, _ query: URLQueryParameters, of reference: ImageReference, _ call: CommandInvocation
+    path: String, query: URLQueryParameters, plugin reference: ImageReference, invocation: CommandInvocation
   ) throws(CLIError) {
     let login = HTTPHeader(
-      "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
-    let answer = try call.session.engine().open("POST", path, query, headers: [login])
-    var printer = ProgressPrinter(session: call.session)
+      "X-Registry-Auth", RegistryCredentialLookup(session: invocation.session).authHeader(for: reference.name))
+    let answer = try invocation.session.engine().openStream(method: "POST", path: path, query: query, headers: [login])
+    var printer = ProgressPrinter(session: invocation.session)
     try printer.printMessageStream(answer)
   }
 }

@@ -29,7 +29,7 @@ package struct ProgressPrinter {
   /// The last image ID that a build reported.
   private(set) var builtID: String?
   /// The buffered output when `holdsBack` is set; otherwise nil.
-  private(set) var held: String?
+  private(set) var bufferedOutput: String?
   /// The screen line of each message ID in the current block of redrawn lines. A message without an ID or without
   /// progress ends the block.
   private var lines: [String: Int] = [:]
@@ -37,7 +37,7 @@ package struct ProgressPrinter {
 
   package init(session: CLISession, isQuiet: Bool = false, holdsBack: Bool = false, stream: CLIStream = .output) {
     self.session = session
-    held = holdsBack ? "" : nil
+    bufferedOutput = holdsBack ? "" : nil
     self.isQuiet = isQuiet
     self.stream = stream
     isTerminal = session.host.isTerminal(stream)
@@ -45,19 +45,19 @@ package struct ProgressPrinter {
   }
 
   private mutating func writeOrBuffer(_ text: String) {
-    if held == nil { session.host.write(Array(text.utf8), to: stream) } else { held?.append(text) }
+    if bufferedOutput == nil { session.host.write(Array(text.utf8), to: stream) } else { bufferedOutput?.append(text) }
   }
 
   /// Prints a status for `id`, with a progress bar if amounts are given.
   package mutating func showStatus(
-    _ id: String, _ status: String, current: Int = 0, total: Int = 0, units: String = "", hidesCounts: Bool = false
+    id: String, status: String, current: Int = 0, total: Int = 0, units: String = "", hidesCounts: Bool = false
   ) {
     let detail = ProgressAmounts(current: Int64(current), total: Int64(total), units: units, hidesCounts: hidesCounts)
     showMessage(id: id, status: status, detail: detail)
   }
 
   /// Prints a message on a new line, without progress.
-  package mutating func printLine(_ id: String, _ status: String) { showMessage(id: id, status: status, detail: nil) }
+  package mutating func printLine(id: String, status: String) { showMessage(id: id, status: status, detail: nil) }
 
   /// Prints one message. A nil `detail` means no progress, and ends the current block of redrawn lines.
   package mutating func showMessage(id: String, status: String, detail: ProgressAmounts?) {

@@ -29,30 +29,30 @@ struct ServiceConvergenceWaiter {
   }
 
   /// Waits until the service has converged. Throws if its update or rollback is paused.
-  mutating func wait() throws(CLIError) {
+  mutating func waitUntilConverged() throws(CLIError) {
     while true {
       let path = "/services/\(pathEscaped(service))"
-      let object = try engine.get(path, ["insertDefaults": "false"])
+      let object = try engine.get(path, query: ["insertDefaults": "false"])
       if let duration = object["Spec"]["UpdateConfig"]["Monitor"].int, duration != 0 {
         monitor = .nanoseconds(duration)
       }
       if updater == nil { updater = try makeTaskProgressDisplay(of: object) }
       if try checkUpdateStatus(object["UpdateStatus"]) { return }
       if isConverged, let since = convergedAt, engine.now - since >= monitor {
-        printer.showStatus("verify", "Service \(service) converged")
-        if let rollbackMessage { printer.printLine("rollback", rollbackMessage) }
+        printer.showStatus(id: "verify", status: "Service \(service) converged")
+        if let rollbackMessage { printer.printLine(id: "rollback", status: rollbackMessage) }
         return
       }
-      isConverged = try pollTaskProgress(object)
+      isConverged = try pollTaskProgress(ofService: object)
       if isConverged, !object["JobStatus"].isNull {
-        printer.printLine("", "job complete")
+        printer.printLine(id: "", status: "job complete")
         return
       }
       showVerificationCountdown()
       if session.host.isInterrupted {
         if !isConverged {
-          printer.printLine("", "Operation continuing in background.")
-          printer.printLine("", "Use `docker service ps \(service)` to check progress.")
+          printer.printLine(id: "", status: "Operation continuing in background.")
+          printer.printLine(id: "", status: "Use `docker service ps \(service)` to check progress.")
         }
         return
       }
@@ -69,7 +69,7 @@ struct ServiceConvergenceWaiter {
     case "completed": return !isConverged
     case "paused": throw CLIError("service update paused: \(message)")
     case "rollback_started":
-      if !isRollingBack, !message.isEmpty { printer.showStatus("rollback", message) }
+      if !isRollingBack, !message.isEmpty { printer.showStatus(id: "rollback", status: message) }
       isRollingBack = true
     case "rollback_paused": throw CLIError("service rollback paused: \(message)")
     case "rollback_completed":
@@ -81,21 +81,21 @@ struct ServiceConvergenceWaiter {
   }
 
   /// Fetches tasks and nodes and shows their progress. Returns whether the service has converged.
-  private mutating func pollTaskProgress(_ object: JSON) throws(CLIError) -> Bool {
+  private mutating func pollTaskProgress(ofService object: JSON) throws(CLIError) -> Bool {
     let filters = APIListFilters(("service", object["ID"].string ?? service), ("_up-to-date", "true"))
-    let tasks = try engine.get("/tasks", filters.query).array ?? []
+    let tasks = try engine.get("/tasks", query: filters.query).array ?? []
     var activeNodes = Set<String>()
     for node in try engine.get("/nodes").array ?? [] where node["Status"]["State"].string != "down" {
       activeNodes.insert(node["ID"].string ?? "")
     }
     let states = tasks.map(TaskProgressSnapshot.init)
-    return try updater?.update(object, states, activeNodes, isRollingBack, &printer) ?? true
+    return try updater?.showProgressAndCheckConvergence(service: object, tasks: states, activeNodes: activeNodes, isRollingBack: isRollingBack, printer: &printer) ?? true
   }
 
   /// Shows the remaining verification time, or reports that a task failed during verification.
   private mutating func showVerificationCountdown() {
     guard isConverged else {
-      if convergedAt != nil { printer.showStatus("verify", "Detected task failure") }
+      if convergedAt != nil { printer.showStatus(id: "verify", status: "Detected task failure") }
       convergedAt = nil
       return
     }
@@ -104,7 +104,7 @@ struct ServiceConvergenceWaiter {
     // Subtracts 1 ns, as a real clock always advances between reads, so that the first line says 5 seconds and not 6.
     let left = monitor - (engine.now - since) - .nanoseconds(1)
     if left >= .zero {
-      printer.showStatus("verify", "Waiting \(left.seconds + 1) seconds to verify that tasks are stable...")
+      printer.showStatus(id: "verify", status: "Waiting \(left.seconds + 1) seconds to verify that tasks are stable...")
     }
   }
 }

@@ -5,9 +5,9 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/service/progress/progress.go` (`replicatedProgressUpdater` and its siblings).
 protocol TaskProgressDisplay {
-  mutating func update(
-    _ service: JSON, _ tasks: [TaskProgressSnapshot], _ activeNodes: Set<String>, _ isRollingBack: Bool,
-    _ printer: inout ProgressPrinter
+  mutating func showProgressAndCheckConvergence(
+    service: JSON, tasks: [TaskProgressSnapshot], activeNodes: Set<String>, isRollingBack: Bool,
+    printer: inout ProgressPrinter
   ) throws(CLIError) -> Bool
 }
 
@@ -76,38 +76,38 @@ struct TaskProgressSnapshot {
   }
 
   /// Shows the task's error, or else a progress bar that is full when the task's state reaches `finalStateRank`.
-  func showProgress(as id: String, upTo end: Int, _ printer: inout ProgressPrinter) {
-    if !error.isEmpty { return printer.showStatus(id, shortError) }
-    printer.showStatus(id, state.padded(to: 9), current: Self.stateRank(state), total: end, hidesCounts: true)
+  func showProgress(id: String, finalStateRank end: Int, printer: inout ProgressPrinter) {
+    if !error.isEmpty { return printer.showStatus(id: id, status: shortError) }
+    printer.showStatus(id: id, status: state.padded(to: 9), current: Self.stateRank(state), total: end, hidesCounts: true)
   }
 }
 
 /// The maximum number of tasks for which individual progress bars are shown.
 private let barLimit = 20
 
-private func showOverallProgress(_ running: Int, of total: Int, _ isRollingBack: Bool, _ printer: inout ProgressPrinter)
+private func showOverallProgress(running: Int, total: Int, isRollingBack: Bool, printer: inout ProgressPrinter)
 {
   let prefix = isRollingBack ? "rolling back update: " : ""
-  printer.showStatus("overall progress", "\(prefix)\(running) out of \(total) tasks")
+  printer.showStatus(id: "overall progress", status: "\(prefix)\(running) out of \(total) tasks")
 }
 
 /// Shows the progress of a replicated service, with one bar per slot.
 private struct ReplicatedServiceProgressDisplay: TaskProgressDisplay {
   /// The position of each slot's bar, in the order in which the slots were first seen.
-  private var places: [Int64: Int] = [:]
+  private var barIndexBySlot: [Int64: Int] = [:]
   private var isInitialized = false
   private var isDone = false
 
-  mutating func update(
-    _ service: JSON, _ tasks: [TaskProgressSnapshot], _ activeNodes: Set<String>, _ isRollingBack: Bool,
-    _ printer: inout ProgressPrinter
+  mutating func showProgressAndCheckConvergence(
+    service: JSON, tasks: [TaskProgressSnapshot], activeNodes: Set<String>, isRollingBack: Bool,
+    printer: inout ProgressPrinter
   ) throws(CLIError) -> Bool {
     guard let replicas = service["Spec"]["Mode"]["Replicated"]["Replicas"].int.map(Int.init) else {
       throw CLIError("no replica count")
     }
     if !isInitialized {
-      showOverallProgress(0, of: replicas, isRollingBack, &printer)
-      if replicas <= barLimit { for i in 0..<replicas { printer.showStatus("\(i + 1)/\(replicas)", " ") } }
+      showOverallProgress(running: 0, total: replicas, isRollingBack: isRollingBack, printer: &printer)
+      if replicas <= barLimit { for i in 0..<replicas { printer.showStatus(id: "\(i + 1)/\(replicas)", status: " ") } }
       isInitialized = true
     }
     var bySlot = SortedMap<Int64, TaskProgressSnapshot>()
@@ -119,16 +119,16 @@ private struct ReplicatedServiceProgressDisplay: TaskProgressDisplay {
     if isDone, bySlot.values.contains(where: { $0.state != "running" }) { isDone = false }
     var running = 0
     for task in bySlot.values {
-      let place = places[task.slot] ?? places.count + 1
-      places[task.slot] = place
+      let place = barIndexBySlot[task.slot] ?? barIndexBySlot.count + 1
+      barIndexBySlot[task.slot] = place
       if task.isRunning { running += 1 }
       if isDone || replicas > barLimit || place > replicas { continue }
       if !task.error.isEmpty || !(task.isMeantToEnd || task.isEnded) {
-        task.showProgress(as: "\(place)/\(replicas)", upTo: 9, &printer)
+        task.showProgress(id: "\(place)/\(replicas)", finalStateRank: 9, printer: &printer)
       }
     }
     if !isDone {
-      showOverallProgress(running, of: replicas, isRollingBack, &printer)
+      showOverallProgress(running: running, total: replicas, isRollingBack: isRollingBack, printer: &printer)
       isDone = running == replicas
     }
     return running == replicas
@@ -140,9 +140,9 @@ private struct GlobalServiceProgressDisplay: TaskProgressDisplay {
   private var isInitialized = false
   private var isDone = false
 
-  mutating func update(
-    _ service: JSON, _ tasks: [TaskProgressSnapshot], _ activeNodes: Set<String>, _ isRollingBack: Bool,
-    _ printer: inout ProgressPrinter
+  mutating func showProgressAndCheckConvergence(
+    service: JSON, tasks: [TaskProgressSnapshot], activeNodes: Set<String>, isRollingBack: Bool,
+    printer: inout ProgressPrinter
   ) throws(CLIError) -> Bool {
     var byNode = SortedMap<String, TaskProgressSnapshot>()
     for task in tasks where task.isKnown {
@@ -152,10 +152,10 @@ private struct GlobalServiceProgressDisplay: TaskProgressDisplay {
     if !isInitialized {
       // The orchestrator creates a global service's tasks at once; until then the number of eligible nodes is unknown.
       if byNode.isEmpty {
-        printer.showStatus("overall progress", "waiting for new tasks")
+        printer.showStatus(id: "overall progress", status: "waiting for new tasks")
         return false
       }
-      showOverallProgress(0, of: byNode.count, isRollingBack, &printer)
+      showOverallProgress(running: 0, total: byNode.count, isRollingBack: isRollingBack, printer: &printer)
       isInitialized = true
     }
     if isDone, byNode.values.contains(where: { $0.state != "running" }) { isDone = false }
@@ -164,11 +164,11 @@ private struct GlobalServiceProgressDisplay: TaskProgressDisplay {
       if task.isRunning { running += 1 }
       if isDone || byNode.count > barLimit { continue }
       if !task.error.isEmpty || !(task.isMeantToEnd || task.isEnded) {
-        task.showProgress(as: truncatedID(task.node), upTo: 9, &printer)
+        task.showProgress(id: truncatedID(task.node), finalStateRank: 9, printer: &printer)
       }
     }
     if !isDone {
-      showOverallProgress(running, of: byNode.count, isRollingBack, &printer)
+      showOverallProgress(running: running, total: byNode.count, isRollingBack: isRollingBack, printer: &printer)
       isDone = running == byNode.count
     }
     return running == byNode.count
@@ -189,13 +189,13 @@ private struct ReplicatedJobProgressDisplay: TaskProgressDisplay {
     iteration = service["JobStatus"]["JobIteration"]["Index"].int ?? 0
   }
 
-  mutating func update(
-    _ service: JSON, _ tasks: [TaskProgressSnapshot], _ activeNodes: Set<String>, _ isRollingBack: Bool,
-    _ printer: inout ProgressPrinter
+  mutating func showProgressAndCheckConvergence(
+    service: JSON, tasks: [TaskProgressSnapshot], activeNodes: Set<String>, isRollingBack: Bool,
+    printer: inout ProgressPrinter
   ) -> Bool {
     if !isInitialized {
-      showOverallProgress(active: 0, complete: 0, &printer)
-      if total <= barLimit { for i in 0..<total { printer.showStatus("\(i + 1)/\(total)", " ") } }
+      showOverallProgress(active: 0, complete: 0, printer: &printer)
+      if total <= barLimit { for i in 0..<total { printer.showStatus(id: "\(i + 1)/\(total)", status: " ") } }
       isInitialized = true
     }
     var bySlot: [Int64: TaskProgressSnapshot] = [:]
@@ -211,24 +211,24 @@ private struct ReplicatedJobProgressDisplay: TaskProgressDisplay {
     var complete = 0
     for slot in 0..<Int64(bySlot.count) {
       let task = bySlot[slot] ?? TaskProgressSnapshot(missingSlot: slot)
-      if total <= barLimit { task.showProgress(as: "\(task.slot + 1)/\(total)", upTo: 10, &printer) }
+      if total <= barLimit { task.showProgress(id: "\(task.slot + 1)/\(total)", finalStateRank: 10, printer: &printer) }
       if TaskProgressSnapshot.stateRank(task.state) < 10 { active += 1 }
       if task.state == "complete" { complete += 1 }
     }
-    showOverallProgress(active: active, complete: complete, &printer)
+    showOverallProgress(active: active, complete: complete, printer: &printer)
     return complete == total
   }
 
-  private func showOverallProgress(active: Int, complete: Int, _ printer: inout ProgressPrinter) {
-    func rightAligned(_ number: Int, _ width: Int) -> String {
+  private func showOverallProgress(active: Int, complete: Int, printer: inout ProgressPrinter) {
+    func rightAligned(_ number: Int, width: Int) -> String {
       String(repeating: " ", count: max(0, width - String(number).count)) + String(number)
     }
     printer.showStatus(
-      "job progress", "\(rightAligned(complete, String(total).count)) out of \(total) complete", current: complete,
+      id: "job progress", status: "\(rightAligned(complete, width: String(total).count)) out of \(total) complete", current: complete,
       total: total, hidesCounts: true)
     let digits = String(concurrent).count
     let expected = min(total - complete, concurrent)
-    printer.showStatus("active tasks", "\(rightAligned(active, digits)) out of \(rightAligned(expected, digits)) tasks")
+    printer.showStatus(id: "active tasks", status: "\(rightAligned(active, width: digits)) out of \(rightAligned(expected, width: digits)) tasks")
   }
 }
 
@@ -238,18 +238,18 @@ private struct GlobalJobProgressDisplay: TaskProgressDisplay {
   private var iteration: Int64 = 0
   private var isInitialized = false
 
-  mutating func update(
-    _ service: JSON, _ tasks: [TaskProgressSnapshot], _ activeNodes: Set<String>, _ isRollingBack: Bool,
-    _ printer: inout ProgressPrinter
+  mutating func showProgressAndCheckConvergence(
+    service: JSON, tasks: [TaskProgressSnapshot], activeNodes: Set<String>, isRollingBack: Bool,
+    printer: inout ProgressPrinter
   ) -> Bool {
     if !isInitialized {
       if tasks.isEmpty, !activeNodes.isEmpty {
-        printer.showStatus("job progress", "waiting for tasks")
+        printer.showStatus(id: "job progress", status: "waiting for tasks")
         return false
       }
       iteration = service["JobStatus"]["JobIteration"]["Index"].int ?? 0
       for task in tasks where task.iteration == iteration { nodes.insert(task.node) }
-      showOverallProgress(0, &printer)
+      showOverallProgress(complete: 0, printer: &printer)
       isInitialized = true
     }
     var byNode = SortedMap<String, TaskProgressSnapshot>()
@@ -263,17 +263,17 @@ private struct GlobalJobProgressDisplay: TaskProgressDisplay {
     }
     var complete = 0
     for task in byNode.values {
-      if nodes.count <= barLimit { task.showProgress(as: task.node, upTo: 10, &printer) }
+      if nodes.count <= barLimit { task.showProgress(id: task.node, finalStateRank: 10, printer: &printer) }
       if task.state == "complete" { complete += 1 }
     }
-    showOverallProgress(complete, &printer)
+    showOverallProgress(complete: complete, printer: &printer)
     return complete == nodes.count
   }
 
-  private func showOverallProgress(_ complete: Int, _ printer: inout ProgressPrinter) {
+  private func showOverallProgress(complete: Int, printer: inout ProgressPrinter) {
     let digits = String(nodes.count).count - String(complete).count
     printer.showStatus(
-      "job progress", "\(String(repeating: " ", count: max(0, digits)))\(complete) out of \(nodes.count) complete",
+      id: "job progress", status: "\(String(repeating: " ", count: max(0, digits)))\(complete) out of \(nodes.count) complete",
       current: complete, total: nodes.count, hidesCounts: true)
   }
 }

@@ -1,7 +1,7 @@
 extension DockerCommandTree {
   static let secret = CLICommand.group(
-    "secret", "Manage Swarm secrets", needs: .manager,
-    [
+    name: "secret", summary: "Manage Swarm secrets", requiredRole: .manager,
+    subcommands: [
       SecretCreateCommand.command, SecretOrConfigCommands.secrets.inspect, SecretOrConfigCommands.secrets.list,
       SecretOrConfigCommands.secrets.remove,
     ])

@@ -50,7 +50,7 @@ struct SecretOrConfigCommands: Sendable {
       bytes = session.readAllInput()
     } else {
       do throws(HostFileError) {
-        bytes = try session.host.readFile(session.host.absolute(path))
+        bytes = try session.host.readFile(session.host.absolutePath(path))
       } catch {
         throw CLIError("error reading from \(path): open \(path): \(error.reason)")
       }
@@ -60,16 +60,16 @@ struct SecretOrConfigCommands: Sendable {
   }
 
   private func runList(_ call: CommandInvocation) throws(CLIError) {
-    let objects = try call.session.engine().get("/\(kind)s", call.flags.filters().query).array ?? []
+    let objects = try call.session.engine().get("/\(kind)s", query: call.flags.filters().query).array ?? []
     let now = call.session.now
     let rows = objects.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map { object in
       let labels = parseLabelMap(object["Spec"]["Labels"])
-      func formatAge(_ field: String) -> GoValue {
+      func formatAge(ofField field: String) -> GoValue {
         .string(formatAgeSince(parseGoTime(object[field].string ?? ""), now: now) + " ago")
       }
       var fields: [(String, GoValue)] = [
         ("ID", .string(object["ID"].string ?? "")), ("Name", .string(object["Spec"]["Name"].string ?? "")),
-        ("CreatedAt", formatAge("CreatedAt")), ("UpdatedAt", formatAge("UpdatedAt")),
+        ("CreatedAt", formatAge(ofField: "CreatedAt")), ("UpdatedAt", formatAge(ofField: "UpdatedAt")),
         ("Labels", .string(joinedLabels(labels))),
       ]
       if isSecret { fields.append(("Driver", .string(object["Spec"]["Driver"]["Name"].string ?? ""))) }
@@ -81,7 +81,7 @@ struct SecretOrConfigCommands: Sendable {
         ("Labels", "LABELS"),
       ],
       table: "{{.ID}}\t{{.Name}}\t\(isSecret ? "{{.Driver}}\t" : ""){{.CreatedAt}}\t{{.UpdatedAt}}")
-    let format = call.listOutputFormat(setting: "\(kind)Format")
+    let format = call.listOutputFormat(configKey: "\(kind)Format")
     call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.isOn("quiet")))
   }
 
@@ -95,12 +95,12 @@ struct SecretOrConfigCommands: Sendable {
     try PrettyInspectPrinter.printObjects(call, format: format, find: fetchObject, pretty: pretty)
   }
 
-  private func formatDates(_ object: GoValue, _ gap: String) -> String {
-    func formatDateLine(_ title: String, _ field: String) -> String {
+  private func formatDates(of object: GoValue, separator gap: String) -> String {
+    func formatDateLine(title: String, field: String) -> String {
       guard case .time(let date) = object[field] else { return "" }
       return title + gap + formatPrettyDate(date)
     }
-    return formatDateLine("Created at:", "CreatedAt") + "\n" + formatDateLine("Updated at:", "UpdatedAt")
+    return formatDateLine(title: "Created at:", field: "CreatedAt") + "\n" + formatDateLine(title: "Updated at:", field: "UpdatedAt")
   }
 
   private func formatLabelLines(_ object: GoValue) -> String {
@@ -110,7 +110,7 @@ struct SecretOrConfigCommands: Sendable {
   private func formatPrettySecret(_ secret: GoValue) -> String {
     "ID:              \(secret["ID"].printed)\nName:              \(secret["Spec"]["Name"].printed)\n"
       + (secret["Spec"]["Labels"].isTrue ? "Labels:\n" + formatLabelLines(secret) : "")
-      + "Driver:            \(secret["Spec"]["Driver"]["Name"].printed)\n" + formatDates(secret, "        ")
+      + "Driver:            \(secret["Spec"]["Driver"]["Name"].printed)\n" + formatDates(of: secret, separator: "        ")
   }
 
   private func formatPrettyConfig(_ config: GoValue) -> String {
@@ -118,7 +118,7 @@ struct SecretOrConfigCommands: Sendable {
     if case .bytes(let bytes) = config["Spec"]["Data"] { data = String(decoding: bytes, as: UTF8.self) }
     return "ID:\t\t\t\(config["ID"].printed)\nName:\t\t\t\(config["Spec"]["Name"].printed)\n"
       + (config["Spec"]["Labels"].isTrue ? "Labels:\n" + formatLabelLines(config) : "")
-      + formatDates(config, "            \t")
+      + formatDates(of: config, separator: "            \t")
       + "\nData:\n" + data
   }
 }

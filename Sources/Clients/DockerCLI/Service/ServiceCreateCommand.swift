@@ -7,7 +7,7 @@ import SimBase
 enum ServiceCreateCommand {
   static let command = CLICommand(
     use: "create [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create a new service", arity: .atLeast(1),
-    options: ServiceOptions.create + ServiceOptions.sharedOptions(statesDefaults: true), endsFlagsAtArgument: true,
+    options: ServiceOptions.create + ServiceOptions.sharedOptions(showsDefaults: true), endsFlagsAtArgument: true,
     run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
@@ -20,15 +20,15 @@ enum ServiceCreateCommand {
       let references = try ServiceSpecFieldBuilder.parseFileReferences(flags.allValues(flag), kind: flag, in: session)
       spec["TaskTemplate"]["ContainerSpec"][field] = ServiceSpecFieldBuilder.makeReferenceSlice(references, kind: flag)
     }
-    try ServiceSpecFieldBuilder.resolveCredentialSpec(flags, &spec["TaskTemplate"]["ContainerSpec"], in: session)
-    let id = try sendCreateRequest(spec, flags, in: session)
+    try ServiceSpecFieldBuilder.resolveCredentialSpec(flags: flags, containerSpec: &spec["TaskTemplate"]["ContainerSpec"], in: session)
+    let id = try sendCreateRequest(spec: spec, flags: flags, in: session)
     session.print(id)
     if flags.isOn("detach") { return }
     var progress = ServiceConvergenceWaiter(of: id, in: session, isQuiet: flags.isOn("quiet"))
-    try progress.wait()
+    try progress.waitUntilConverged()
   }
 
-  private static func sendCreateRequest(_ spec: GoValue, _ flags: ParsedFlags, in session: CLISession) throws(CLIError)
+  private static func sendCreateRequest(spec: GoValue, flags: ParsedFlags, in session: CLISession) throws(CLIError)
     -> String
   {
     var spec = spec
@@ -37,7 +37,7 @@ enum ServiceCreateCommand {
     let authorization =
       flags.isOn("with-registry-auth") ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
     let warning = ImageDigestResolver.pinImageDigest(
-      &spec["TaskTemplate"], asksRegistry: !flags.isOn("no-resolve-image"), authorization: authorization, engine)
+      in: &spec["TaskTemplate"], queryRegistry: !flags.isOn("no-resolve-image"), authorization: authorization, engine: engine)
     let headers = authorization.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? []
     let answer = try engine.post("/services/create", body: spec.json, headers: headers)
     for text in answer["Warnings"].array ?? [] { session.warn(text.string ?? "") }

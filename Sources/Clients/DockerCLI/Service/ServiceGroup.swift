@@ -1,7 +1,7 @@
 extension DockerCommandTree {
   static let service = CLICommand.group(
-    "service", "Manage Swarm services", needs: .manager,
-    [
+    name: "service", summary: "Manage Swarm services", requiredRole: .manager,
+    subcommands: [
       ServiceListCommand.command, ServicePsCommand.command, ServiceRemoveCommand.command, ServiceScaleCommand.command,
       ServiceRollbackCommand.command,
       ServiceInspectCommand.command, ServiceLogsCommand.command, ServiceCreateCommand.command,

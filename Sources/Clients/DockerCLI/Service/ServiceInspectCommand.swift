@@ -16,7 +16,7 @@ enum ServiceInspectCommand {
     if isPretty, !format.isEmpty { throw CLIError("--format is incompatible with human friendly format") }
     func fetchService(_ name: String) throws(CLIError) -> InspectOutputPrinter.InspectedObject {
       do throws(CLIError) {
-        let service = try engine.get("/services/\(pathEscaped(name))", ["insertDefaults": "true"])
+        let service = try engine.get("/services/\(pathEscaped(name))", query: ["insertDefaults": "true"])
         return InspectOutputPrinter.InspectedObject(typed: GoValue(service, as: "swarm.Service"), raw: nil)
       } catch {
         throw error.isNotFound ? CLIError("Error: no such service: \(name)") : error
@@ -24,17 +24,17 @@ enum ServiceInspectCommand {
     }
     let now = call.session.now
     let pretty = { (service: GoValue) throws(CLIError) in
-      ServicePrettyPrinter(service: service, networks: fetchNetworkNames(of: service, engine), now: now).text
+      ServicePrettyPrinter(service: service, networks: fetchNetworkNames(of: service, engine: engine), now: now).text
     }
     try PrettyInspectPrinter.printObjects(
       call, format: isPretty ? "pretty" : format, find: fetchService, pretty: pretty)
   }
 
-  private static func fetchNetworkNames(of service: GoValue, _ engine: DaemonClient) -> [String] {
+  private static func fetchNetworkNames(of service: GoValue, engine: DaemonClient) -> [String] {
     let networks = service["Spec"]["TaskTemplate"]["Networks"].elements + service["Spec"]["Networks"].elements
     return networks.map { network in
       let id = network["Target"].string ?? ""
-      let found = try? engine.get("/networks/\(pathEscaped(id))", ["scope": "swarm"])
+      let found = try? engine.get("/networks/\(pathEscaped(id))", query: ["scope": "swarm"])
       return found?["Name"].string ?? id
     }
   }

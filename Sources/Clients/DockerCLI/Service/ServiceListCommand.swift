@@ -23,10 +23,10 @@ enum ServiceListCommand {
     let isQuiet = call.flags.isOn("quiet")
     var query = call.flags.filters().query
     if !isQuiet { query["status"] = "true" }
-    let services = try call.session.engine().get("/services", query).array ?? []
+    let services = try call.session.engine().get("/services", query: query).array ?? []
     let rows = services.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map(makeTableRow)
     call.session.write(
-      try listing.formatRows(rows, format: call.listOutputFormat(setting: "servicesFormat"), quiet: isQuiet))
+      try listing.formatRows(rows, format: call.listOutputFormat(configKey: "servicesFormat"), quiet: isQuiet))
   }
 
   /// Returns the table row for a service, as shown by `docker service ls` and `docker stack services`.

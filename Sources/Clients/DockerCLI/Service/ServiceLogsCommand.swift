@@ -22,7 +22,7 @@ enum ServiceLogsCommand {
     var isTTY = false
     var path = "services"
     do throws(CLIError) {
-      let spec = try engine.get("/services/\(pathEscaped(name))", ["insertDefaults": "false"])["Spec"]
+      let spec = try engine.get("/services/\(pathEscaped(name))", query: ["insertDefaults": "false"])["Spec"]
       isTTY = spec["TaskTemplate"]["ContainerSpec"]["TTY"].bool ?? false
       if let replicas = spec["Mode"]["Replicated"]["Replicas"].int { padding = String(replicas).count }
     } catch {
@@ -39,7 +39,7 @@ enum ServiceLogsCommand {
     if isTTY, !isRaw { throw CLIError("tty service logs only supported with --raw") }
     var query = try LogOptions.makeLogsQuery(call)
     if !isRaw { query["details"] = "1" }
-    let stream = try engine.open("GET", "/\(path)/\(pathEscaped(name))/logs", query)
+    let stream = try engine.openStream(method: "GET", path: "/\(path)/\(pathEscaped(name))/logs", query: query)
     defer { stream.close() }
     if isTTY || isRaw {
       return try ContainerOutputReader(stream: stream, isFramed: !isTTY).copy(to: call.session)

@@ -6,9 +6,9 @@ import SimBase
 enum ServiceOptions {
   /// Returns the flags common to `service create` and `service update`. Only the help of `create` shows default values,
   /// because `update` leaves a setting unchanged if its flag is absent.
-  static func sharedOptions(statesDefaults: Bool) -> [Option] {
-    func usageWithDefault(_ usage: String, _ standard: String) -> String {
-      statesDefaults ? "\(usage) (default \(standard))" : usage
+  static func sharedOptions(showsDefaults statesDefaults: Bool) -> [Option] {
+    func usageWithDefault(_ usage: String, _ defaultValue: String) -> String {
+      statesDefaults ? "\(usage) (default \(defaultValue))" : usage
     }
     return [
       SharedOptions.detach, SharedOptions.quietProgress,
@@ -43,11 +43,11 @@ enum ServiceOptions {
         "Do not query the registry to resolve image digest and supported platforms"),
       Option("log-driver", nil, "Logging driver for service"), Option("log-opt", nil, .list, "Logging driver options"),
       Option("endpoint-mode", nil, default: "", usageWithDefault("Endpoint mode (vip or dnsrr)", "\"vip\"")),
-    ] + restartPolicyOptions(usageWithDefault) + updateConfigOptions("update", "update", usageWithDefault)
-      + updateConfigOptions("rollback", "rollback", usageWithDefault) + health
+    ] + restartPolicyOptions(formatUsage: usageWithDefault) + updateConfigOptions(flagPrefix: "update", operationName: "update", formatUsage: usageWithDefault)
+      + updateConfigOptions(flagPrefix: "rollback", operationName: "rollback", formatUsage: usageWithDefault) + health
   }
 
-  private static func restartPolicyOptions(_ text: (String, String) -> String) -> [Option] {
+  private static func restartPolicyOptions(formatUsage text: (String, String) -> String) -> [Option] {
     [
       Option(
         "restart-condition", nil, text("Restart when condition is met (\"none\", \"on-failure\", \"any\")", "\"any\"")),
@@ -60,7 +60,7 @@ enum ServiceOptions {
     ]
   }
 
-  private static func updateConfigOptions(_ prefix: String, _ word: String, _ text: (String, String) -> String)
+  private static func updateConfigOptions(flagPrefix prefix: String, operationName: String, formatUsage text: (String, String) -> String)
     -> [Option]
   {
     let isUpdate = prefix == "update"
@@ -77,11 +77,11 @@ enum ServiceOptions {
         text("Delay between \(isUpdate ? "updates" : "task rollbacks") (ns|us|ms|s|m|h)", "0s")),
       Option(
         prefix + "-monitor", nil, .duration,
-        text("Duration after each task \(word) to monitor for failure (ns|us|ms|s|m|h)", "5s")),
-      Option(prefix + "-failure-action", nil, text("Action on \(word) failure \(actions)", "\"pause\"")),
+        text("Duration after each task \(operationName) to monitor for failure (ns|us|ms|s|m|h)", "5s")),
+      Option(prefix + "-failure-action", nil, text("Action on \(operationName) failure \(actions)", "\"pause\"")),
       Option(
         prefix + "-max-failure-ratio", nil, .float,
-        text("Failure rate to tolerate during \(isUpdate ? "an" : "a") \(word)", "0")),
+        text("Failure rate to tolerate during \(isUpdate ? "an" : "a") \(operationName)", "0")),
       Option(
         prefix + "-order", nil,
         text("\(isUpdate ? "Update" : "Rollback") order (\"start-first\", \"stop-first\")", "\"stop-first\"")),

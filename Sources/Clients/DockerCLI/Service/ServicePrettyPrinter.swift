@@ -17,10 +17,10 @@ struct ServicePrettyPrinter {
       for (key, value) in labels { out += " \(key)\(value.isEmpty ? "" : "=" + value)\n" }
     }
     out += mode + updateStatus + placement
-    out += formatUpdateConfig("UpdateConfig", spec["UpdateConfig"], "Update order:      ")
-    out += formatUpdateConfig("RollbackConfig", spec["RollbackConfig"], "Rollback order:    ")
-    out += containerSpec + mounts + formatFileReferences("Configs", "ConfigName", container["Configs"])
-    out += formatFileReferences("Secrets", "SecretName", container["Secrets"]) + logDriver + resources
+    out += formatUpdateConfig(title: "UpdateConfig", config: spec["UpdateConfig"], orderTitle: "Update order:      ")
+    out += formatUpdateConfig(title: "RollbackConfig", config: spec["RollbackConfig"], orderTitle: "Rollback order:    ")
+    out += containerSpec + mounts + formatFileReferences(title: "Configs", sourceField: "ConfigName", references: container["Configs"])
+    out += formatFileReferences(title: "Secrets", sourceField: "SecretName", references: container["Secrets"]) + logDriver + resources
     if !networks.isEmpty { out += "Networks:" + networks.map { " " + $0 }.joined() + " \n" }
     out += "Endpoint Mode:\t\(spec["EndpointSpec"]["Mode"].string ?? "")\n"
     return out + ports + healthcheck
@@ -41,13 +41,13 @@ struct ServicePrettyPrinter {
   private var updateStatus: String {
     let status = service["UpdateStatus"]
     guard status.isTrue else { return "" }
-    func formatAge(_ field: String) -> String? {
+    func formatAge(ofField field: String) -> String? {
       guard case .time(let date?)? = status[field].target else { return nil }
       return (now - date).humanText + " ago"
     }
     var out = "UpdateStatus:\n State:\t\t\(status["State"].string ?? "")\n"
-    if let started = formatAge("StartedAt") { out += " Started:\t\(started)\n" }
-    if status["State"].string == "completed", let completed = formatAge("CompletedAt") {
+    if let started = formatAge(ofField: "StartedAt") { out += " Started:\t\(started)\n" }
+    if status["State"].string == "completed", let completed = formatAge(ofField: "CompletedAt") {
       out += " Completed:\t\(completed)\n"
     }
     return out + " Message:\t\(status["Message"].string ?? "")\n"
@@ -66,7 +66,7 @@ struct ServicePrettyPrinter {
     return "Placement:\n" + out
   }
 
-  private func formatUpdateConfig(_ title: String, _ config: GoValue, _ orderTitle: String) -> String {
+  private func formatUpdateConfig(title: String, config: GoValue, orderTitle: String) -> String {
     guard config.isTrue else { return "" }
     var out = "\(title):\n Parallelism:\t\(config["Parallelism"].printed)\n"
     if config["Delay"].isTrue { out += " Delay:\t\t\(config["Delay"].printed)\n" }
@@ -78,12 +78,12 @@ struct ServicePrettyPrinter {
   private var containerSpec: String {
     guard container.isTrue else { return "" }
     var out = "ContainerSpec:\n Image:\t\t\(container["Image"].printed)\n"
-    func appendStringList(_ title: String, _ field: String) {
+    func appendStringList(title: String, field: String) {
       let words = container[field].texts
       if !words.isEmpty { out += title + words.map { $0 + " " }.joined() + "\n" }
     }
-    appendStringList(" Args:\t\t", "Args")
-    appendStringList(" Env:\t\t", "Env")
+    appendStringList(title: " Args:\t\t", field: "Args")
+    appendStringList(title: " Env:\t\t", field: "Env")
     if container["Dir"].isTrue { out += " Dir:\t\t\(container["Dir"].printed)\n" }
     if container["Init"].isTrue { out += " Init:\t\t\(container["Init"].printed)\n" }
     if container["User"].isTrue { out += " User: \(container["User"].printed)\n" }
@@ -118,7 +118,7 @@ struct ServicePrettyPrinter {
       }.joined()
   }
 
-  private func formatFileReferences(_ title: String, _ name: String, _ references: GoValue) -> String {
+  private func formatFileReferences(title: String, sourceField name: String, references: GoValue) -> String {
     let references = references.elements
     if references.isEmpty { return "" }
     return title + ":\n"
@@ -142,7 +142,7 @@ struct ServicePrettyPrinter {
     let resources = task["Resources"]
     guard resources.isTrue else { return "" }
     var out = "Resources:\n"
-    func appendResourceSection(_ title: String, _ value: GoValue, _ memoryTitle: String) {
+    func appendResourceSection(title: String, resources value: GoValue) {
       let cpus = value["NanoCPUs"].integer
       let memory = value["MemoryBytes"].integer
       let pids = value["Pids"].integer
@@ -152,8 +152,8 @@ struct ServicePrettyPrinter {
       if let memory, memory > 0 { out += "  Memory:\t\(formatBinarySize(Double(memory)))\n" }
       if let pids, pids > 0 { out += "  PIDs:\t\t\(pids)\n" }
     }
-    appendResourceSection("Reservations", resources["Reservations"], "")
-    appendResourceSection("Limits", resources["Limits"], "")
+    appendResourceSection(title: "Reservations", resources: resources["Reservations"])
+    appendResourceSection(title: "Limits", resources: resources["Limits"])
     return out
   }
 

@@ -15,17 +15,17 @@ enum ServicePsCommand {
     var byID = APIListFilters()
     var byName = APIListFilters()
     for name in call.arguments {
-      byID.add("id", name)
-      byName.add("name", name)
+      byID.add(key: "id", value: name)
+      byName.add(key: "name", value: name)
     }
-    let found = try engine.get("/services", byID.query).array ?? []
-    let named = try engine.get("/services", byName.query).array ?? []
+    let found = try engine.get("/services", query: byID.query).array ?? []
+    let named = try engine.get("/services", query: byName.query).array ?? []
     var filters = call.flags.filters()
     var failures = CLIErrorCollector()
     for name in call.arguments {
       do throws(CLIError) {
         if let id = try findServiceID(name, byID: found, byName: named) {
-          filters.add("service", id)
+          filters.add(key: "service", value: id)
         } else {
           failures.record(CLIError("no such service: \(name)"))
         }
@@ -35,11 +35,11 @@ enum ServicePsCommand {
     }
     if !filters.contains("service") { return try failures.throwIfAny() }
     if filters.contains("node") {
-      let nodes = filters.values("node")
+      let nodes = filters.values(forKey: "node")
       filters.remove("node")
-      for node in nodes { filters.add("node", try resolveNodeReference(node, engine)) }
+      for node in nodes { filters.add(key: "node", value: try resolveNodeReference(node, engine: engine)) }
     }
-    let tasks = try engine.get("/tasks", filters.query).array ?? []
+    let tasks = try engine.get("/tasks", query: filters.query).array ?? []
     let isTruncated = !call.flags.isOn("no-trunc") && !call.flags.isOn("quiet")
     try TaskTablePrinter(call, isTruncated: isTruncated).print(tasks)
     try failures.throwIfAny()

@@ -13,12 +13,12 @@ enum ServiceRollbackCommand {
     let engine = call.session.engine()
     let name = call.arguments[0]
     let service = GoValue(
-      try engine.get("/services/\(pathEscaped(name))", ["insertDefaults": "false"]), as: "swarm.Service")
-    let answer = try ServiceUpdateCommand.sendServiceUpdate(service, to: engine, ["rollback": "previous"])
+      try engine.get("/services/\(pathEscaped(name))", query: ["insertDefaults": "false"]), as: "swarm.Service")
+    let answer = try ServiceUpdateCommand.sendServiceUpdate(service, to: engine, query: ["rollback": "previous"])
     for warning in answer["Warnings"].array ?? [] { call.session.warn(warning.string ?? "") }
     call.session.print(name)
     if call.flags.isOn("detach") { return }
     var progress = ServiceConvergenceWaiter(of: name, in: call.session, isQuiet: call.flags.isOn("quiet"))
-    try progress.wait()
+    try progress.waitUntilConverged()
   }
 }

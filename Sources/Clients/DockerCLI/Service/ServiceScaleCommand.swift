@@ -16,7 +16,7 @@ enum ServiceScaleCommand {
     for argument in call.arguments where !isScaleSpecifier(argument) {
       throw CLIError(
         "invalid scale specifier '\(argument)'.\nSee '\(call.path) --help'.\n\n"
-          + "Usage:  \(call.command.usageLine(call.path))"
+          + "Usage:  \(call.command.usageLine(path: call.path))"
           + "\n\n\(call.command.short)")
     }
     var failures = CLIErrorCollector()
@@ -24,7 +24,7 @@ enum ServiceScaleCommand {
     for argument in call.arguments {
       guard let (name, count) = argument.splitOnce("=") else { continue }
       do throws(CLIError) {
-        try scaleService(name, to: count, call.session)
+        try scaleService(named: name, toReplicas: count, in: call.session)
         scaled.append(name)
       } catch {
         failures.record(CLIError("\(name): \(error.message)"))
@@ -34,7 +34,7 @@ enum ServiceScaleCommand {
       for name in scaled {
         do throws(CLIError) {
           var progress = ServiceConvergenceWaiter(of: name, in: call.session, isQuiet: false)
-          try progress.wait()
+          try progress.waitUntilConverged()
         } catch {
           failures.record(CLIError("\(name): \(error.message)"))
         }
@@ -43,7 +43,7 @@ enum ServiceScaleCommand {
     try failures.throwIfAny()
   }
 
-  private static func scaleService(_ name: String, to text: String, _ session: CLISession) throws(CLIError) {
+  private static func scaleService(named name: String, toReplicas text: String, in session: CLISession) throws(CLIError) {
     let count: UInt64
     do throws(FlagError) {
       count = try parseGoUint(text, bits: 64)
@@ -52,7 +52,7 @@ enum ServiceScaleCommand {
     }
     let engine = session.engine()
     var service = GoValue(
-      try engine.get("/services/\(pathEscaped(name))", ["insertDefaults": "false"]), as: "swarm.Service")
+      try engine.get("/services/\(pathEscaped(name))", query: ["insertDefaults": "false"]), as: "swarm.Service")
     let mode = service["Spec"]["Mode"]
     if mode["Replicated"].isTrue {
       service["Spec"]["Mode"]["Replicated"]["Replicas"] = .uint(count)

@@ -46,19 +46,19 @@ struct ServiceSpecBuilder {
     let replicas: GoValue? = flags.isSet("replicas") ? .uint(flags.uintValue("replicas")) : nil
     let concurrent: GoValue? = flags.isSet("max-concurrent") ? .uint(flags.uintValue("max-concurrent")) : nil
     let word = flags.stringValue("mode")
-    func rejectFlagForMode(_ isGiven: Bool, _ flag: String, _ modes: String) throws(CLIError) {
+    func rejectFlagForMode(isGiven: Bool, flag: String, allowedModes modes: String) throws(CLIError) {
       if isGiven { throw CLIError("\(flag) can only be used with \(modes) mode") }
     }
     switch word {
     case "global", "global-job":
-      try rejectFlagForMode(replicas != nil, "replicas", "replicated or replicated-job")
+      try rejectFlagForMode(isGiven: replicas != nil, flag: "replicas", allowedModes: "replicated or replicated-job")
       try rejectFlagForMode(
-        flags.uintValue("replicas-max-per-node") > 0, "replicas-max-per-node", "replicated or replicated-job")
-      try rejectFlagForMode(concurrent != nil, "max-concurrent", "replicated-job")
+        isGiven: flags.uintValue("replicas-max-per-node") > 0, flag: "replicas-max-per-node", allowedModes: "replicated or replicated-job")
+      try rejectFlagForMode(isGiven: concurrent != nil, flag: "max-concurrent", allowedModes: "replicated-job")
       mode[word == "global" ? "Global" : "GlobalJob"] = .zero(
         word == "global" ? "swarm.GlobalService" : "swarm.GlobalJob")
     case "replicated":
-      try rejectFlagForMode(concurrent != nil, "max-concurrent", "replicated-job")
+      try rejectFlagForMode(isGiven: concurrent != nil, flag: "max-concurrent", allowedModes: "replicated-job")
       mode["Replicated"] = .zero("swarm.ReplicatedService")
       if let replicas { mode["Replicated"]["Replicas"] = replicas }
     case "replicated-job":
@@ -72,27 +72,27 @@ struct ServiceSpecBuilder {
 
   private func makeContainerSpec() throws(CLIError) -> GoValue {
     var spec = GoValue.zero("swarm.ContainerSpec")
-    func setListField(_ field: String, _ texts: [String]) { spec[field] = .strings(texts.isEmpty ? nil : texts) }
+    func setListField(_ field: String, to texts: [String]) { spec[field] = .strings(texts.isEmpty ? nil : texts) }
     spec["Image"] = .string(image)
-    setListField("Args", arguments)
-    setListField("Command", (try? splitShellWords(flags.stringValue("entrypoint"))) ?? [])
-    setListField("Env", try environmentVariables())
+    setListField("Args", to: arguments)
+    setListField("Command", to: (try? splitShellWords(flags.stringValue("entrypoint"))) ?? [])
+    setListField("Env", to: try environmentVariables())
     spec["Hostname"] = .string(flags.stringValue("hostname"))
     spec["Labels"] = .strings(flags.keyValueMap("container-label"))
     spec["Dir"] = .string(flags.stringValue("workdir"))
     spec["User"] = .string(flags.stringValue("user"))
-    setListField("Groups", flags.allValues("group"))
+    setListField("Groups", to: flags.allValues("group"))
     spec["StopSignal"] = .string(flags.stringValue("stop-signal"))
     spec["TTY"] = .bool(flags.isOn("tty"))
     spec["ReadOnly"] = .bool(flags.isOn("read-only"))
     spec["Mounts"] = .slice(
       .structure(engineStructs["mount.Mount"]),
-      flags.allValues("mount").compactMap { try? MountFlagParser.parse($0, session.host) })
+      flags.allValues("mount").compactMap { try? MountFlagParser.parse($0, host: session.host) })
     spec["DNSConfig"] = .zero("swarm.DNSConfig")
     spec["DNSConfig"]["Nameservers"] = .strings(flags.allValues("dns"))
     spec["DNSConfig"]["Search"] = .strings(flags.allValues("dns-search"))
     spec["DNSConfig"]["Options"] = .strings(flags.allValues("dns-option"))
-    setListField("Hosts", flags.allValues("host").compactMap(parseHostMapping).map { "\($0.address) \($0.name)" })
+    setListField("Hosts", to: flags.allValues("host").compactMap(parseHostMapping).map { "\($0.address) \($0.name)" })
     if flags.isSet("stop-grace-period") {
       spec["StopGracePeriod"] = .duration(flags.durationValue("stop-grace-period"))
     }
@@ -100,8 +100,8 @@ struct ServiceSpecBuilder {
     spec["Isolation"] = .string(flags.stringValue("isolation"))
     spec["Sysctls"] = .strings(flags.keyValueMap("sysctl"))
     let capabilities = effectiveCapabilities(add: flags.allValues("cap-add"), drop: flags.allValues("cap-drop"))
-    setListField("CapabilityAdd", capabilities.add)
-    setListField("CapabilityDrop", capabilities.drop)
+    setListField("CapabilityAdd", to: capabilities.add)
+    setListField("CapabilityDrop", to: capabilities.drop)
     let limits = flags.allValues("ulimit").compactMap { try? parseUlimit($0) }
     spec["Ulimits"] = .slice(
       .pointer(.structure(engineStructs["units.Ulimit"])),

@@ -34,15 +34,15 @@ enum ServiceSpecFieldBuilder {
       config["Monitor"] = .duration(.seconds(5))
       config["Order"] = "stop-first"
     }
-    func setFieldIfGiven(_ name: String, _ field: String, _ value: (String) -> GoValue) {
+    func setFieldIfGiven(flagSuffix name: String, field: String, parseFlag value: (String) -> GoValue) {
       if flags.isSet("\(prefix)-\(name)") { config[field] = value("\(prefix)-\(name)") }
     }
-    setFieldIfGiven("parallelism", "Parallelism") { .uint(flags.uintValue($0)) }
-    setFieldIfGiven("delay", "Delay") { .duration(flags.durationValue($0)) }
-    setFieldIfGiven("monitor", "Monitor") { .duration(flags.durationValue($0)) }
-    setFieldIfGiven("failure-action", "FailureAction") { .string(flags.stringValue($0)) }
-    setFieldIfGiven("max-failure-ratio", "MaxFailureRatio") { .float(flags.doubleValue($0)) }
-    setFieldIfGiven("order", "Order") { .string(flags.stringValue($0)) }
+    setFieldIfGiven(flagSuffix: "parallelism", field: "Parallelism") { .uint(flags.uintValue($0)) }
+    setFieldIfGiven(flagSuffix: "delay", field: "Delay") { .duration(flags.durationValue($0)) }
+    setFieldIfGiven(flagSuffix: "monitor", field: "Monitor") { .duration(flags.durationValue($0)) }
+    setFieldIfGiven(flagSuffix: "failure-action", field: "FailureAction") { .string(flags.stringValue($0)) }
+    setFieldIfGiven(flagSuffix: "max-failure-ratio", field: "MaxFailureRatio") { .float(flags.doubleValue($0)) }
+    setFieldIfGiven(flagSuffix: "order", field: "Order") { .string(flags.stringValue($0)) }
     return config
   }
 
@@ -63,7 +63,7 @@ enum ServiceSpecFieldBuilder {
     guard isGiven else { return nil }
     let command = flags.stringValue("health-cmd")
     if !command.isEmpty { health["Test"] = .strings(["CMD-SHELL", command]) }
-    applyHealthTimingFlags(flags, &health)
+    applyHealthTimingFlags(flags, to: &health)
     if flags.isSet("health-start-interval") {
       health["StartInterval"] = .duration(flags.durationValue("health-start-interval"))
     }
@@ -72,7 +72,7 @@ enum ServiceSpecFieldBuilder {
 
   /// Copies the durations and retry count from the `--health-*` flags into a health check. `--health-start-interval` is
   /// not copied here, because `service update` ignores it.
-  static func applyHealthTimingFlags(_ flags: ParsedFlags, _ health: inout GoValue) {
+  static func applyHealthTimingFlags(_ flags: ParsedFlags, to health: inout GoValue) {
     for (flag, field) in [
       ("health-interval", "Interval"), ("health-timeout", "Timeout"), ("health-start-period", "StartPeriod"),
     ] where flags.isSet(flag) { health[field] = .duration(flags.durationValue(flag)) }
@@ -107,7 +107,7 @@ enum ServiceSpecFieldBuilder {
 
   /// Resolves a `config://` credential spec to the config's ID, and adds that config to the container's configs.
   static func resolveCredentialSpec(
-    _ flags: ParsedFlags, _ container: inout GoValue, in session: CLISession
+    flags: ParsedFlags, containerSpec container: inout GoValue, in session: CLISession
   ) throws(CLIError) {
     let name = container["Privileges"]["CredentialSpec"]["Config"].string ?? ""
     guard flags.isSet("credential-spec"), !name.isEmpty else { return }
@@ -120,8 +120,8 @@ enum ServiceSpecFieldBuilder {
   /// Looks up a config on the engine and returns a runtime reference to it, which mounts no file.
   static func makeRuntimeConfigReference(_ name: String, in session: CLISession) throws(CLIError) -> GoValue {
     var filters = APIListFilters()
-    filters.add("name", name)
-    let found = try session.engine().get("/configs", filters.query).array ?? []
+    filters.add(key: "name", value: name)
+    let found = try session.engine().get("/configs", query: filters.query).array ?? []
     guard let object = found.first(where: { $0["Spec"]["Name"].string == name }) else {
       throw CLIError("config not found: \(name)")
     }
@@ -176,7 +176,7 @@ enum ServiceSpecFieldBuilder {
   }
 
   static func fetchNetworkID(_ name: String, in session: CLISession) throws(CLIError) -> String {
-    try session.engine().get("/networks/\(pathEscaped(name))", ["scope": "swarm"])["Id"].string ?? ""
+    try session.engine().get("/networks/\(pathEscaped(name))", query: ["scope": "swarm"])["Id"].string ?? ""
   }
 
   /// Parses `--secret` or `--config` values (`kind`) into references, looking up their IDs on the engine.
@@ -201,8 +201,8 @@ enum ServiceSpecFieldBuilder {
     }
     let isSecret = kind == "secret"
     var filters = APIListFilters()
-    for value in values { filters.add("name", value.source) }
-    let found = try session.engine().get("/\(kind)s", filters.query).array ?? []
+    for value in values { filters.add(key: "name", value: value.source) }
+    let found = try session.engine().get("/\(kind)s", query: filters.query).array ?? []
     var references: [GoValue] = []
     for value in values {
       guard let object = found.first(where: { $0["Spec"]["Name"].string == value.source }) else {

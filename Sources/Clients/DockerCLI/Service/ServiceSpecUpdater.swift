@@ -10,8 +10,8 @@ struct ServiceSpecUpdater {
   let session: CLISession
 
   /// Applies each `service update` flag that was given to the service spec.
-  mutating func apply(to spec: inout GoValue) throws(CLIError) {
-    updateMapField("label", &spec["Labels"])
+  mutating func applyUpdateFlags(to spec: inout GoValue) throws(CLIError) {
+    updateMapField(flagPrefix: "label", field: &spec["Labels"])
     try updateContainerSpec(&spec["TaskTemplate"]["ContainerSpec"])
     try updateTaskSpec(&spec["TaskTemplate"])
     if flags.isAnySet("network-add", "network-rm") { try updateNetworks(&spec) }
@@ -32,7 +32,7 @@ struct ServiceSpecUpdater {
       let current = spec["TaskTemplate"]["ContainerSpec"][field]
       spec["TaskTemplate"]["ContainerSpec"][field] = try updatedFileReferences(current, kind: kind)
     }
-    try ServiceSpecFieldBuilder.resolveCredentialSpec(flags, &spec["TaskTemplate"]["ContainerSpec"], in: session)
+    try ServiceSpecFieldBuilder.resolveCredentialSpec(flags: flags, containerSpec: &spec["TaskTemplate"]["ContainerSpec"], in: session)
   }
 
   /// Dereferences a Go pointer. Returns nil for a nil pointer or an empty value.
@@ -41,7 +41,7 @@ struct ServiceSpecUpdater {
   }
 
   private func updateContainerSpec(_ spec: inout GoValue) throws(CLIError) {
-    updateMapField("container-label", &spec["Labels"])
+    updateMapField(flagPrefix: "container-label", field: &spec["Labels"])
     for (flag, field) in [
       ("image", "Image"), ("workdir", "Dir"), ("user", "User"), ("hostname", "Hostname"), ("isolation", "Isolation"),
       ("stop-signal", "StopSignal"),
@@ -54,16 +54,16 @@ struct ServiceSpecUpdater {
     }
     try updateEnvironment(&spec)
     try updateMounts(&spec)
-    updateMapField("sysctl", &spec["Sysctls"])
+    updateMapField(flagPrefix: "sysctl", field: &spec["Sysctls"])
     if flags.isAnySet("ulimit-add", "ulimit-rm") { updateUlimits(&spec) }
     if flags.isSet("oom-score-adj") { spec["OomScoreAdj"] = .int(flags.intValue("oom-score-adj")) }
     if flags.isSet("stop-grace-period") {
       spec["StopGracePeriod"] = .duration(flags.durationValue("stop-grace-period"))
     }
-    updateListField("group", &spec["Groups"])
+    updateListField(flagPrefix: "group", field: &spec["Groups"])
     for (flag, field) in [("dns", "Nameservers"), ("dns-option", "Options"), ("dns-search", "Search")]
     where flags.isAnySet(flag + "-add", flag + "-rm") {
-      updateListField(flag, &spec["DNSConfig"][field], eachOnce: true)
+      updateListField(flagPrefix: flag, field: &spec["DNSConfig"][field], removingDuplicates: true)
     }
     if flags.isAnySet("host-add", "host-rm") { updateExtraHosts(&spec) }
     if ServiceSpecFieldBuilder.hasHealthFlags(flags) { try updateHealthcheck(&spec) }
@@ -74,12 +74,12 @@ struct ServiceSpecUpdater {
   }
 
   private func updateTaskSpec(_ task: inout GoValue) throws(CLIError) {
-    if flags.isSet("limit-cpu") { task["Resources"]["Limits"]["NanoCPUs"] = parseNanoCPUs("limit-cpu") }
+    if flags.isSet("limit-cpu") { task["Resources"]["Limits"]["NanoCPUs"] = parseNanoCPUs(fromFlag: "limit-cpu") }
     if flags.isSet("limit-memory") {
       task["Resources"]["Limits"]["MemoryBytes"] = .int(flags.byteSizeValue("limit-memory"))
     }
     if flags.isSet("limit-pids") { task["Resources"]["Limits"]["Pids"] = .int(flags.intValue("limit-pids")) }
-    if flags.isSet("reserve-cpu") { task["Resources"]["Reservations"]["NanoCPUs"] = parseNanoCPUs("reserve-cpu") }
+    if flags.isSet("reserve-cpu") { task["Resources"]["Reservations"]["NanoCPUs"] = parseNanoCPUs(fromFlag: "reserve-cpu") }
     if flags.isSet("reserve-memory") {
       task["Resources"]["Reservations"]["MemoryBytes"] = .int(flags.byteSizeValue("reserve-memory"))
     }
@@ -88,7 +88,7 @@ struct ServiceSpecUpdater {
       task["RestartPolicy"] = policy
     }
     if flags.isAnySet("constraint-add", "constraint-rm") {
-      updateListField("constraint", &task["Placement"]["Constraints"])
+      updateListField(flagPrefix: "constraint", field: &task["Placement"]["Constraints"])
     }
     if flags.isAnySet("placement-pref-add", "placement-pref-rm") { updatePlacementPreferences(&task) }
     if flags.isSet("replicas-max-per-node") {
@@ -103,10 +103,10 @@ struct ServiceSpecUpdater {
     if flags.isOn("force") { task["ForceUpdate"] = .uint(UInt64(task["ForceUpdate"].integer ?? 0) + 1) }
   }
 
-  private func parseNanoCPUs(_ flag: String) -> GoValue { .int((try? parseCPUCount(flags.stringValue(flag))) ?? 0) }
+  private func parseNanoCPUs(fromFlag flag: String) -> GoValue { .int((try? parseCPUCount(flags.stringValue(flag))) ?? 0) }
 
   /// Updates a map such as labels: removes the `-rm` keys, then sets the `-add` pairs.
-  private func updateMapField(_ flag: String, _ field: inout GoValue) {
+  private func updateMapField(flagPrefix flag: String, field: inout GoValue) {
     guard flags.isAnySet(flag + "-add", flag + "-rm") else { return }
     var entries = field.textMap
     for key in flags.allValues(flag + "-rm") { entries.removeValue(key) }
@@ -116,7 +116,7 @@ struct ServiceSpecUpdater {
 
   /// Updates a string list from its `-add` and `-rm` flags, then sorts it. Duplicates are kept, as in Docker, unless
   /// `removingDuplicates` is true.
-  private func updateListField(_ flag: String, _ field: inout GoValue, eachOnce: Bool = false) {
+  private func updateListField(flagPrefix flag: String, field: inout GoValue, removingDuplicates eachOnce: Bool = false) {
     guard flags.isAnySet(flag + "-add", flag + "-rm") else { return }
     let removed = flags.allValues(flag + "-rm")
     let texts = (field.texts + flags.allValues(flag + "-add")).filter { !removed.contains($0) }
@@ -144,7 +144,7 @@ struct ServiceSpecUpdater {
     guard flags.isAnySet("mount-add", "mount-rm") || !spec["Mounts"].elements.isEmpty else { return }
     var mounts: [GoValue] = []
     for text in flags.allValues("mount-add") {
-      guard let mount = try? MountFlagParser.parse(text, session.host) else { continue }
+      guard let mount = try? MountFlagParser.parse(text, host: session.host) else { continue }
       if mounts.contains(where: { $0["Target"].string == mount["Target"].string }) {
         throw CLIError("duplicate mount target")
       }
@@ -199,7 +199,7 @@ struct ServiceSpecUpdater {
     }
     var health = dereferenced(spec["Healthcheck"]) ?? .zero("container.HealthConfig")
     if health["Test"].texts.first == "NONE" { health["Test"] = .slice(.string, nil) }
-    ServiceSpecFieldBuilder.applyHealthTimingFlags(flags, &health)
+    ServiceSpecFieldBuilder.applyHealthTimingFlags(flags, to: &health)
     if flags.isSet("health-cmd") {
       let command = flags.stringValue("health-cmd")
       health["Test"] = .strings(command.isEmpty ? nil : ["CMD-SHELL", command])

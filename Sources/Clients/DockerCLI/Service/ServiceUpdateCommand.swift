@@ -7,7 +7,7 @@ import SimBase
 enum ServiceUpdateCommand {
   static let command = CLICommand(
     use: "update [OPTIONS] SERVICE", short: "Update a service", arity: .exactly(1),
-    options: ServiceOptions.update + ServiceOptions.sharedOptions(statesDefaults: false), run: run)
+    options: ServiceOptions.update + ServiceOptions.sharedOptions(showsDefaults: false), run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
@@ -15,7 +15,7 @@ enum ServiceUpdateCommand {
     let engine = session.engine()
     let name = call.arguments[0]
     var service = GoValue(
-      try engine.get("/services/\(pathEscaped(name))", ["insertDefaults": "false"]), as: "swarm.Service")
+      try engine.get("/services/\(pathEscaped(name))", query: ["insertDefaults": "false"]), as: "swarm.Service")
     var query = URLQueryParameters()
     if flags.isOn("rollback") {
       if flags.names.contains(where: { !["rollback", "detach", "quiet"].contains($0) }) {
@@ -24,7 +24,7 @@ enum ServiceUpdateCommand {
       query["rollback"] = "previous"
     }
     var change = ServiceSpecUpdater(flags: flags, session: session)
-    try change.apply(to: &service["Spec"])
+    try change.applyUpdateFlags(to: &service["Spec"])
     var headers: [HTTPHeader] = []
     if flags.isOn("with-registry-auth") {
       let image = service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
@@ -33,26 +33,26 @@ enum ServiceUpdateCommand {
       query["registryAuthFrom"] = "spec"
     }
     let warning = ImageDigestResolver.pinImageDigest(
-      &service["Spec"]["TaskTemplate"], asksRegistry: flags.isSet("image") && !flags.isOn("no-resolve-image"),
-      authorization: headers.first?.value, engine)
-    let answer = try sendServiceUpdate(service, to: engine, query, headers: headers)
+      in: &service["Spec"]["TaskTemplate"], queryRegistry: flags.isSet("image") && !flags.isOn("no-resolve-image"),
+      authorization: headers.first?.value, engine: engine)
+    let answer = try sendServiceUpdate(service, to: engine, query: query, headers: headers)
     for text in answer["Warnings"].array ?? [] { session.warn(text.string ?? "") }
     if let warning { session.warn(warning) }
     session.print(name)
     if flags.isOn("detach") { return }
     var progress = ServiceConvergenceWaiter(of: name, in: session, isQuiet: flags.isOn("quiet"))
-    try progress.wait()
+    try progress.waitUntilConverged()
   }
 
   /// Updates a service's spec, passing the version at which the service was read.
   @discardableResult
   static func sendServiceUpdate(
-    _ service: GoValue, to engine: DaemonClient, _ query: URLQueryParameters = URLQueryParameters(),
+    _ service: GoValue, to engine: DaemonClient, query: URLQueryParameters = URLQueryParameters(),
     headers: [HTTPHeader] = []
   ) throws(CLIError) -> JSON {
     var query = query
     query["version"] = String(service["Version"]["Index"].integer ?? 0)
     return try engine.post(
-      "/services/\(service["ID"].string ?? "")/update", query, body: service["Spec"].json, headers: headers)
+      "/services/\(service["ID"].string ?? "")/update", query: query, body: service["Spec"].json, headers: headers)
   }
 }

@@ -44,19 +44,19 @@ enum StackDeployCommand {
         "this node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to connect this node to"
           + " swarm and try again")
     }
-    if call.flags.isOn("prune") { try removeUndeclaredServices(namespace, file, session) }
+    if call.flags.isOn("prune") { try removeUndeclaredServices(of: namespace, notIn: file, session: session) }
     let deployment = StackDeployer(namespace: namespace, file: file, session: session, call: call)
     try deployment.checkExternalNetworks()
     try deployment.createNetworks()
-    try deployment.deploySecretsOrConfigs("secret", file.secrets)
-    try deployment.deploySecretsOrConfigs("config", file.configs)
+    try deployment.deploySecretsOrConfigs(kind: "secret", definitions: file.secrets)
+    try deployment.deploySecretsOrConfigs(kind: "config", definitions: file.configs)
     let services = try deployment.deployServices()
     if call.flags.isOn("detach") { return }
     var failures = CLIErrorCollector()
     for id in services {
       do throws(CLIError) {
         var progress = ServiceConvergenceWaiter(of: id, in: session, isQuiet: call.flags.isOn("quiet"))
-        try progress.wait()
+        try progress.waitUntilConverged()
       } catch {
         failures.record(CLIError("\(id): \(error.message)"))
       }
@@ -65,11 +65,11 @@ enum StackDeployCommand {
   }
 
   private static func removeUndeclaredServices(
-    _ namespace: StackNamespace, _ file: MergedStackFile, _ session: CLISession
+    of namespace: StackNamespace, notIn file: MergedStackFile, session: CLISession
   ) throws(CLIError) {
-    let services = try session.engine().get("/services", namespace.filters.query).array ?? []
+    let services = try session.engine().get("/services", query: namespace.filters.query).array ?? []
     let gone = services.filter { !file.services.contains(namespace.unprefixedName($0["Spec"]["Name"].string ?? "")) }
-    _ = StackRemoveCommand.removeServices(gone, session)
+    _ = StackRemoveCommand.removeServices(gone, in: session)
   }
 }
 
@@ -95,7 +95,7 @@ private struct StackDeployer {
 
   func checkExternalNetworks() throws(CLIError) {
     for name in usedNetworks {
-      let full = namespace.fullName(of: file.networks[name], name)
+      let full = namespace.fullName(of: file.networks[name], key: name)
       guard file.networks[name]?["external"].bool == true, StackServiceConverter.isUserDefined(network: full) else {
         continue
       }
@@ -118,12 +118,12 @@ private struct StackDeployer {
   }
 
   func createNetworks() throws(CLIError) {
-    var existing = (try engine.get("/networks", namespace.filters.query).array ?? []).map { $0["Name"].string }
+    var existing = (try engine.get("/networks", query: namespace.filters.query).array ?? []).map { $0["Name"].string }
     for name in usedNetworks {
       // An undeclared network is created anyway; the service that names it is rejected later.
       let json = file.networks[name] ?? .object([])
       if json["external"].bool == true { continue }
-      let full = namespace.fullName(of: json, name)
+      let full = namespace.fullName(of: json, key: name)
       if existing.contains(full) { continue }
       existing.append(full)
       session.print("Creating network \(full)")
@@ -140,7 +140,7 @@ private struct StackDeployer {
     request["Name"] = .string(name)
     request["Driver"] = .string(json["driver"].string ?? "overlay")
     request["Labels"] = .strings(namespace.addingStackLabel(json["labels"]))
-    if !json["driver_opts"].isNull { request["Options"] = .strings(json["driver_opts"].textTable) }
+    if !json["driver_opts"].isNull { request["Options"] = .strings(json["driver_opts"].stringMap) }
     request["Internal"] = .bool(json["internal"].bool ?? false)
     request["Attachable"] = .bool(json["attachable"].bool ?? false)
     let ipam = json["ipam"]
@@ -162,27 +162,27 @@ private struct StackDeployer {
   }
 
   /// Creates the stack's secrets or configs, or updates those that exist. All files are read first.
-  func deploySecretsOrConfigs(_ kind: String, _ objects: SortedMap<String, JSON>) throws(CLIError) {
+  func deploySecretsOrConfigs(kind: String, definitions objects: SortedMap<String, JSON>) throws(CLIError) {
     var specs: [(name: String, spec: GoValue)] = []
     for (name, json) in objects {
       if json["external"].bool == true { continue }
-      let full = namespace.fullName(of: json, name)
+      let full = namespace.fullName(of: json, key: name)
       var spec = GoValue.zero(kind == "secret" ? "swarm.SecretSpec" : "swarm.ConfigSpec")
       spec["Name"] = .string(full)
       spec["Labels"] = .strings(namespace.addingStackLabel(json["labels"]))
       if let driver = json["driver"].string, kind == "secret" {
         spec["Driver"]["Name"] = .string(driver)
-        spec["Driver"]["Options"] = .strings(json["driver_opts"].textTable)
+        spec["Driver"]["Options"] = .strings(json["driver_opts"].stringMap)
       } else {
         spec["Data"] = .bytes(try session.host.contents(of: json["file"].string ?? ""))
       }
       if let template = json["template_driver"].string { spec["Templating"]["Name"] = .string(template) }
       specs.append((full, spec))
     }
-    for (name, spec) in specs { try createOrUpdateObject(kind, name, spec) }
+    for (name, spec) in specs { try createOrUpdateSecretOrConfig(kind: kind, name: name, spec: spec) }
   }
 
-  private func createOrUpdateObject(_ kind: String, _ name: String, _ spec: GoValue) throws(CLIError) {
+  private func createOrUpdateSecretOrConfig(kind: String, name: String, spec: GoValue) throws(CLIError) {
     var known: JSON?
     do throws(CLIError) { known = try engine.get("/\(kind)s/\(pathEscaped(name))") } catch  where error.isNotFound {
       known = nil
@@ -190,7 +190,7 @@ private struct StackDeployer {
     if let known {
       let version = String(known["Version"]["Index"].int ?? 0)
       do throws(CLIError) {
-        try engine.post("/\(kind)s/\(known["ID"].string ?? "")/update", ["version": version], body: spec.json)
+        try engine.post("/\(kind)s/\(known["ID"].string ?? "")/update", query: ["version": version], body: spec.json)
       } catch {
         throw CLIError("failed to update \(kind) \(name): \(error.message)")
       }
@@ -209,11 +209,11 @@ private struct StackDeployer {
     let converter = StackServiceConverter(namespace: namespace, file: file, session: session)
     var specs: [(name: String, spec: GoValue)] = []
     for (name, service) in file.services {
-      do throws(CLIError) { specs.append((name, try converter.makeServiceSpec(name, service))) } catch {
+      do throws(CLIError) { specs.append((name, try converter.makeServiceSpec(name: name, definition: service))) } catch {
         throw CLIError("service \(name): \(error.message)")
       }
     }
-    let existing = try engine.get("/services", namespace.filters.query).array ?? []
+    let existing = try engine.get("/services", query: namespace.filters.query).array ?? []
     var ids: [String] = []
     for (name, spec) in specs {
       let full = namespace.prefixedName(name)
@@ -221,16 +221,16 @@ private struct StackDeployer {
       let login =
         call.flags.isOn("with-registry-auth") ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
       if let old = existing.first(where: { $0["Spec"]["Name"].string == full }) {
-        ids.append(try updateService(old, with: spec, login))
+        ids.append(try updateService(old, with: spec, registryAuth: login))
       } else {
         session.print("Creating service \(full)")
         var spec = spec
         let asksRegistry = call.flags.stringValue("resolve-image") != "never"
         _ = ImageDigestResolver.pinImageDigest(
-          &spec["TaskTemplate"], asksRegistry: asksRegistry, authorization: login, engine)
+          in: &spec["TaskTemplate"], queryRegistry: asksRegistry, authorization: login, engine: engine)
         do throws(CLIError) {
           ids.append(
-            try engine.post("/services/create", body: spec.json, headers: registryAuthHeaders(login))["ID"].string ?? ""
+            try engine.post("/services/create", body: spec.json, headers: registryAuthHeaders(encodedAuth: login))["ID"].string ?? ""
           )
         } catch {
           throw CLIError("failed to create service \(full): \(error.message)")
@@ -240,11 +240,11 @@ private struct StackDeployer {
     return ids
   }
 
-  private func registryAuthHeaders(_ login: String?) -> [HTTPHeader] {
+  private func registryAuthHeaders(encodedAuth login: String?) -> [HTTPHeader] {
     login.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? []
   }
 
-  private func updateService(_ old: JSON, with spec: GoValue, _ login: String?) throws(CLIError) -> String {
+  private func updateService(_ old: JSON, with spec: GoValue, registryAuth login: String?) throws(CLIError) -> String {
     var service = GoValue(old, as: "swarm.Service")
     let id = service["ID"].string ?? ""
     let name = spec["Name"].string ?? ""
@@ -261,9 +261,9 @@ private struct StackDeployer {
     // Keeps `ForceUpdate`, which every deployment would otherwise reset.
     service["Spec"]["TaskTemplate"]["ForceUpdate"] = forced
     let warning = ImageDigestResolver.pinImageDigest(
-      &service["Spec"]["TaskTemplate"], asksRegistry: asksRegistry, authorization: login, engine)
+      in: &service["Spec"]["TaskTemplate"], queryRegistry: asksRegistry, authorization: login, engine: engine)
     do throws(CLIError) {
-      let answer = try ServiceUpdateCommand.sendServiceUpdate(service, to: engine, headers: registryAuthHeaders(login))
+      let answer = try ServiceUpdateCommand.sendServiceUpdate(service, to: engine, headers: registryAuthHeaders(encodedAuth: login))
       for text in answer["Warnings"].array ?? [] { session.warn(text.string ?? "") }
       if let warning { session.warn(warning) }
     } catch {

@@ -32,7 +32,7 @@ struct StackNamespace {
   func prefixedName(_ short: String) -> String { name + "_" + short }
 
   /// Returns a declared object's full name: its explicit `name`, or else its key with the stack's prefix.
-  func fullName(of declared: JSON?, _ key: String) -> String { declared?["name"].string ?? prefixedName(key) }
+  func fullName(of declared: JSON?, key: String) -> String { declared?["name"].string ?? prefixedName(key) }
 
   /// Returns a full name without the stack's prefix.
   func unprefixedName(_ full: String) -> String {
@@ -44,7 +44,7 @@ struct StackNamespace {
 
   /// Returns the given labels plus the stack's namespace label.
   func addingStackLabel(_ json: JSON) -> SortedMap<String, String> {
-    var labels = json.textTable
+    var labels = json.stringMap
     labels[Self.label] = name
     return labels
   }

@@ -15,14 +15,14 @@ enum StackListCommand {
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let filters = APIListFilters(("label", StackNamespace.label))
     var counts = SortedMap<String, Int>()
-    for service in try call.session.engine().get("/services", filters.query).array ?? [] {
+    for service in try call.session.engine().get("/services", query: filters.query).array ?? [] {
       guard let name = service["Spec"]["Labels"][StackNamespace.label].string else { continue }
       counts[name, default: 0] += 1
     }
     let rows = counts.map { name, count in
       TableRow("formatter.stackContext", [("Name", .string(name)), ("Services", .string(String(count)))])
     }
-    let sorted = rows.sorted(naturallyBy: { $0.member("Name", [])?.string ?? "" })
+    let sorted = rows.sorted(naturallyBy: { $0.member("Name", arguments: [])?.string ?? "" })
     call.session.write(try listing.formatRows(sorted, format: call.flags.stringValue("format"), quiet: false))
   }
 }

@@ -13,8 +13,8 @@ enum StackPsCommand {
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let namespace = try StackNamespace(call.arguments[0])
     var filters = call.flags.filters()
-    filters.add("label", "\(StackNamespace.label)=\(namespace.name)")
-    let tasks = try call.session.engine().get("/tasks", filters.query).array ?? []
+    filters.add(key: "label", value: "\(StackNamespace.label)=\(namespace.name)")
+    let tasks = try call.session.engine().get("/tasks", query: filters.query).array ?? []
     if tasks.isEmpty { throw CLIError("nothing found in stack: \(namespace.name)") }
     try TaskTablePrinter(call, isTruncated: !call.flags.isOn("no-trunc")).print(tasks)
   }

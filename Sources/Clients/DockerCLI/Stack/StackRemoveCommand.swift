@@ -17,46 +17,46 @@ enum StackRemoveCommand {
     for name in call.arguments {
       let namespace = try StackNamespace(name)
       let query = namespace.filters.query
-      let services = try engine.get("/services", query).array ?? []
-      let networks = try engine.get("/networks", query).array ?? []
-      let secrets = try engine.get("/secrets", query).array ?? []
-      let configs = try engine.get("/configs", query).array ?? []
+      let services = try engine.get("/services", query: query).array ?? []
+      let networks = try engine.get("/networks", query: query).array ?? []
+      let secrets = try engine.get("/secrets", query: query).array ?? []
+      let configs = try engine.get("/configs", query: query).array ?? []
       if services.isEmpty, networks.isEmpty, secrets.isEmpty, configs.isEmpty {
         call.session.warn("Nothing found in stack: \(name)")
         continue
       }
-      var removedAll = removeServices(services, call.session)
+      var removedAll = removeServices(services, in: call.session)
       for (kind, objects) in [("secret", secrets), ("config", configs)] {
         for object in objects {
           let id = object["ID"].string ?? ""
-          if !removeObject(kind, id, object["Spec"]["Name"].string ?? "", call.session) { removedAll = false }
+          if !removeObject(kind: kind, id: id, name: object["Spec"]["Name"].string ?? "", in: call.session) { removedAll = false }
         }
       }
       for network in networks {
         let id = network["Id"].string ?? ""
-        if !removeObject("network", id, network["Name"].string ?? "", call.session) { removedAll = false }
+        if !removeObject(kind: "network", id: id, name: network["Name"].string ?? "", in: call.session) { removedAll = false }
       }
       if !removedAll {
         failures.record(CLIError("failed to remove some resources from stack: \(name)"))
       } else if !call.flags.isOn("detach") {
-        try waitUntilTasksEnd(for: namespace, call.session)
+        try waitUntilTasksEnd(for: namespace, in: call.session)
       }
     }
     try failures.throwIfAny()
   }
 
   /// Removes services in name order. Returns whether all of them were removed.
-  static func removeServices(_ services: [JSON], _ session: CLISession) -> Bool {
+  static func removeServices(_ services: [JSON], in session: CLISession) -> Bool {
     let sorted = services.sorted { ($0["Spec"]["Name"].string ?? "") < ($1["Spec"]["Name"].string ?? "") }
     var removedAll = true
     for service in sorted
     where
-      !removeObject("service", service["ID"].string ?? "", service["Spec"]["Name"].string ?? "", session)
+      !removeObject(kind: "service", id: service["ID"].string ?? "", name: service["Spec"]["Name"].string ?? "", in: session)
     { removedAll = false }
     return removedAll
   }
 
-  private static func removeObject(_ kind: String, _ id: String, _ name: String, _ session: CLISession) -> Bool {
+  private static func removeObject(kind: String, id: String, name: String, in session: CLISession) -> Bool {
     session.print("Removing \(kind) \(name)")
     do throws(CLIError) {
       try session.engine().delete("/\(kind)s/\(id)")
@@ -68,10 +68,10 @@ enum StackRemoveCommand {
   }
 
   /// Waits until the stack's tasks have ended.
-  private static func waitUntilTasksEnd(for namespace: StackNamespace, _ session: CLISession) throws(CLIError) {
+  private static func waitUntilTasksEnd(for namespace: StackNamespace, in session: CLISession) throws(CLIError) {
     let engine = session.engine()
     while !session.host.isInterrupted {
-      let tasks = try engine.get("/tasks", namespace.filters.query).array ?? []
+      let tasks = try engine.get("/tasks", query: namespace.filters.query).array ?? []
       let isOver = tasks.allSatisfy { TaskProgressSnapshot($0).isEnded }
       if isOver { return }
       engine.sleep(.milliseconds(200))

@@ -6,44 +6,44 @@ extension StackServiceConverter {
   /// Returns a service's container spec, without its mounts, health check and privileges.
   func makeContainerSpec(_ service: JSON) throws(CLIError) -> GoValue {
     var spec = GoValue.zero("swarm.ContainerSpec")
-    func copyStringField(_ key: String, _ field: String) { spec[field] = .string(service[key].string ?? "") }
-    func copyBoolField(_ key: String, _ field: String) { spec[field] = .bool(service[key].bool ?? false) }
+    func copyStringField(fromKey key: String, toField field: String) { spec[field] = .string(service[key].string ?? "") }
+    func copyBoolField(fromKey key: String, toField field: String) { spec[field] = .bool(service[key].bool ?? false) }
     func stringsOrNil(_ texts: [String]) -> GoValue { .strings(texts.isEmpty ? nil : texts) }
-    copyStringField("image", "Image")
+    copyStringField(fromKey: "image", toField: "Image")
     spec["Labels"] = .strings(namespace.addingStackLabel(service["labels"]))
-    spec["Command"] = stringsOrNil(service["entrypoint"].texts)
-    spec["Args"] = stringsOrNil(service["command"].texts)
-    copyStringField("hostname", "Hostname")
+    spec["Command"] = stringsOrNil(service["entrypoint"].stringElements)
+    spec["Args"] = stringsOrNil(service["command"].stringElements)
+    copyStringField(fromKey: "hostname", toField: "Hostname")
     spec["Env"] = stringsOrNil(formatEnvironment(service["environment"]))
-    copyStringField("working_dir", "Dir")
-    copyStringField("user", "User")
+    copyStringField(fromKey: "working_dir", toField: "Dir")
+    copyStringField(fromKey: "user", toField: "User")
     if let isInit = service["init"].bool { spec["Init"] = .bool(isInit) }
-    copyStringField("stop_signal", "StopSignal")
-    copyBoolField("tty", "TTY")
-    copyBoolField("stdin_open", "OpenStdin")
-    copyBoolField("read_only", "ReadOnly")
+    copyStringField(fromKey: "stop_signal", toField: "StopSignal")
+    copyBoolField(fromKey: "tty", toField: "TTY")
+    copyBoolField(fromKey: "stdin_open", toField: "OpenStdin")
+    copyBoolField(fromKey: "read_only", toField: "ReadOnly")
     if let grace = decodeDuration(service["stop_grace_period"]) { spec["StopGracePeriod"] = .duration(grace) }
     spec["Hosts"] = stringsOrNil(convertExtraHosts(service["extra_hosts"]))
-    let dns = service["dns"].texts
-    let search = service["dns_search"].texts
+    let dns = service["dns"].stringElements
+    let search = service["dns_search"].stringElements
     if !service["dns"].isNull || !service["dns_search"].isNull {
       spec["DNSConfig"]["Nameservers"] = stringsOrNil(dns)
       spec["DNSConfig"]["Search"] = stringsOrNil(search)
     }
-    copyStringField("isolation", "Isolation")
-    spec["Sysctls"] = .strings(service["sysctls"].textTable)
+    copyStringField(fromKey: "isolation", toField: "Isolation")
+    spec["Sysctls"] = .strings(service["sysctls"].stringMap)
     let capabilities = effectiveCapabilities(
-      add: service["cap_add"].texts, drop: service["cap_drop"].texts)
+      add: service["cap_add"].stringElements, drop: service["cap_drop"].stringElements)
     spec["CapabilityAdd"] = stringsOrNil(capabilities.add)
     spec["CapabilityDrop"] = stringsOrNil(capabilities.drop)
     spec["Ulimits"].elements = convertUlimits(service["ulimits"])
     spec["Secrets"] = makeSortedReferenceSlice(
-      try resolveFileReferences(service["secrets"], kind: "secret", file.secrets), kind: "secret")
-    var configs = try resolveFileReferences(service["configs"], kind: "config", file.configs)
+      try resolveFileReferences(service["secrets"], kind: "secret", definitions: file.secrets), kind: "secret")
+    var configs = try resolveFileReferences(service["configs"], kind: "config", definitions: file.configs)
     if let key = service["credential_spec"]["config"].string {
       configs.append(
         try ServiceSpecFieldBuilder.makeRuntimeConfigReference(
-          try fullObjectName(of: key, kind: "config", file.configs), in: session))
+          try fullObjectName(ofKey: key, kind: "config", definitions: file.configs), in: session))
     }
     spec["Configs"] = makeSortedReferenceSlice(configs, kind: "config")
     return spec
@@ -82,7 +82,7 @@ extension StackServiceConverter {
       health["Test"] = .strings(["NONE"])
       return health
     }
-    health["Test"] = .strings(json["test"].texts)
+    health["Test"] = .strings(json["test"].stringElements)
     for (key, field) in [
       ("interval", "Interval"), ("timeout", "Timeout"), ("start_period", "StartPeriod"),
       ("start_interval", "StartInterval"),
@@ -92,7 +92,7 @@ extension StackServiceConverter {
   }
 
   private func convertExtraHosts(_ json: JSON) -> [String] {
-    json.texts.compactMap { $0.splitOnce(":") }.map { name, address in "\(address) \(name)" }
+    json.stringElements.compactMap { $0.splitOnce(":") }.map { name, address in "\(address) \(name)" }
   }
 
   private func convertUlimits(_ json: JSON) -> [GoValue] {
@@ -107,13 +107,13 @@ extension StackServiceConverter {
   }
 
   /// Returns references to a service's secrets or configs, looking up their IDs on the engine.
-  private func resolveFileReferences(_ json: JSON, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError)
+  private func resolveFileReferences(_ json: JSON, kind: String, definitions declared: SortedMap<String, JSON>) throws(CLIError)
     -> [GoValue]
   {
     var values: [SecretOrConfigFlagValue] = []
     for entry in json.array ?? [] {
       let source = entry["source"].string ?? ""
-      var value = SecretOrConfigFlagValue(source: try fullObjectName(of: source, kind: kind, declared))
+      var value = SecretOrConfigFlagValue(source: try fullObjectName(ofKey: source, kind: kind, definitions: declared))
       value.target = entry["target"].string ?? source
       value.uid = entry["uid"].string ?? "0"
       value.gid = entry["gid"].string ?? "0"
@@ -123,11 +123,11 @@ extension StackServiceConverter {
     return try ServiceSpecFieldBuilder.resolveFileReferences(values, kind: kind, in: session)
   }
 
-  private func fullObjectName(of key: String, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError)
+  private func fullObjectName(ofKey key: String, kind: String, definitions declared: SortedMap<String, JSON>) throws(CLIError)
     -> String
   {
     guard let object = declared[key] else { throw CLIError("undefined \(kind) \(key.goQuoted)") }
-    return namespace.fullName(of: object, key)
+    return namespace.fullName(of: object, key: key)
   }
 
   private func makeSortedReferenceSlice(_ references: [GoValue], kind: String) -> GoValue {

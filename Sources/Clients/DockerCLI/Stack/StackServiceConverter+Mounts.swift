@@ -26,7 +26,7 @@ extension StackServiceConverter {
       return mount
     }
     guard let declared = file.volumes[source] else { throw CLIError("undefined volume \(source.goQuoted)") }
-    mount["Source"] = .string(namespace.fullName(of: declared, source))
+    mount["Source"] = .string(namespace.fullName(of: declared, key: source))
     if type == "volume" { mount["VolumeOptions"] = convertVolumeOptions(json["volume"], of: declared) }
     return mount
   }
@@ -49,7 +49,7 @@ extension StackServiceConverter {
     options["Labels"] = .strings(namespace.addingStackLabel(declared["labels"]))
     if !declared["driver"].isNull || !declared["driver_opts"].isNull {
       options["DriverConfig"]["Name"] = .string(declared["driver"].string ?? "")
-      options["DriverConfig"]["Options"] = .strings(declared["driver_opts"].textTable)
+      options["DriverConfig"]["Options"] = .strings(declared["driver_opts"].stringMap)
     }
     return options
   }

@@ -11,7 +11,7 @@ struct StackServiceConverter {
   let session: CLISession
 
   /// Returns the `swarm.ServiceSpec` for a service.
-  func makeServiceSpec(_ name: String, _ service: JSON) throws(CLIError) -> GoValue {
+  func makeServiceSpec(name: String, definition service: JSON) throws(CLIError) -> GoValue {
     let deploy = service["deploy"]
     var spec = GoValue.zero("swarm.ServiceSpec")
     var labels = namespace.addingStackLabel(deploy["labels"])
@@ -27,13 +27,13 @@ struct StackServiceConverter {
     if let policy = try convertRestartPolicy(service) { task["RestartPolicy"] = policy }
     if let health = try convertHealthcheck(service["healthcheck"]) { container["Healthcheck"] = health }
     task["Placement"] = convertPlacement(deploy["placement"])
-    task["Networks"] = try convertNetworkAttachments(name, service["networks"])
+    task["Networks"] = try convertNetworkAttachments(serviceName: name, networks: service["networks"])
     container["Privileges"] = try convertPrivileges(service["credential_spec"], configs: container["Configs"].elements)
     task["ContainerSpec"] = container
     let logging = service["logging"]
     if !logging.isNull {
       task["LogDriver"]["Name"] = .string(logging["driver"].string ?? "")
-      task["LogDriver"]["Options"] = .strings(logging["options"].textTable)
+      task["LogDriver"]["Options"] = .strings(logging["options"].stringMap)
     }
     spec["TaskTemplate"] = task
     if let config = convertUpdateConfig(deploy["update_config"]) { spec["UpdateConfig"] = config }
@@ -71,7 +71,7 @@ struct StackServiceConverter {
 
   private func convertResources(_ json: JSON) throws(CLIError) -> GoValue {
     var resources = GoValue.zero("swarm.ResourceRequirements")
-    func convertCPUAndMemory(_ json: JSON, _ type: String) throws(CLIError) -> GoValue {
+    func convertCPUAndMemory(_ json: JSON, goTypeName type: String) throws(CLIError) -> GoValue {
       var value = GoValue.zero(type)
       do throws(FlagError) {
         if let cpus = json["cpus"].string { value["NanoCPUs"] = .int(try parseCPUCount(cpus)) }
@@ -82,11 +82,11 @@ struct StackServiceConverter {
       return value
     }
     if !json["limits"].isNull {
-      resources["Limits"] = try convertCPUAndMemory(json["limits"], "swarm.Limit")
+      resources["Limits"] = try convertCPUAndMemory(json["limits"], goTypeName: "swarm.Limit")
       resources["Limits"]["Pids"] = .int(json["limits"]["pids"].int ?? 0)
     }
     if !json["reservations"].isNull {
-      var reserved = try convertCPUAndMemory(json["reservations"], "swarm.Resources")
+      var reserved = try convertCPUAndMemory(json["reservations"], goTypeName: "swarm.Resources")
       reserved["GenericResources"].elements = (json["reservations"]["generic_resources"].array ?? []).map { entry in
         // Go's decoder matches keys case-insensitively.
         GoValue(["DiscreteResourceSpec": entry["discrete_resource_spec"]], as: "swarm.GenericResource")
@@ -121,7 +121,7 @@ struct StackServiceConverter {
 
   private func convertPlacement(_ json: JSON) -> GoValue {
     var placement = GoValue.zero("swarm.Placement")
-    placement["Constraints"] = .strings(json["constraints"].texts)
+    placement["Constraints"] = .strings(json["constraints"].stringElements)
     placement["Preferences"] = ServiceSpecFieldBuilder.parsePlacementPreferences(
       (json["preferences"].array ?? []).map { "spread=" + ($0["spread"].string ?? "") })
     placement["MaxReplicas"] = .uint(UInt64(clamping: json["max_replicas_per_node"].int ?? 0))
@@ -140,7 +140,7 @@ struct StackServiceConverter {
     return config
   }
 
-  private func convertNetworkAttachments(_ service: String, _ json: JSON) throws(CLIError) -> GoValue {
+  private func convertNetworkAttachments(serviceName service: String, networks json: JSON) throws(CLIError) -> GoValue {
     var wanted = json.fields ?? []
     if wanted.isEmpty { wanted = [.init("default", .null)] }
     let type = GoType.structure(engineStructs["swarm.NetworkAttachmentConfig"])
@@ -148,13 +148,13 @@ struct StackServiceConverter {
     for network in wanted {
       let declared = file.networks[network.key]
       if declared == nil, network.key != "default" { throw CLIError("undefined network \(network.key.goQuoted)") }
-      let target = namespace.fullName(of: declared, network.key)
-      var aliases = network.value["aliases"].texts
+      let target = namespace.fullName(of: declared, key: network.key)
+      var aliases = network.value["aliases"].stringElements
       if Self.isUserDefined(network: target) { aliases.append(service) }
       var attachment = type.zero
       attachment["Target"] = .string(target)
       attachment["Aliases"] = .strings(aliases.isEmpty ? nil : aliases)
-      attachment["DriverOpts"] = .strings(network.value["driver_opts"].textTable)
+      attachment["DriverOpts"] = .strings(network.value["driver_opts"].stringMap)
       attachments.append(attachment)
     }
     return .slice(type, attachments.sorted { ($0["Target"].string ?? "") < ($1["Target"].string ?? "") })

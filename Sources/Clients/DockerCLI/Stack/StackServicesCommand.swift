@@ -12,14 +12,14 @@ enum StackServicesCommand {
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let namespace = try StackNamespace(call.arguments[0])
     var filters = call.flags.filters()
-    filters.add("label", "\(StackNamespace.label)=\(namespace.name)")
+    filters.add(key: "label", value: "\(StackNamespace.label)=\(namespace.name)")
     var query = filters.query
     let isQuiet = call.flags.isOn("quiet")
     if !isQuiet { query["status"] = "true" }
-    let services = try call.session.engine().get("/services", query).array ?? []
+    let services = try call.session.engine().get("/services", query: query).array ?? []
     if services.isEmpty { return call.session.warn("Nothing found in stack: \(namespace.name)") }
     let rows = services.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map(ServiceListCommand.makeTableRow)
-    let format = call.listOutputFormat(setting: "servicesFormat")
+    let format = call.listOutputFormat(configKey: "servicesFormat")
     call.session.write(try ServiceListCommand.listing.formatRows(rows, format: format, quiet: isQuiet))
   }
 }

@@ -5,7 +5,7 @@ import YAML
 extension JSON {
   /// Parses the first document of a YAML file, as Docker does. An empty file is `null`.
   public init(yaml bytes: [UInt8]) throws(YAMLError) {
-    guard let document = try YAMLStream.firstDocument(in: bytes) else {
+    guard let document = try YAMLDocumentParser.firstDocument(in: bytes) else {
       self = .null
       return
     }

@@ -24,7 +24,7 @@ struct MergedStackFile {
   private(set) var configs = SortedMap<String, JSON>()
   /// The `x-` entries of the first file.
   private(set) var extensions: [JSON.Field] = []
-  private(set) var unsupportedKeys = UnsupportedStackKeys()
+  private(set) var unsupportedKeys = UnsupportedStackKeyChecker()
 
   static var sections: [Section] {
     [
@@ -35,26 +35,26 @@ struct MergedStackFile {
 
   /// Reads and merges stack files; the path `-` means standard input. If `explainsErrors` is true, the error for a
   /// field that swarm services forbid includes advice.
-  init(_ paths: [String], in session: CLISession, interpolates: Bool = true, explains: Bool = true) throws(CLIError) {
+  init(_ paths: [String], in session: CLISession, interpolates: Bool = true, explainsErrors explains: Bool = true) throws(CLIError) {
     if paths.isEmpty { throw CLIError("Specify a Compose file (with --compose-file)") }
     var documents: [ParsedStackFile] = []
     for path in paths {
       documents.append(try ParsedStackFile(path == "-" ? session.readAllInput() : try session.host.contents(of: path)))
     }
     version = documents[0].version
-    let folder = cleanPath(session.host.absolute(paths[0]) + "/..")
+    let folder = cleanPath(session.host.absolutePath(paths[0]) + "/..")
     for (place, document) in documents.enumerated() {
       if document.version != version {
         throw CLIError("version mismatched between two composefiles : \(version) and \(document.version)")
       }
-      try unsupportedKeys.recordKeys(document.root, explains: explains)
-      let root = interpolates ? try StackFileInterpolator(host: session.host).apply(to: document.root) : document.root
+      try unsupportedKeys.recordKeys(in: document.root, explainsErrors: explains)
+      let root = interpolates ? try StackFileInterpolator(host: session.host).interpolateDocument(document.root) : document.root
       guard let minor = (0...13).first(where: { document.version == "3.\($0)" }) else {
         throw CLIError("unsupported Compose file version: \(version)")
       }
-      try StackFileValidator.validateDocument(root, minor: minor)
+      try StackFileValidator.validateDocument(root, minorVersion: minor)
       let decoder = StackFileDecoder(session: session, dates: document.dates)
-      try mergeEntries(root, StackEntryResolver(folder: folder, minor: minor, decoder: decoder, session: session))
+      try mergeEntries(of: root, resolver: StackEntryResolver(folder: folder, minor: minor, decoder: decoder, session: session))
       if place == 0 { extensions = (root.fields ?? []).filter { $0.key.hasPrefix("x-") } }
     }
   }
@@ -72,14 +72,14 @@ struct MergedStackFile {
   }
 
   /// Merges a file's services over the earlier ones. Other objects replace any earlier object of the same name.
-  private mutating func mergeEntries(_ root: JSON, _ entries: StackEntryResolver) throws(CLIError) {
+  private mutating func mergeEntries(of root: JSON, resolver: StackEntryResolver) throws(CLIError) {
     for entry in root["services"].fields ?? [] {
-      let service = try entries.resolveService(entry.value)
-      services[entry.key] = services[entry.key].map { StackServiceMerger.mergeServices($0, service) } ?? service
+      let service = try resolver.resolveService(entry.value)
+      services[entry.key] = services[entry.key].map { StackServiceMerger.mergeServices(base: $0, override: service) } ?? service
     }
     for section in Self.sections {
       for entry in root[section.kind + "s"].fields ?? [] {
-        self[keyPath: section.entries][entry.key] = try entries.resolveObject(entry, in: section)
+        self[keyPath: section.entries][entry.key] = try resolver.resolveObject(entry, in: section)
       }
     }
   }

@@ -17,7 +17,7 @@ package struct StackDescription: Sendable {
     let file = try MergedStackFile(files, in: CLISession(host: host, globals: GlobalOptions()))
     try file.checkImages()
     func keyedByFullName(_ entries: SortedMap<String, JSON>) -> SortedMap<String, JSON> {
-      SortedMap(entries.map { (namespace.fullName(of: $0.value, $0.key), $0.value) })
+      SortedMap(entries.map { (namespace.fullName(of: $0.value, key: $0.key), $0.value) })
     }
     self.name = name
     services = SortedMap(file.services.map { (namespace.prefixedName($0.key), $0.value) })

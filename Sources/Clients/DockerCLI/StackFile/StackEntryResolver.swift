@@ -29,7 +29,7 @@ struct StackEntryResolver {
       // Docker drops the `x-` extensions of networks and volumes that are not external.
       for field in section.record.extensionFields(of: object) { object[field: field.key] = nil }
     } else if !object["external"].isNull {
-      object[field: "name"] = .string(try resolveName(ofExternal: object, kind, entry.key))
+      object[field: "name"] = .string(try resolveName(ofExternal: object, kind: kind, key: entry.key))
       object[field: "external"] = true
     } else if object["driver"].isNull {
       object[field: "file"] = .string(absolutePath(object["file"].string ?? ""))
@@ -39,7 +39,7 @@ struct StackEntryResolver {
     return object
   }
 
-  private func resolveName(ofExternal object: JSON, _ kind: String, _ key: String) throws(CLIError) -> String {
+  private func resolveName(ofExternal object: JSON, kind: String, key: String) throws(CLIError) -> String {
     for own in ["driver", "driver_opts", "labels"] where kind == "volume" && !object[own].isZero {
       throw CLIError("conflicting parameters \"external\" and \(own.goQuoted) specified for volume \(key.goQuoted)")
     }
@@ -58,7 +58,7 @@ struct StackEntryResolver {
   /// value from the CLI's own environment, if it is set there.
   private func resolveEnvironment(of service: JSON) throws(CLIError) -> JSON {
     var variables = SortedMap<String, JSON>()
-    for path in service["env_file"].texts {
+    for path in service["env_file"].stringElements {
       for (name, value) in parseKeyValuePairs(try EnvVariableReader.readEnvFile(absolutePath(path), in: session.host)) {
         variables[name] = .string(value)
       }

@@ -17,31 +17,31 @@ struct StackFileDecoder {
   }
 
   /// Returns a section's entry in long syntax. Throws all decoding errors together, each with its path.
-  func decodeEntry(_ value: JSON, as record: StackSchemaRecord, at place: String = "") throws(CLIError) -> JSON {
+  func decodeEntry(_ value: JSON, as record: StackSchemaRecord, at keyPath: String = "") throws(CLIError) -> JSON {
     var decoder = self
-    let result = decoder.decodeValue(value, .record(record), at: place)
+    let result = decoder.decodeValue(value, as: .record(record), at: keyPath)
     if decoder.errors.isEmpty { return result }
     throw CLIError("decoding failed due to the following error(s):\n\n" + decoder.errors.joined(separator: "\n"))
   }
 
-  private mutating func decodeValue(_ value: JSON, _ shape: StackValueType, at place: String) -> JSON {
-    do throws(FlagError) { return try expandToLongSyntax(value, shape, at: place) } catch {
-      return recordDecodingError(error, at: place)
+  private mutating func decodeValue(_ value: JSON, as valueType: StackValueType, at keyPath: String) -> JSON {
+    do throws(FlagError) { return try expandToLongSyntax(value, as: valueType, at: keyPath) } catch {
+      return recordDecodingError(error, at: keyPath)
     }
   }
 
-  private mutating func expandToLongSyntax(_ value: JSON, _ shape: StackValueType, at place: String) throws(FlagError)
+  private mutating func expandToLongSyntax(_ value: JSON, as valueType: StackValueType, at keyPath: String) throws(FlagError)
     -> JSON
   {
-    switch shape {
+    switch valueType {
     case .truth, .fraction, .external: return value
     case .text:
       if goTypeName(value) == "string" { return value }
       return recordError(
-        "'\(place)' expected type 'string', got unconvertible type '\(goTypeName(value))', value: '\(ComposeValueNormalizer.scalarToString(value))'"
+        "'\(keyPath)' expected type 'string', got unconvertible type '\(goTypeName(value))', value: '\(ComposeValueNormalizer.scalarToString(value))'"
       )
     case .unsigned where value.double ?? 0 < 0:
-      return recordError("cannot parse '\(place)', \(value.text) overflows uint")
+      return recordError("cannot parse '\(keyPath)', \(value.text) overflows uint")
     case .signed, .unsigned: return .int(value.int ?? Int64(exactly: (value.double ?? 0).rounded(.towardZero)) ?? 0)
     case .duration:
       guard let duration = Duration(go: value.string ?? "") else {
@@ -50,11 +50,11 @@ struct StackFileDecoder {
       return .int(duration.nanoseconds)
     case .size: return .int(try parseByteSize(value.string ?? ""))
     case .command:
-      guard let line = value.string else { return decodeValue(value, .list(.text), at: place) }
+      guard let line = value.string else { return decodeValue(value, as: .list(.text), at: keyPath) }
       return .array(try splitShellWords(line).map(JSON.string))
-    case .test: return decodeValue(value.array == nil ? ["CMD-SHELL", value] : value, .list(.text), at: place)
-    case .textOrTexts: return decodeValue(.array(ComposeValueNormalizer.toList(value)), .list(.text), at: place)
-    case .exposed: return .array(value.texts.map(JSON.string))
+    case .test: return decodeValue(value.array == nil ? ["CMD-SHELL", value] : value, as: .list(.text), at: keyPath)
+    case .textOrTexts: return decodeValue(.array(ComposeValueNormalizer.toList(value)), as: .list(.text), at: keyPath)
+    case .exposed: return .array(value.stringElements.map(JSON.string))
     case .labels, .options:
       return .object(ComposeValueNormalizer.toStringMap(value).map { .init($0.key, .string($0.value)) })
     case .variables:
@@ -67,30 +67,30 @@ struct StackFileDecoder {
     case .ports:
       var all: [JSON] = []
       for entry in value.array ?? [] { all += try expandPortEntry(entry) }
-      return decodeValue(.array(all), .list(.record(StackFileSchema.port)), at: place)
-    case .mounts: return .array((value.array ?? []).enumerated().map { decodeMount($1, at: "\(place)[\($0)]") })
+      return decodeValue(.array(all), as: .list(.record(StackFileSchema.port)), at: keyPath)
+    case .mounts: return .array((value.array ?? []).enumerated().map { decodeMount($1, at: "\(keyPath)[\($0)]") })
     case .references:
       let references = (value.array ?? []).map { entry -> JSON in entry.string == nil ? entry : ["source": entry] }
-      return decodeValue(.array(references), .list(.record(StackFileSchema.reference)), at: place)
+      return decodeValue(.array(references), as: .list(.record(StackFileSchema.reference)), at: keyPath)
     case .attachments:
-      let networks = value.fields ?? value.texts.map { JSON.Field($0, .null) }
-      return .object(networks.map { .init($0.key, decodeNetworkAttachment($0.value, at: "\(place)[\($0.key)]")) })
+      let networks = value.fields ?? value.stringElements.map { JSON.Field($0, .null) }
+      return .object(networks.map { .init($0.key, decodeNetworkAttachment($0.value, at: "\(keyPath)[\($0.key)]")) })
     case .ulimits:
-      return .object((value.fields ?? []).map { .init($0.key, decodeUlimit($0.value, at: "\(place)[\($0.key)]")) })
-    case .build: return decodeFields(value.string == nil ? value : ["context": value], StackFileSchema.build, at: place)
+      return .object((value.fields ?? []).map { .init($0.key, decodeUlimit($0.value, at: "\(keyPath)[\($0.key)]")) })
+    case .build: return decodeFields(value.string == nil ? value : ["context": value], as: StackFileSchema.build, at: keyPath)
     case .list(let element):
-      return .array((value.array ?? []).enumerated().map { decodeValue($1, element, at: "\(place)[\($0)]") })
-    case .record(let record): return decodeFields(value, record, at: place)
+      return .array((value.array ?? []).enumerated().map { decodeValue($1, as: element, at: "\(keyPath)[\($0)]") })
+    case .record(let record): return decodeFields(value, as: record, at: keyPath)
     }
   }
 
-  private mutating func decodeFields(_ value: JSON, _ record: StackSchemaRecord, at place: String) -> JSON {
+  private mutating func decodeFields(_ value: JSON, as record: StackSchemaRecord, at keyPath: String) -> JSON {
     guard value.fields != nil || value.isNull else {
-      return recordError("'\(place)' expected a map, got '\(goTypeName(value))'")
+      return recordError("'\(keyPath)' expected a map, got '\(goTypeName(value))'")
     }
     var result: [JSON.Field] = []
     for field in record.fields where field.keeping != .never && !value[field.key].isNull {
-      let long = decodeValue(value[field.key], field.shape, at: place.isEmpty ? field.title : "\(place).\(field.title)")
+      let long = decodeValue(value[field.key], as: field.shape, at: keyPath.isEmpty ? field.title : "\(keyPath).\(field.title)")
       if field.keeping == .always || !long.isZero || long.array != nil || long.fields != nil {
         result.append(.init(field.key, long))
       }
@@ -105,7 +105,7 @@ struct StackFileDecoder {
     let mapped = (value.fields ?? []).filter { !$0.value.isNull }.map {
       "\($0.key):\(ComposeValueNormalizer.scalarToString($0.value))"
     }
-    let listed = value.texts.compactMap { $0.splitOnce("=") ?? $0.splitOnce(":") }
+    let listed = value.stringElements.compactMap { $0.splitOnce("=") ?? $0.splitOnce(":") }
     return (mapped.sorted().compactMap { $0.splitOnce(":") } + listed).map { name, address in
       let isBracketed = address.count > 2 && address.hasPrefix("[") && address.hasSuffix("]")
       return "\(name):\(isBracketed ? String(address.dropFirst().dropLast()) : address)"
@@ -120,7 +120,7 @@ struct StackFileDecoder {
     if !["", "0.0.0.0", "::"].contains(mapping.address) {
       let address = mapping.address.contains(":") ? "[\(mapping.address)]" : mapping.address
       for target in mapping.targets {
-        let binding = "\(address):\(mapping.hostPort(of: target)):\(target)/\(mapping.transport)"
+        let binding = "\(address):\(mapping.hostPort(forContainerPort: target)):\(target)/\(mapping.transport)"
         session.logWarning("ignoring IP-address (\(binding)) service will listen on '0.0.0.0'")
       }
     }
@@ -132,30 +132,30 @@ struct StackFileDecoder {
     }
   }
 
-  private mutating func decodeMount(_ entry: JSON, at place: String) -> JSON {
-    guard let text = entry.string else { return decodeFields(entry, StackFileSchema.mount, at: place) }
+  private mutating func decodeMount(_ entry: JSON, at keyPath: String) -> JSON {
+    guard let text = entry.string else { return decodeFields(entry, as: StackFileSchema.mount, at: keyPath) }
     do throws(FlagError) { return try VolumeShortSyntaxParser.expandToLongSyntax(of: text) } catch {
-      return recordDecodingError(error, at: place)
+      return recordDecodingError(error, at: keyPath)
     }
   }
 
-  private mutating func decodeNetworkAttachment(_ entry: JSON, at place: String) -> JSON {
-    entry.isNull ? .null : decodeFields(entry, StackFileSchema.attachment, at: place)
+  private mutating func decodeNetworkAttachment(_ entry: JSON, at keyPath: String) -> JSON {
+    entry.isNull ? .null : decodeFields(entry, as: StackFileSchema.attachment, at: keyPath)
   }
 
-  private mutating func decodeUlimit(_ entry: JSON, at place: String) -> JSON {
+  private mutating func decodeUlimit(_ entry: JSON, at keyPath: String) -> JSON {
     switch entry {
     case .int(0): .object([])
     case .int, .null: entry
-    case .object: decodeFields(entry, StackFileSchema.ulimit, at: place)
-    default: recordDecodingError(FlagError("invalid type \(goTypeName(entry)) for ulimits"), at: place)
+    case .object: decodeFields(entry, as: StackFileSchema.ulimit, at: keyPath)
+    default: recordDecodingError(FlagError("invalid type \(goTypeName(entry)) for ulimits"), at: keyPath)
     }
   }
 
   // MARK: Errors
 
-  private mutating func recordDecodingError(_ failure: FlagError, at place: String) -> JSON {
-    recordError("error decoding '\(place)': \(failure.reason)")
+  private mutating func recordDecodingError(_ failure: FlagError, at keyPath: String) -> JSON {
+    recordError("error decoding '\(keyPath)': \(failure.reason)")
   }
 
   private mutating func recordError(_ text: String) -> JSON {

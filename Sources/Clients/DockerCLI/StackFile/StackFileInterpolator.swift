@@ -12,7 +12,7 @@ struct StackFileInterpolator {
   let host: any CLIHost
 
   /// Returns the document with the variables in its values substituted.
-  func apply(to document: JSON) throws(CLIError) -> JSON { try interpolateValue(document, at: []) }
+  func interpolateDocument(_ document: JSON) throws(CLIError) -> JSON { try interpolateValue(document, at: []) }
 
   private func interpolateValue(_ json: JSON, at path: [String]) throws(CLIError) -> JSON {
     switch json {

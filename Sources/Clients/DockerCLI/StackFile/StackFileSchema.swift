@@ -11,7 +11,7 @@ enum StackFileSchema {
       Key("build", .build), uniqueStringListField("cap_add"), uniqueStringListField("cap_drop"),
       Key("cgroupns_mode", since: 9),
       Key("cgroup_parent"), Key("command", .command), Key("configs", .references, since: 3), Key("container_name"),
-      Key("credential_spec", strictRecord(Key("config", since: 8), Key("file"), Key("registry")), since: 3),
+      Key("credential_spec", recordRejectingUnknownKeys(Key("config", since: 8), Key("file"), Key("registry")), since: 3),
       uniqueStringListField("depends_on"), Key("deploy", .record(deploy), rule: StackValidationRule(deploy).orNull),
       uniqueStringListField("devices"),
       Key("dns", .textOrTexts, title: "DNS"), Key("dns_search", .textOrTexts), Key("domainname", title: "domainname"),
@@ -35,7 +35,7 @@ enum StackFileSchema {
     openSince: 11,
     [
       Key("context"), Key("dockerfile"), Key("args", .variables), Key("labels", .labels, since: 3),
-      uniqueStringListField("cache_from", since: 2), Key("extra_hosts", .hosts, since: 9), Key("network", since: 4),
+      uniqueStringListField("cache_from", sinceMinorVersion: 2), Key("extra_hosts", .hosts, since: 9), Key("network", since: 4),
       Key("target", since: 4), Key("shm_size", kept: .never, since: 5, rule: StackValidationRule(.integer, .string)),
     ])
 
@@ -47,11 +47,11 @@ enum StackFileSchema {
     required: ["type"],
     [
       Key("type"), Key("source"), Key("target"), Key("read_only", .truth), Key("consistency"),
-      Key("bind", permissiveRecord(Key("propagation")), kept: .always),
+      Key("bind", recordIgnoringUnknownKeys(Key("propagation")), kept: .always),
       Key(
-        "volume", permissiveRecord(Key("nocopy", .truth), Key("subpath", rule: .any, title: "subpath")), kept: .always),
+        "volume", recordIgnoringUnknownKeys(Key("nocopy", .truth), Key("subpath", rule: .any, title: "subpath")), kept: .always),
       Key(
-        "tmpfs", permissiveRecord(Key("size", .signed, rule: StackValidationRule(.integer, demand: .notNegative))),
+        "tmpfs", recordIgnoringUnknownKeys(Key("size", .signed, rule: StackValidationRule(.integer, demand: .notNegative))),
         kept: .always, since: 6),
     ])
 
@@ -68,17 +68,17 @@ enum StackFileSchema {
 
   static let ulimit = StackSchemaRecord(required: ["soft", "hard"], [Key("soft", .signed), Key("hard", .signed)])
 
-  private static let logging = strictRecord(
-    Key("driver"), Key("options", .options, rule: .mappingRule(.any, StackValidationRule(.string, .number, .null))))
+  private static let logging = recordRejectingUnknownKeys(
+    Key("driver"), Key("options", .options, rule: .mappingRule(keys: .any, valueRule: StackValidationRule(.string, .number, .null))))
 
-  private static let healthcheck = strictRecord(
+  private static let healthcheck = recordRejectingUnknownKeys(
     Key("test", .test), Key("timeout", .duration, kept: .always, rule: healthDuration),
     Key("interval", .duration, kept: .always, rule: healthDuration),
     Key("retries", .unsigned, kept: .always, rule: StackValidationRule(.number)),
     Key("start_period", .duration, kept: .always, since: 4), Key("start_interval", .duration, kept: .always, since: 12),
     Key("disable", .truth))
-  private static let healthDuration = StackValidationRule(for: .duration).sinceVersion(
-    4, before: StackValidationRule(.string))
+  private static let healthDuration = StackValidationRule(for: .duration).applyingSince(
+    minorVersion: 4, earlierRule: StackValidationRule(.string))
 
   // MARK: Deployment
 
@@ -86,30 +86,30 @@ enum StackFileSchema {
     Key("mode"), Key("replicas", .unsigned, kept: .always), labels, Key("update_config", update, kept: .always),
     Key("rollback_config", update, kept: .always, since: 7),
     Key(
-      "resources", strictRecord(Key("limits", limits, kept: .always), Key("reservations", reservations, kept: .always))),
+      "resources", recordRejectingUnknownKeys(Key("limits", limits, kept: .always), Key("reservations", reservations, kept: .always))),
     Key("restart_policy", restart, kept: .always), Key("placement", placement), Key("endpoint_mode", since: 2),
   ])
 
-  private static let update = strictRecord(
+  private static let update = recordRejectingUnknownKeys(
     Key("parallelism", .unsigned, kept: .always), Key("delay", .duration), Key("failure_action"),
     Key("monitor", .duration), Key("max_failure_ratio", .fraction),
     Key("order", since: 4, rule: StackValidationRule(.string, demand: .word(["start-first", "stop-first"]))))
 
   private static let cpus = Key("cpus", title: "cpus")
   private static let memory = Key("memory", .size, title: "memory")
-  private static let limits = strictRecord(cpus, memory, Key("pids", .signed, since: 9))
-  private static let reservations = strictRecord(
+  private static let limits = recordRejectingUnknownKeys(cpus, memory, Key("pids", .signed, since: 9))
+  private static let reservations = recordRejectingUnknownKeys(
     cpus, memory,
-    Key("generic_resources", .list(strictRecord(Key("discrete_resource_spec", resource, kept: .always))), since: 5))
-  private static let resource = strictRecord(
+    Key("generic_resources", .list(recordRejectingUnknownKeys(Key("discrete_resource_spec", resource, kept: .always))), since: 5))
+  private static let resource = recordRejectingUnknownKeys(
     Key("kind", kept: .always), Key("value", .signed, kept: .always, rule: StackValidationRule(.number)))
 
-  private static let restart = strictRecord(
+  private static let restart = recordRejectingUnknownKeys(
     Key("condition"), Key("delay", .duration, kept: .always), Key("max_attempts", .unsigned, kept: .always),
     Key("window", .duration, kept: .always))
 
-  private static let placement = strictRecord(
-    Key("constraints", .list(.text)), Key("preferences", .list(strictRecord(Key("spread"))), since: 3),
+  private static let placement = recordRejectingUnknownKeys(
+    Key("constraints", .list(.text)), Key("preferences", .list(recordRejectingUnknownKeys(Key("spread"))), since: 3),
     Key("max_replicas_per_node", .unsigned, since: 8))
 
   // MARK: Networks, volumes, secrets and configs
@@ -118,7 +118,7 @@ enum StackFileSchema {
     extendsSince: 7,
     [
       Key("name", since: 5), Key("driver"), Key("driver_opts", .options),
-      Key("ipam", strictRecord(Key("driver"), Key("config", .list(strictRecord(Key("subnet")))))),
+      Key("ipam", recordRejectingUnknownKeys(Key("driver"), Key("config", .list(recordRejectingUnknownKeys(Key("subnet")))))),
       Key("external", .external),
       Key("internal", .truth), Key("attachable", .truth, since: 2), labels,
     ])
@@ -130,39 +130,39 @@ enum StackFileSchema {
       Key("x-cluster-spec", cluster, kept: .always, since: 10),
     ])
 
-  static let secret = makeSecretOrConfigRecord(with: [Key("driver", since: 8), Key("driver_opts", .options, since: 8)])
-  static let config = makeSecretOrConfigRecord(with: [])
+  static let secret = makeSecretOrConfigRecord(driverFields: [Key("driver", since: 8), Key("driver_opts", .options, since: 8)])
+  static let config = makeSecretOrConfigRecord(driverFields: [])
 
-  private static func makeSecretOrConfigRecord(with drivers: [Key]) -> StackSchemaRecord {
+  private static func makeSecretOrConfigRecord(driverFields drivers: [Key]) -> StackSchemaRecord {
     let common = [
-      Key("name", since: 5), Key("file"), Key("external", .external, rule: .externalFieldRule(isOpen: true)), labels,
+      Key("name", since: 5), Key("file"), Key("external", .external, rule: .externalFieldRule(allowsUnknownKeys: true)), labels,
     ]
     return StackSchemaRecord(extendsSince: 7, common + drivers + [Key("template_driver", since: 8)])
   }
 
-  private static let cluster = permissiveRecord(
+  private static let cluster = recordIgnoringUnknownKeys(
     Key("group"), Key("access_mode", access, kept: .always),
     Key(
-      "accessibility_requirements", permissiveRecord(Key("requisite", places), Key("preferred", places)), kept: .always),
-    Key("capacity_range", permissiveRecord(Key("required_bytes", .size), Key("limit_bytes", .size)), kept: .always),
-    Key("secrets", .list(permissiveRecord(Key("key"), Key("secret"))), rule: .any), Key("availability"))
-  private static let access = permissiveRecord(
+      "accessibility_requirements", recordIgnoringUnknownKeys(Key("requisite", places), Key("preferred", places)), kept: .always),
+    Key("capacity_range", recordIgnoringUnknownKeys(Key("required_bytes", .size), Key("limit_bytes", .size)), kept: .always),
+    Key("secrets", .list(recordIgnoringUnknownKeys(Key("key"), Key("secret"))), rule: .any), Key("availability"))
+  private static let access = recordIgnoringUnknownKeys(
     Key("scope"), Key("sharing"),
-    Key("mount_volume", permissiveRecord(Key("fs_type"), Key("mount_flags", .list(.text))), kept: .always),
-    Key("block_volume", permissiveRecord(), kept: .always))
-  private static let places = StackValueType.list(permissiveRecord(Key("segments", .labels)))
+    Key("mount_volume", recordIgnoringUnknownKeys(Key("fs_type"), Key("mount_flags", .list(.text))), kept: .always),
+    Key("block_volume", recordIgnoringUnknownKeys(), kept: .always))
+  private static let places = StackValueType.list(recordIgnoringUnknownKeys(Key("segments", .labels)))
 
   // MARK: Helpers
 
   private static let labels = Key("labels", .labels)
 
   /// Returns a field that holds a list of unique strings.
-  private static func uniqueStringListField(_ key: String, since: Int = 0) -> Key {
+  private static func uniqueStringListField(_ key: String, sinceMinorVersion since: Int = 0) -> Key {
     Key(key, .list(.text), since: since, rule: .distinctTexts)
   }
 
-  private static func strictRecord(_ fields: Key...) -> StackValueType { .record(StackSchemaRecord(fields)) }
-  private static func permissiveRecord(_ fields: Key...) -> StackValueType {
+  private static func recordRejectingUnknownKeys(_ fields: Key...) -> StackValueType { .record(StackSchemaRecord(fields)) }
+  private static func recordIgnoringUnknownKeys(_ fields: Key...) -> StackValueType {
     .record(StackSchemaRecord(openSince: 0, fields))
   }
 }

@@ -17,7 +17,7 @@ struct StackFileValidator {
   private static let root = "(root)"
 
   /// Validates a document against the schema of format version `3.<minorVersion>`, and throws its highest-ranked error.
-  static func validateDocument(_ document: JSON, minor: Int) throws(CLIError) {
+  static func validateDocument(_ document: JSON, minorVersion minor: Int) throws(CLIError) {
     var check = StackFileValidator(minor: minor)
     check.validate(document, against: .file, at: root)
     if let first = check.errors.min(by: { $0.rank > $1.rank }) { throw CLIError(first.text) }
@@ -26,23 +26,23 @@ struct StackFileValidator {
   private mutating func validate(_ value: JSON, against rule: StackValidationRule, at path: String) {
     if let last = rule.kinds.last, !rule.kinds.contains(where: value.matchesSchemaType) {
       let others = rule.kinds.dropLast().map(\.rawValue).joined(separator: ", ")
-      return recordError(path, "must be a \(others.isEmpty ? "" : others + " or ")\(last.rawValue)", isOfKind: true)
+      return recordError(at: path, message: "must be a \(others.isEmpty ? "" : others + " or ")\(last.rawValue)", isTypeMismatch: true)
     }
     switch rule.demand {
     case .nothing: break
     case .since(let first, let later, let earlier):
       return validate(value, against: minor >= first ? later : earlier, at: path)
-    case .duration: if Duration(go: value.string ?? "") == nil { recordError(path, "Does not match format 'duration'") }
+    case .duration: if Duration(go: value.string ?? "") == nil { recordError(at: path, message: "Does not match format 'duration'") }
     case .ports:
       // A non-integer number passes here and is rejected when it is decoded.
       if let text = value.string ?? value.int.map({ String($0) }), (try? PortMapping(text)) == nil {
-        recordError(path, "Does not match format 'ports'")
+        recordError(at: path, message: "Does not match format 'ports'")
       }
-    case .notNegative: if value.int ?? 0 < 0 { recordError(path, "Must be greater than or equal to 0") }
+    case .notNegative: if value.int ?? 0 < 0 { recordError(at: path, message: "Must be greater than or equal to 0") }
     case .word(let words):
       if words.contains(value.string ?? "") { break }
       // gojsonschema's message repeats the path.
-      recordError(path, "\(path) must be one of the following: \(words.map(\.goQuoted).joined(separator: ", "))")
+      recordError(at: path, message: "\(path) must be one of the following: \(words.map(\.goQuoted).joined(separator: ", "))")
     case .elements(let element, let areDistinct):
       let elements = value.array ?? []
       for (place, held) in elements.enumerated() { validate(held, against: element, at: "\(path).\(place)") }
@@ -64,11 +64,11 @@ struct StackFileValidator {
 
   private mutating func validate(_ fields: [JSON.Field], against record: StackSchemaRecord, at path: String) {
     for key in record.required {
-      if fields.contains(where: { $0.key == key }) { score += 1 } else { recordError(path, "\(key) is required") }
+      if fields.contains(where: { $0.key == key }) { score += 1 } else { recordError(at: path, message: "\(key) is required") }
     }
     func supportedField(_ key: String) -> StackSchemaField? { record[key].flatMap { minor >= $0.since ? $0 : nil } }
-    for field in fields where supportedField(field.key) == nil && minor < record.openSince {
-      if !field.key.hasPrefix("x-") || minor < record.extendsSince { rejectUnknownProperty(field.key, at: path) }
+    for field in fields where supportedField(field.key) == nil && minor < record.ignoresUnknownKeysSince {
+      if !field.key.hasPrefix("x-") || minor < record.allowsExtensionsSince { rejectUnknownProperty(field.key, at: path) }
     }
     for field in fields {
       guard let known = supportedField(field.key) else { continue }
@@ -94,18 +94,18 @@ struct StackFileValidator {
     var places = SortedMap<String, Int>()
     for (place, element) in elements.enumerated() {
       let text = YAMLWriter.withSortedKeys(element).text
-      if let earlier = places[text] { recordError(path, "array items[\(earlier),\(place)] must be unique") }
+      if let earlier = places[text] { recordError(at: path, message: "array items[\(earlier),\(place)] must be unique") }
       places[text] = place
     }
   }
 
   private mutating func rejectUnknownProperty(_ key: String, at path: String) {
-    recordError(path, "Additional property \(key) is not allowed")
+    recordError(at: path, message: "Additional property \(key) is not allowed")
   }
 
-  private mutating func recordError(_ path: String, _ words: String, isOfKind: Bool = false) {
+  private mutating func recordError(at path: String, message: String, isTypeMismatch isOfKind: Bool = false) {
     let depth = path.count { $0 == "." }
-    errors.append(("\(path) \(words)", 2 * depth + (isOfKind ? 1 : 0)))
+    errors.append(("\(path) \(message)", 2 * depth + (isOfKind ? 1 : 0)))
     score -= 2
   }
 }

@@ -8,44 +8,44 @@ import SimBase
 /// Source: docker/cli `cli/compose/loader/merge.go`; darccio/mergo `merge.go`.
 enum StackServiceMerger {
   /// Returns the service definition `override` merged over `base`.
-  static func mergeServices(_ old: JSON, _ new: JSON) -> JSON {
-    var service = mergeRecords(old, new, StackFileSchema.service)
+  static func mergeServices(base old: JSON, override new: JSON) -> JSON {
+    var service = mergeRecords(base: old, override: new, schema: StackFileSchema.service)
     if let earlier = old[field: "logging"], let later = new[field: "logging"] {
-      service[field: "logging"] = mergeLogging(earlier, later)
+      service[field: "logging"] = mergeLogging(base: earlier, override: later)
     }
     return service
   }
 
-  private static func mergeRecords(_ old: JSON, _ new: JSON, _ record: StackSchemaRecord) -> JSON {
+  private static func mergeRecords(base old: JSON, override new: JSON, schema record: StackSchemaRecord) -> JSON {
     var result = mergedExtensions(old, .object(record.extensionFields(of: new)))
     for field in record.fields {
       result[field: field.key] =
-        old[field: field.key].map { mergeValues($0, new[field.key], field.shape) } ?? new[field: field.key]
+        old[field: field.key].map { mergeValues(base: $0, override: new[field.key], type: field.shape) } ?? new[field: field.key]
     }
     return result
   }
 
-  private static func mergeValues(_ old: JSON, _ new: JSON, _ shape: StackValueType) -> JSON {
+  private static func mergeValues(base old: JSON, override new: JSON, type valueType: StackValueType) -> JSON {
     let both = (old.array ?? []) + (new.array ?? [])
-    switch shape {
+    switch valueType {
     case .text, .truth, .signed, .fraction, .duration, .size, .command, .external: return new.isZero ? old : new
     case .unsigned: return new.isNull ? old : new
     case .test, .textOrTexts, .exposed, .hosts, .list: return .array(both)
-    case .labels, .options, .ulimits: return mergeMappings(old, new) { $1 }
-    case .variables: return mergeMappings(old, new) { $1.isZero && !$0.isZero ? $0 : $1 }
+    case .labels, .options, .ulimits: return mergeMappings(base: old, override: new) { $1 }
+    case .variables: return mergeMappings(base: old, override: new) { $1.isZero && !$0.isZero ? $0 : $1 }
     case .ports: return .array(SortedMap(both.map { ($0["published"].int ?? 0, $0) }).values)
     case .mounts: return .array(SortedMap(both.map { ($0["target"].string ?? "", $0) }).values)
     case .references: return .array(SortedMap(both.map { ($0["source"].string ?? "", $0) }).values)
-    case .attachments: return mergeMappings(old, new, mergeNetworkAttachments)
-    case .build: return mergeRecords(old, new, StackFileSchema.build)
-    case .record(let record): return mergeRecords(old, new, record)
+    case .attachments: return mergeMappings(base: old, override: new, combine: mergeNetworkAttachments)
+    case .build: return mergeRecords(base: old, override: new, schema: StackFileSchema.build)
+    case .record(let record): return mergeRecords(base: old, override: new, schema: record)
     }
   }
 
   /// Merges a network attachment: `aliases` always come from the later file, `driver_opts` from the earlier one.
-  private static func mergeNetworkAttachments(_ old: JSON, _ new: JSON) -> JSON {
+  private static func mergeNetworkAttachments(base old: JSON, override new: JSON) -> JSON {
     if old.isNull || new.isNull { return old.isNull ? new : old }
-    var result = mergeMappings(old, new) { $1 }
+    var result = mergeMappings(base: old, override: new) { $1 }
     result[field: "aliases"] = new[field: "aliases"]
     result[field: "driver_opts"] = old[field: "driver_opts"]
     return result
@@ -53,21 +53,21 @@ enum StackServiceMerger {
 
   /// Merges two `logging` sections. If the drivers differ, the later section replaces the earlier one. As in Docker,
   /// the later options are dropped if the earlier section had none.
-  private static func mergeLogging(_ old: JSON, _ new: JSON) -> JSON {
+  private static func mergeLogging(base old: JSON, override new: JSON) -> JSON {
     if let driver = old["driver"].string, let other = new["driver"].string, driver != other { return new }
-    var result = mergeMappings(old, new) { $1 }
-    result[field: "options"] = old[field: "options"].map { mergeValues($0, new["options"], .options) }
+    var result = mergeMappings(base: old, override: new) { $1 }
+    result[field: "options"] = old[field: "options"].map { mergeValues(base: $0, override: new["options"], type: .options) }
     return result
   }
 
   /// Merges `x-` extension values, which have no schema: mappings recursively, lists by appending.
   private static func mergedExtensions(_ old: JSON, _ new: JSON) -> JSON {
-    if old.fields != nil, new.fields != nil { return mergeMappings(old, new, mergedExtensions) }
+    if old.fields != nil, new.fields != nil { return mergeMappings(base: old, override: new, combine: mergedExtensions) }
     if let elements = old.array, let others = new.array { return .array(elements + others) }
     return new
   }
 
-  private static func mergeMappings(_ old: JSON, _ new: JSON, _ join: (JSON, JSON) -> JSON) -> JSON {
+  private static func mergeMappings(base old: JSON, override new: JSON, combine join: (JSON, JSON) -> JSON) -> JSON {
     var result = old
     for field in new.fields ?? [] {
       result[field: field.key] = old[field: field.key].map { join($0, field.value) } ?? field.value

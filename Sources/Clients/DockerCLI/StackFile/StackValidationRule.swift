@@ -48,9 +48,9 @@ struct StackValidationRule: Sendable {
   init(_ record: StackSchemaRecord) { self.init(.mapping, demand: .fields(record)) }
 
   /// Creates the default rule for a value type.
-  init(for shape: StackValueType) {
+  init(for valueType: StackValueType) {
     self =
-      switch shape {
+      switch valueType {
       case .text, .size: .text
       case .truth: Self(.boolean)
       case .signed, .unsigned: Self(.integer)
@@ -60,18 +60,18 @@ struct StackValidationRule: Sendable {
       case .textOrTexts: .oneOf(.text, .distinctTexts)
       case .exposed: .listRule(Self(.string, .number), distinct: true)
       case .labels, .variables, .hosts:
-        .oneOf(.mappingRule(.any, Self(.string, .number, .null), refusesOthers: true), .distinctTexts)
-      case .options: .mappingRule(.any, Self(.string, .number))
+        .oneOf(.mappingRule(keys: .any, valueRule: Self(.string, .number, .null), rejectsOtherKeys: true), .distinctTexts)
+      case .options: .mappingRule(keys: .any, valueRule: Self(.string, .number))
       case .ports: .listRule(.port, distinct: true)
-      case .mounts: .listRule(.oneOf(.text, Self(StackFileSchema.mount))).sinceVersion(2, before: .distinctTexts)
+      case .mounts: .listRule(.oneOf(.text, Self(StackFileSchema.mount))).applyingSince(minorVersion: 2, earlierRule: .distinctTexts)
       case .references: .listRule(.oneOf(.text, Self(StackFileSchema.reference)))
       case .attachments:
         .oneOf(
           .distinctTexts,
-          .mappingRule(.plain, .oneOf(Self(StackFileSchema.attachment), Self(.null)), refusesOthers: true))
-      case .ulimits: .mappingRule(.smallLetters, .oneOf(Self(.integer), Self(StackFileSchema.ulimit)))
+          .mappingRule(keys: .plain, valueRule: .oneOf(Self(StackFileSchema.attachment), Self(.null)), rejectsOtherKeys: true))
+      case .ulimits: .mappingRule(keys: .smallLetters, valueRule: .oneOf(Self(.integer), Self(StackFileSchema.ulimit)))
       case .build: .oneOf(.text, Self(StackFileSchema.build))
-      case .external: .externalFieldRule(isOpen: false)
+      case .external: .externalFieldRule(allowsUnknownKeys: false)
       case .list(let element): .listRule(Self(for: element))
       case .record(let record): Self(record)
       }
@@ -79,15 +79,15 @@ struct StackValidationRule: Sendable {
 
   /// The rule for a whole stack file.
   static let file: StackValidationRule = {
-    func makeSectionField(_ key: String, _ entry: StackValidationRule, since: Int = 0) -> StackSchemaField {
-      StackSchemaField(key, since: since, rule: .mappingRule(.plain, entry, refusesOthers: key != "networks"))
+    func makeSectionField(_ key: String, entryRule entry: StackValidationRule, sinceMinorVersion since: Int = 0) -> StackSchemaField {
+      StackSchemaField(key, since: since, rule: .mappingRule(keys: .plain, valueRule: entry, rejectsOtherKeys: key != "networks"))
     }
     let fields = [
-      StackSchemaField("version"), makeSectionField("services", Self(StackFileSchema.service)),
-      makeSectionField("networks", Self(StackFileSchema.network).orNull),
-      makeSectionField("volumes", Self(StackFileSchema.volume).orNull),
-      makeSectionField("secrets", Self(StackFileSchema.secret), since: 1),
-      makeSectionField("configs", Self(StackFileSchema.config), since: 3),
+      StackSchemaField("version"), makeSectionField("services", entryRule: Self(StackFileSchema.service)),
+      makeSectionField("networks", entryRule: Self(StackFileSchema.network).orNull),
+      makeSectionField("volumes", entryRule: Self(StackFileSchema.volume).orNull),
+      makeSectionField("secrets", entryRule: Self(StackFileSchema.secret), sinceMinorVersion: 1),
+      makeSectionField("configs", entryRule: Self(StackFileSchema.config), sinceMinorVersion: 3),
     ]
     return Self(StackSchemaRecord(extendsSince: 4, fields))
   }()
@@ -98,7 +98,7 @@ struct StackValidationRule: Sendable {
   private static let port = oneOf(
     StackValidationRule(.number, demand: .ports), StackValidationRule(.string, demand: .ports),
     StackValidationRule(StackFileSchema.port)
-  ).sinceVersion(2, before: StackValidationRule(.string, .number, demand: .ports))
+  ).applyingSince(minorVersion: 2, earlierRule: StackValidationRule(.string, .number, demand: .ports))
 
   /// This rule, extended to also allow `null`.
   var orNull: StackValidationRule {
@@ -107,17 +107,17 @@ struct StackValidationRule: Sendable {
     return rule
   }
 
-  func sinceVersion(_ minor: Int, before: StackValidationRule) -> StackValidationRule {
+  func applyingSince(minorVersion minor: Int, earlierRule before: StackValidationRule) -> StackValidationRule {
     Self(demand: .since(minor, self, before: before))
   }
 
-  static func mappingRule(_ names: KeyPattern, _ entry: StackValidationRule, refusesOthers: Bool = false)
+  static func mappingRule(keys names: KeyPattern, valueRule entry: StackValidationRule, rejectsOtherKeys refusesOthers: Bool = false)
     -> StackValidationRule
   {
     Self(.mapping, demand: .entries(names, entry, refusesOthers: refusesOthers))
   }
 
-  static func externalFieldRule(isOpen: Bool) -> StackValidationRule {
+  static func externalFieldRule(allowsUnknownKeys isOpen: Bool) -> StackValidationRule {
     Self(
       .boolean, .mapping, demand: .fields(StackSchemaRecord(openSince: isOpen ? 0 : .max, [StackSchemaField("name")])))
   }

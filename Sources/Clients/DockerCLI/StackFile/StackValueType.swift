@@ -45,15 +45,15 @@ indirect enum StackValueType: Sendable {
 struct StackSchemaRecord: Sendable {
   let fields: [StackSchemaField]
   /// The minor format version from which unknown keys are ignored.
-  let openSince: Int
+  let ignoresUnknownKeysSince: Int
   /// The minor format version from which `x-` keys are allowed and kept.
-  let extendsSince: Int
+  let allowsExtensionsSince: Int
   let required: [String]
 
   init(openSince: Int = .max, extendsSince: Int = .max, required: [String] = [], _ fields: [StackSchemaField]) {
     self.fields = fields
-    self.openSince = openSince
-    self.extendsSince = extendsSince
+    self.ignoresUnknownKeysSince = openSince
+    self.allowsExtensionsSince = extendsSince
     self.required = required
   }
 
@@ -61,7 +61,7 @@ struct StackSchemaRecord: Sendable {
 
   /// Returns the `x-` extension fields of `value`, if this record allows them.
   func extensionFields(of value: JSON) -> [JSON.Field] {
-    extendsSince == .max ? [] : (value.fields ?? []).filter { $0.key.hasPrefix("x-") && self[$0.key] == nil }
+    allowsExtensionsSince == .max ? [] : (value.fields ?? []).filter { $0.key.hasPrefix("x-") && self[$0.key] == nil }
   }
 }
 

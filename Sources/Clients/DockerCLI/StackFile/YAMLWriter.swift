@@ -62,18 +62,18 @@ package enum YAMLWriter {
   /// numbers, and letters sort after other characters unless they follow a digit.
   ///
   /// Source: go-yaml v3 `sorter.go`.
-  private static func keySortsBefore(_ one: String, _ other: String) -> Bool {
-    let common = zip(one, other).prefix { $0 == $1 }.count
-    let left = one.dropFirst(common)
-    let right = other.dropFirst(common)
+  private static func keySortsBefore(_ leftKey: String, _ rightKey: String) -> Bool {
+    let common = zip(leftKey, rightKey).prefix { $0 == $1 }.count
+    let left = leftKey.dropFirst(common)
+    let right = rightKey.dropFirst(common)
     guard let a = left.first, let b = right.first else { return !right.isEmpty }
-    let sharedDigits = String(one.prefix(common).reversed().prefix(while: \.isNumber).reversed())
+    let sharedDigits = String(leftKey.prefix(common).reversed().prefix(while: \.isNumber).reversed())
     if a.isLetter && b.isLetter { return a < b }
     if a.isLetter || b.isLetter { return sharedDigits.isEmpty ? b.isLetter : a.isLetter }
-    func numericSortKey(_ rest: Substring, _ first: Character) -> (Double, Int, Character) {
+    func numericSortKey(remainder rest: Substring, firstCharacter first: Character) -> (Double, Int, Character) {
       let digits = sharedDigits + rest.prefix(while: \.isNumber)
       return (Double(digits) ?? 0, digits.count, first)
     }
-    return numericSortKey(left, a) < numericSortKey(right, b)
+    return numericSortKey(remainder: left, firstCharacter: a) < numericSortKey(remainder: right, firstCharacter: b)
   }
 }

@@ -9,7 +9,7 @@ enum SwarmCACommand {
   private static let pemFile = Option.ValueKind.custom("pem-file", .once) { (path, host) throws(FlagError) in
     let text: String
     do throws(HostFileError) {
-      text = String(decoding: try host.readFile(host.absolute(path)), as: UTF8.self)
+      text = String(decoding: try host.readFile(host.absolutePath(path)), as: UTF8.self)
     } catch {
       throw FlagError("open \(path): \(error.reason)")
     }
@@ -27,7 +27,7 @@ enum SwarmCACommand {
       Option("ca-cert", nil, pemFile, "Path to the PEM-formatted root CA certificate to use for the new cluster"),
       Option("ca-key", nil, pemFile, "Path to the PEM-formatted root CA key to use for the new cluster"),
       Option("detach", "d", .bool, "Exit immediately instead of waiting for the root rotation to converge"),
-      Option("quiet", "q", .bool, "Suppress progress output"), SwarmOptions.certExpiry, SwarmOptions.externalCA,
+      Option("quiet", "q", .bool, "Suppress progress output"), SwarmCommandFlags.certExpiry, SwarmCommandFlags.externalCA,
     ], need: .manager, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
@@ -50,7 +50,7 @@ enum SwarmCACommand {
     }
     let certificate = flags.isSet("ca-cert") ? try readTextFile(flags.stringValue("ca-cert"), in: call.session) : ""
     let key = flags.isSet("ca-key") ? try readTextFile(flags.stringValue("ca-key"), in: call.session) : ""
-    SwarmOptions.applyCAFlags(flags, to: &cluster["Spec"], root: certificate, in: call.session.host)
+    SwarmCommandFlags.applyCAFlags(flags, to: &cluster["Spec"], rootCertificate: certificate, in: call.session.host)
     cluster["Spec"]["CAConfig"]["SigningCACert"] = .string(certificate)
     cluster["Spec"]["CAConfig"]["SigningCAKey"] = .string(key)
     if certificate.isEmpty && key.isEmpty {
@@ -80,14 +80,14 @@ enum SwarmCACommand {
     let digest = "desired root digest"
     let tls = "  rotated TLS certificates"
     let ca = "  rotated CA certificates"
-    for id in [digest, tls, ca] { progress.showStatus(id, id == ca ? " " : "") }
+    for id in [digest, tls, ca] { progress.showStatus(id: id, status: id == ca ? " " : "") }
     var isDone = false
     while !session.host.isInterrupted {
       let cluster = GoValue(try engine.get("/swarm"), as: "swarm.Swarm")
       if isDone { return }
       let nodes = try engine.get("/nodes").array ?? []
       let root = cluster["TLSInfo"]["TrustRoot"].string ?? ""
-      progress.showStatus(digest, "sha256:" + SHA256.hexDigest(root))
+      progress.showStatus(id: digest, status: "sha256:" + SHA256.hexDigest(root))
       let issuer = cluster["TLSInfo"]["CertIssuerPublicKey"]
       let subject = cluster["TLSInfo"]["CertIssuerSubject"]
       let issued = nodes.count {
@@ -96,10 +96,10 @@ enum SwarmCACommand {
           && trust["CertIssuerSubject"].string == subject.json.string
       }
       let trusting = nodes.count { $0["Description"]["TLSInfo"]["TrustRoot"].string == root }
-      progress.showStatus(tls, "", current: issued, total: nodes.count, units: "nodes")
+      progress.showStatus(id: tls, status: "", current: issued, total: nodes.count, units: "nodes")
       // Nodes switch their trust root only after all of them have certificates from the new CA.
       let isIssued = issued == nodes.count && !cluster["RootRotationInProgress"].isTrue
-      progress.showStatus(ca, " ", current: isIssued ? trusting : 0, total: nodes.count, units: "nodes")
+      progress.showStatus(id: ca, status: " ", current: isIssued ? trusting : 0, total: nodes.count, units: "nodes")
       isDone = isIssued && trusting == nodes.count
       engine.sleep(.milliseconds(200))
     }

@@ -1,7 +1,7 @@
 extension DockerCommandTree {
   static let swarm = CLICommand.group(
-    "swarm", "Manage Swarm",
-    [
+    name: "swarm", summary: "Manage Swarm",
+    subcommands: [
       SwarmCACommand.command, SwarmInitCommand.command, SwarmJoinCommand.command, SwarmJoinTokenCommand.command,
       SwarmLeaveCommand.command,
       SwarmUnlockCommand.command, SwarmUnlockKeyCommand.command, SwarmUpdateCommand.command,

@@ -7,9 +7,9 @@ import SimBase
 enum SwarmInitCommand {
   static let command = CLICommand(
     use: "init [OPTIONS]", short: "Initialize a swarm",
-    options: SwarmOptions.spec + [
-      SwarmOptions.listenAddress, SwarmOptions.advertiseAddress, SwarmOptions.dataPathAddress,
-      SwarmOptions.availability,
+    options: SwarmCommandFlags.spec + [
+      SwarmCommandFlags.listenAddress, SwarmCommandFlags.advertiseAddress, SwarmCommandFlags.dataPathAddress,
+      SwarmCommandFlags.availability,
       Option(
         "data-path-port", nil, .uint32,
         "Port number to use for data path traffic (1024 - 49151). "
@@ -29,7 +29,7 @@ enum SwarmInitCommand {
     let engine = call.session.engine()
     let pools = flags.allValues("default-addr-pool").flatMap { $0.split(separator: ",").map(String.init) }
     var request = GoValue.zero("swarm.InitRequest")
-    request["ListenAddr"] = .string(SwarmOptions.parseListenAddress(flags))
+    request["ListenAddr"] = .string(SwarmCommandFlags.parseListenAddress(flags))
     request["AdvertiseAddr"] = .string(flags.stringValue("advertise-addr"))
     request["DataPathAddr"] = .string(flags.stringValue("data-path-addr"))
     request["DataPathPort"] = .uint(flags.uintValue("data-path-port"))
@@ -37,8 +37,8 @@ enum SwarmInitCommand {
     request["ForceNewCluster"] = .bool(flags.isOn("force-new-cluster"))
     request["AutoLockManagers"] = .bool(flags.isOn("autolock"))
     request["SubnetSize"] = .uint(flags.uintValue("default-addr-pool-mask-length"))
-    request["Availability"] = .string(try SwarmOptions.parseAvailability(flags))
-    SwarmOptions.applyFlags(flags, to: &request["Spec"], in: call.session.host)
+    request["Availability"] = .string(try SwarmCommandFlags.parseAvailability(flags))
+    SwarmCommandFlags.applyFlags(flags, to: &request["Spec"], in: call.session.host)
     request["Spec"]["EncryptionConfig"]["AutoLockManagers"] = .bool(flags.isOn("autolock"))
     let node: String
     do throws(CLIError) {
@@ -50,12 +50,12 @@ enum SwarmInitCommand {
       throw isAboutAddress ? CLIError(error.message + " - specify one with --advertise-addr") : error
     }
     call.session.print("Swarm initialized: current node (\(node)) is now a manager.\n")
-    try JoinInstructionsPrinter.print(node: node, roles: [.worker], in: call.session)
+    try JoinInstructionsPrinter.printJoinCommands(managerNodeID: node, roles: [.worker], in: call.session)
     call.session.print(
       "To add a manager to this swarm, run 'docker swarm join-token manager' and follow the instructions.")
     if flags.isOn("autolock") {
       let key = try engine.get("/swarm/unlockkey")["UnlockKey"].string ?? ""
-      UnlockKeyPrinter.print(key, in: call.session)
+      UnlockKeyPrinter.printUnlockKey(key, in: call.session)
     }
   }
 

@@ -8,19 +8,19 @@ enum SwarmJoinCommand {
   static let command = CLICommand(
     use: "join [OPTIONS] HOST:PORT", short: "Join a swarm as a node and/or manager", arity: .exactly(1),
     options: [
-      SwarmOptions.listenAddress, SwarmOptions.advertiseAddress, SwarmOptions.dataPathAddress,
-      Option("token", nil, "Token for entry into the swarm"), SwarmOptions.availability,
+      SwarmCommandFlags.listenAddress, SwarmCommandFlags.advertiseAddress, SwarmCommandFlags.dataPathAddress,
+      Option("token", nil, "Token for entry into the swarm"), SwarmCommandFlags.availability,
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
     let request: JSON = [
-      "ListenAddr": .string(SwarmOptions.parseListenAddress(call.flags)),
+      "ListenAddr": .string(SwarmCommandFlags.parseListenAddress(call.flags)),
       "AdvertiseAddr": .string(call.flags.stringValue("advertise-addr")),
       "DataPathAddr": .string(call.flags.stringValue("data-path-addr")),
       "RemoteAddrs": [.string(call.arguments[0])],
       "JoinToken": .string(call.flags.stringValue("token")),
-      "Availability": .string(try SwarmOptions.parseAvailability(call.flags)),
+      "Availability": .string(try SwarmCommandFlags.parseAvailability(call.flags)),
     ]
     try engine.post("/swarm/join", body: request)
     let isManager = try engine.get("/info")["Swarm"]["ControlAvailable"].bool ?? false

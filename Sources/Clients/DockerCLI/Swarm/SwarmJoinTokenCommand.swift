@@ -21,7 +21,7 @@ enum SwarmJoinTokenCommand {
       let cluster = GoValue(try engine.get("/swarm"), as: "swarm.Swarm")
       try engine.post(
         "/swarm/update",
-        [
+        query: [
           "version": String(cluster["Version"]["Index"].integer ?? 0),
           "rotateWorkerToken": String(role == .worker), "rotateManagerToken": String(role == .manager),
           "rotateManagerUnlockKey": "false",
@@ -31,7 +31,7 @@ enum SwarmJoinTokenCommand {
     let cluster = try engine.get("/swarm")
     if isQuiet { return call.session.print(cluster["JoinTokens"][role == .worker ? "Worker" : "Manager"].string ?? "") }
     let node = try engine.get("/info")["Swarm"]["NodeID"].string ?? ""
-    try JoinInstructionsPrinter.print(node: node, roles: [role], in: call.session)
+    try JoinInstructionsPrinter.printJoinCommands(managerNodeID: node, roles: [role], in: call.session)
   }
 }
 
@@ -40,7 +40,7 @@ enum JoinInstructionsPrinter {
   enum Role: String { case worker, manager }
 
   /// Prints the join command for each role. The commands show the address of the manager with the given node ID.
-  static func print(node: String, roles: [Role], in session: CLISession) throws(CLIError) {
+  static func printJoinCommands(managerNodeID node: String, roles: [Role], in session: CLISession) throws(CLIError) {
     let engine = session.engine()
     let address = try engine.get("/nodes/\(node)")["ManagerStatus"]["Addr"].string
     let cluster = try engine.get("/swarm")

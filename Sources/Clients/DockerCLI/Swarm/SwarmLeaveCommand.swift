@@ -6,7 +6,7 @@ enum SwarmLeaveCommand {
     use: "leave [OPTIONS]", short: "Leave the swarm",
     options: [Option("force", "f", .bool, "Force this node to leave the swarm, ignoring warnings")], need: .member,
     run: { (call: CommandInvocation) throws(CLIError) in
-      try call.session.engine().post("/swarm/leave", call.flags.isOn("force") ? ["force": "1"] : [:])
+      try call.session.engine().post("/swarm/leave", query: call.flags.isOn("force") ? ["force": "1"] : [:])
       call.session.print("Node left the swarm.")
     })
 }

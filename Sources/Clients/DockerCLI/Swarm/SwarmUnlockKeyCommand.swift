@@ -29,13 +29,13 @@ enum SwarmUnlockKeyCommand {
       throw CLIError("could not fetch unlock key: \(error.message)")
     }
     if key.isEmpty { throw CLIError("no unlock key is set") }
-    if isQuiet { call.session.print(key) } else { UnlockKeyPrinter.print(key, in: call.session) }
+    if isQuiet { call.session.print(key) } else { UnlockKeyPrinter.printUnlockKey(key, in: call.session) }
   }
 }
 
 /// Prints an unlock key with instructions for using it.
 enum UnlockKeyPrinter {
-  static func print(_ key: String, in session: CLISession) {
+  static func printUnlockKey(_ key: String, in session: CLISession) {
     if key.isEmpty { return }
     session.print(
       """

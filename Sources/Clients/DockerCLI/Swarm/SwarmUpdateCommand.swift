@@ -7,25 +7,25 @@ import SimBase
 enum SwarmUpdateCommand {
   static let command = CLICommand(
     use: "update [OPTIONS]", short: "Update the swarm",
-    options: SwarmOptions.spec + [Option("autolock", nil, .bool, "Change manager autolocking setting (true|false)")],
+    options: SwarmCommandFlags.spec + [Option("autolock", nil, .bool, "Change manager autolocking setting (true|false)")],
     need: .manager, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     if call.flags.names.isEmpty {
-      return call.session.write(call.session.helpText(on: call.command, path: call.path))
+      return call.session.write(call.session.helpText(for: call.command, path: call.path))
     }
     let engine = call.session.engine()
     var cluster = GoValue(try engine.get("/swarm"), as: "swarm.Swarm")
     let wasLocking = cluster["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue
     let root = cluster["TLSInfo"]["TrustRoot"].string ?? ""
-    SwarmOptions.applyFlags(call.flags, to: &cluster["Spec"], root: root, in: call.session.host)
+    SwarmCommandFlags.applyFlags(call.flags, to: &cluster["Spec"], rootCertificate: root, in: call.session.host)
     if call.flags.isSet("autolock") {
       cluster["Spec"]["EncryptionConfig"]["AutoLockManagers"] = .bool(call.flags.isOn("autolock"))
     }
     try SwarmUpdateCommand.sendSwarmUpdate(cluster, to: engine)
     call.session.print("Swarm updated.")
     if !wasLocking, cluster["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue {
-      UnlockKeyPrinter.print(try engine.get("/swarm/unlockkey")["UnlockKey"].string ?? "", in: call.session)
+      UnlockKeyPrinter.printUnlockKey(try engine.get("/swarm/unlockkey")["UnlockKey"].string ?? "", in: call.session)
     }
   }
 
@@ -35,7 +35,7 @@ enum SwarmUpdateCommand {
   {
     try engine.post(
       "/swarm/update",
-      [
+      query: [
         "version": String(cluster["Version"]["Index"].integer ?? 0), "rotateWorkerToken": "false",
         "rotateManagerToken": "false", "rotateManagerUnlockKey": String(rotatingUnlockKey),
       ], body: cluster["Spec"].json)

@@ -4,8 +4,8 @@ import SimBase
 
 extension DockerCommandTree {
   static let context = CLICommand.group(
-    "context", "Manage contexts",
-    [
+    name: "context", summary: "Manage contexts",
+    subcommands: [
       ContextCommands.create, ContextUpdateAndTransferCommands.export, ContextUpdateAndTransferCommands.import,
       ContextCommands.inspect,
       ContextCommands.list, ContextCommands.remove, ContextCommands.show, ContextUpdateAndTransferCommands.update,
@@ -33,7 +33,7 @@ enum ContextCommands {
 
   static let create = CLICommand(
     use: "create [OPTIONS] CONTEXT", short: "Create a context",
-    long: longHelp("Create a context", verb: "create"),
+    long: longHelp(summary: "Create a context", subcommand: "create"),
     arity: .exactly(1),
     options: [
       Option("description", nil, "Description of the context"),
@@ -53,7 +53,7 @@ enum ContextCommands {
     arity: .any, options: [InspectOutputPrinter.formatOption], run: runInspect)
 
   /// Returns the long help of a command that takes a `--docker` endpoint.
-  static func longHelp(_ short: String, verb: String) -> String {
+  static func longHelp(summary short: String, subcommand verb: String) -> String {
     """
     \(short)
 
@@ -80,11 +80,11 @@ enum ContextCommands {
     let session = call.session
     let store = DockerContextStore(session: session)
     let current = session.contextName
-    var rows = [makeTableRow("default", defaultDescription, session.defaultAddress, current == "default")]
+    var rows = [makeTableRow(name: "default", description: defaultDescription, host: session.defaultAddress, isCurrent: current == "default")]
     for record in store.records {
       let name = record["Name"].string ?? ""
       let host = record["Endpoints"]["docker"]["Host"].string ?? ""
-      rows.append(makeTableRow(name, record["Metadata"]["Description"].string ?? "", host, current == name))
+      rows.append(makeTableRow(name: name, description: record["Metadata"]["Description"].string ?? "", host: host, isCurrent: current == name))
     }
     let listing = ListFormatter(
       headers: [
@@ -92,7 +92,7 @@ enum ContextCommands {
         ("Error", "ERROR"),
       ],
       table: "{{.Name}}{{if .Current}} *{{end}}\t{{.Description}}\t{{.DockerEndpoint}}\t{{.Error}}", quiet: "{{.Name}}")
-    let sorted = rows.sorted(naturallyBy: { $0.member("Name", [])?.string ?? "" })
+    let sorted = rows.sorted(naturallyBy: { $0.member("Name", arguments: [])?.string ?? "" })
     session.write(
       try listing.formatRows(sorted, format: call.flags.stringValue("format"), quiet: call.flags.isOn("quiet")))
     if session.host.environmentVariable("DOCKER_HOST")?.isEmpty == false, session.globals.context == nil {
@@ -102,7 +102,7 @@ enum ContextCommands {
     }
   }
 
-  private static func makeTableRow(_ name: String, _ description: String, _ host: String, _ isCurrent: Bool) -> TableRow
+  private static func makeTableRow(name: String, description: String, host: String, isCurrent: Bool) -> TableRow
   {
     TableRow(
       "formatter.clientContextContext",
@@ -118,7 +118,7 @@ enum ContextCommands {
     guard call.arguments.count == 1, let name = call.arguments.first else {
       throw CLIError("accepts 1 arg(s), received \(call.arguments.count)")
     }
-    if name != "default" { _ = try loadExistingContext(name, session) }
+    if name != "default" { _ = try loadExistingContext(named: name, in: session) }
     try DockerContextStore(session: session).setCurrentContext(name)
     session.print(name)
     session.warn("Current context is now \(name.goQuoted)")
@@ -130,7 +130,7 @@ enum ContextCommands {
   }
 
   /// Returns a context's metadata. Throws if the context does not exist.
-  static func loadExistingContext(_ name: String, _ session: CLISession) throws(CLIError) -> JSON {
+  static func loadExistingContext(named name: String, in session: CLISession) throws(CLIError) -> JSON {
     let store = DockerContextStore(session: session)
     if let record = store.loadMetadata(of: name) { return record }
     throw CLIError(
@@ -140,12 +140,12 @@ enum ContextCommands {
   private static func runCreate(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let name = call.arguments[0]
-    try checkNameIsAvailable(name, session)
+    try checkNameIsAvailable(name, in: session)
     var copy = makeContextMetadata(of: name, host: engineAddress(of: call))
     if call.flags.isSet("docker") {
       if call.flags.isSet("from") { throw CLIError("cannot use --docker flag when --from is set") }
     } else if case let source = call.flags.valueIfGiven("from") ?? session.contextName, source != "default" {
-      copy = try loadExistingContext(source, session)
+      copy = try loadExistingContext(named: source, in: session)
     } else {
       copy[field: "Metadata"] = ["Description": .string(defaultDescription)]
     }
@@ -169,7 +169,7 @@ enum ContextCommands {
   }
 
   /// Throws if `name` is not a valid context name or is already in use.
-  static func checkNameIsAvailable(_ name: String, _ session: CLISession) throws(CLIError) {
+  static func checkNameIsAvailable(_ name: String, in session: CLISession) throws(CLIError) {
     try checkName(name)
     if DockerContextStore(session: session).loadMetadata(of: name) != nil {
       throw CLIError("context \(name.goQuoted) already exists")
@@ -177,9 +177,9 @@ enum ContextCommands {
   }
 
   /// Returns the engine address from `--docker`, or the default address.
-  static func engineAddress(of call: CommandInvocation) -> String {
-    parseKeyValuePairs(call.flags.stringValue("docker").split(separator: ",").map(String.init))["host"]
-      ?? call.session.defaultAddress
+  static func engineAddress(of invocation: CommandInvocation) -> String {
+    parseKeyValuePairs(invocation.flags.stringValue("docker").split(separator: ",").map(String.init))["host"]
+      ?? invocation.session.defaultAddress
   }
 
   /// Returns the `meta.json` contents for a new context.
@@ -200,7 +200,7 @@ enum ContextCommands {
     record[field: "Name"] = .string(name)
     record[field: "Metadata"] = metadata
     do throws(HostFileError) {
-      try session.host.replaceFile(DockerContextStore(session: session).metadataPath(of: name), Array(record.text.utf8))
+      try session.host.replaceFile(DockerContextStore(session: session).metadataPath(of: name), contents: Array(record.text.utf8))
     } catch {
       throw CLIError(error.reason)
     }
@@ -215,7 +215,7 @@ enum ContextCommands {
         throw CLIError("context \(name.goQuoted) is in use, set -f flag to force remove")
       }
       if !isForced, store.loadMetadata(of: name) == nil { throw CLIError("context \(name.goQuoted) does not exist") }
-      try store.remove(name)
+      try store.removeContext(named: name)
       call.session.print(name)
     }
   }
@@ -229,7 +229,7 @@ enum ContextCommands {
       let record: JSON =
         isDefault
         ? ["Endpoints": ["docker": ["Host": .string(session.defaultAddress), "SkipTLSVerify": false]]]
-        : try loadExistingContext(name, session)
+        : try loadExistingContext(named: name, in: session)
       let folder = isDefault ? "<IN MEMORY>" : session.configFolder + "/contexts"
       let id = SHA256.hexDigest(name)
       let document: JSON = [

@@ -8,7 +8,7 @@ import SimBase
 enum ContextUpdateAndTransferCommands {
   static let update = CLICommand(
     use: "update [OPTIONS] CONTEXT", short: "Update a context",
-    long: ContextCommands.longHelp("Update a context", verb: "update"), arity: .exactly(1),
+    long: ContextCommands.longHelp(summary: "Update a context", subcommand: "update"), arity: .exactly(1),
     options: [
       Option("description", nil, "Description of the context"),
       Option("docker", nil, .pairs, shows: "[]", "set the docker endpoint"),
@@ -25,7 +25,7 @@ enum ContextUpdateAndTransferCommands {
     let session = call.session
     let name = call.arguments[0]
     try ContextCommands.checkName(name)
-    var record = try ContextCommands.loadExistingContext(name, session)
+    var record = try ContextCommands.loadExistingContext(named: name, in: session)
     if call.flags.isSet("docker") {
       let endpoints = ContextCommands.makeContextMetadata(of: name, host: ContextCommands.engineAddress(of: call))[
         "Endpoints"]
@@ -45,7 +45,7 @@ enum ContextUpdateAndTransferCommands {
     let record =
       name == "default"
       ? ContextCommands.makeContextMetadata(of: "default", host: session.defaultAddress)
-      : try ContextCommands.loadExistingContext(name, session)
+      : try ContextCommands.loadExistingContext(named: name, in: session)
     var archive = TarArchive()
     archive.add(.init(path: "meta.json", kind: .file(Array(record.text.utf8)), mode: 0o644))
     archive.add(.init(path: "tls", kind: .directory, mode: 0o700))
@@ -55,10 +55,10 @@ enum ContextUpdateAndTransferCommands {
       }
       return session.host.write(archive.bytes, to: .output)
     }
-    let path = session.host.absolute(target)
+    let path = session.host.absolutePath(target)
     if session.host.fileExists(path) { throw CLIError("open \(target): file exists") }
     do throws(HostFileError) {
-      try session.host.replaceFile(path, archive.bytes)
+      try session.host.replaceFile(path, contents: archive.bytes)
     } catch {
       throw CLIError("open \(target): \(error.reason)")
     }
@@ -69,7 +69,7 @@ enum ContextUpdateAndTransferCommands {
     let session = call.session
     let name = call.arguments[0]
     let source = call.arguments[1]
-    try ContextCommands.checkNameIsAvailable(name, session)
+    try ContextCommands.checkNameIsAvailable(name, in: session)
     let bytes = source == "-" ? session.readAllInput() : try session.host.contents(of: source)
     guard let archive = TarArchive(bytes) else { throw CLIError("unexpected context file") }
     var record: JSON?

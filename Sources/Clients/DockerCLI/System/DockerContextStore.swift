@@ -45,7 +45,7 @@ struct DockerContextStore {
 
   /// Removes a context and its certificates. The user's real Docker CLI reads these files too, so no reference to the
   /// context may remain, including in `config.json`.
-  func remove(_ name: String) throws(CLIError) {
+  func removeContext(named name: String) throws(CLIError) {
     if session.settings["currentContext"].string == name { try setCurrentContext("default") }
     for kind in ["meta", "tls"] {
       let path = session.configFolder + "/contexts/\(kind)/\(SHA256.hexDigest(name))"

@@ -15,7 +15,7 @@ package struct LabDockerContexts {
   /// Creates a context, or updates the context of that name if this lab owns it.
   package func saveContext(_ name: String, host: String, description: String, isCurrent: Bool) throws(CLIError) {
     if store.loadMetadata(of: name).map(isOwned) != true {
-      try ContextCommands.checkNameIsAvailable(name, store.session)
+      try ContextCommands.checkNameIsAvailable(name, in: store.session)
     }
     var record = ContextCommands.makeContextMetadata(of: name, host: host)
     record[field: "Metadata"] = .object([JSON.Field(Self.ownerField, .string(owner))])
@@ -25,7 +25,7 @@ package struct LabDockerContexts {
 
   /// Removes all contexts that this lab owns. If one of them is current, Docker reverts to its default context.
   package func removeAll() throws(CLIError) {
-    for name in store.records.filter(isOwned).compactMap({ $0["Name"].string }) { try store.remove(name) }
+    for name in store.records.filter(isOwned).compactMap({ $0["Name"].string }) { try store.removeContext(named: name) }
   }
 
   private func isOwned(_ record: JSON) -> Bool { record["Metadata"][Self.ownerField].string == owner }

@@ -23,13 +23,13 @@ enum SystemDiskUsageCommand {
     let format = call.flags.stringValue("format")
     if call.flags.isOn("verbose") {
       let isJSON = format == "json" || format == "{{json .}}"
-      return try isJSON ? printJSON(usage, call.session) : printVerbose(usage, call.session)
+      return try isJSON ? printJSON(usage, in: call.session) : printVerboseUsage(usage, in: call.session)
     }
     let rows = [imageUsageRow(usage), containerUsageRow(usage), volumeUsageRow(usage), buildCacheUsageRow(usage)]
     call.session.write(try listing.formatRows(rows, format: format, quiet: false))
   }
 
-  private static func makeUsageRow(_ type: String, _ total: Int, _ active: Int, _ size: Int64, _ free: Int64)
+  private static func makeUsageRow(type: String, totalCount total: Int, activeCount active: Int, sizeBytes size: Int64, reclaimableBytes free: Int64)
     -> TableRow
   {
     let share = size > 0 ? " (\(free * 100 / size)%)" : ""
@@ -52,7 +52,7 @@ enum SystemDiskUsageCommand {
       if whole == -1 || shared == -1 { continue }
       used += whole - shared
     }
-    return makeUsageRow("Images", images.count, images.count { ($0["Containers"].int ?? 0) > 0 }, size, size - used)
+    return makeUsageRow(type: "Images", totalCount: images.count, activeCount: images.count { ($0["Containers"].int ?? 0) > 0 }, sizeBytes: size, reclaimableBytes: size - used)
   }
 
   private static func containerUsageRow(_ usage: JSON) -> TableRow {
@@ -64,7 +64,7 @@ enum SystemDiskUsageCommand {
       if !live.contains(container["State"].string ?? "") { free += container["SizeRw"].int ?? 0 }
     }
     return makeUsageRow(
-      "Containers", containers.count, containers.count { live.contains($0["State"].string ?? "") }, size, free)
+      type: "Containers", totalCount: containers.count, activeCount: containers.count { live.contains($0["State"].string ?? "") }, sizeBytes: size, reclaimableBytes: free)
   }
 
   private static func volumeUsageRow(_ usage: JSON) -> TableRow {
@@ -78,7 +78,7 @@ enum SystemDiskUsageCommand {
       if links == 0 { free += own }
     }
     return makeUsageRow(
-      "Local Volumes", volumes.count, volumes.count { ($0["UsageData"]["RefCount"].int ?? 0) > 0 }, size, free)
+      type: "Local Volumes", totalCount: volumes.count, activeCount: volumes.count { ($0["UsageData"]["RefCount"].int ?? 0) > 0 }, sizeBytes: size, reclaimableBytes: free)
   }
 
   private static func buildCacheUsageRow(_ usage: JSON) -> TableRow {
@@ -88,34 +88,34 @@ enum SystemDiskUsageCommand {
       if record["Shared"].bool != true { size += record["Size"].int ?? 0 }
       if record["InUse"].bool == true, record["Shared"].bool != true { used += record["Size"].int ?? 0 }
     }
-    return makeUsageRow("Build Cache", records.count, records.count { $0["InUse"].bool == true }, size, size - used)
+    return makeUsageRow(type: "Build Cache", totalCount: records.count, activeCount: records.count { $0["InUse"].bool == true }, sizeBytes: size, reclaimableBytes: size - used)
   }
 
   /// Prints the verbose usage as one JSON object, without truncation.
-  private static func printJSON(_ usage: JSON, _ session: CLISession) throws(CLIError) {
+  private static func printJSON(_ usage: JSON, in session: CLISession) throws(CLIError) {
     let now = session.now
-    func formatJSONList(_ name: String, _ rows: [TableRow]) throws(CLIError) -> String {
+    func formatJSONList(named name: String, rows: [TableRow]) throws(CLIError) -> String {
       let listing = ListFormatter(headers: [], table: "")
       let lines = try listing.formatRows(rows, format: "json", quiet: false).split(separator: "\n")
       return "\"\(name)\":[\(lines.joined(separator: ","))]"
     }
-    let images = (usage["Images"].array ?? []).flatMap { makeImageRows($0, isTruncated: false, now) }
+    let images = (usage["Images"].array ?? []).flatMap { makeImageRows($0, isTruncated: false, now: now) }
     let containers = (usage["Containers"].array ?? []).map {
       ContainerListCommand.makeTableRow($0, isTruncated: false, now: now).truncatingField("Size", from: "(")
     }
     let lists = [
-      try formatJSONList("Images", images), try formatJSONList("Containers", containers),
-      try formatJSONList("Volumes", (usage["Volumes"].array ?? []).map(VolumeListCommand.makeTableRow)),
-      try formatJSONList("BuildCache", []),
+      try formatJSONList(named: "Images", rows: images), try formatJSONList(named: "Containers", rows: containers),
+      try formatJSONList(named: "Volumes", rows: (usage["Volumes"].array ?? []).map(VolumeListCommand.makeTableRow)),
+      try formatJSONList(named: "BuildCache", rows: []),
     ]
     session.print("{\(lists.joined(separator: ","))}")
   }
 
   /// Returns an image's rows without digests. An untagged image shows `<none>` as its repository.
-  private static func makeImageRows(_ image: JSON, isTruncated: Bool, _ now: Timestamp) -> [TableRow] {
+  private static func makeImageRows(_ image: JSON, isTruncated: Bool, now: Timestamp) -> [TableRow] {
     ImageListCommand.makeTableRows(image, isTruncated: isTruncated, showsDigest: false, now: now).map { row in
       var row = row
-      let isTagged = row.member("Tag", [])?.string != "<none>"
+      let isTagged = row.member("Tag", arguments: [])?.string != "<none>"
       for place in row.fields.indices {
         if row.fields[place].name == "Digest" { row.fields[place].value = "" }
         if row.fields[place].name == "Repository", !isTagged { row.fields[place].value = "<none>" }
@@ -124,17 +124,17 @@ enum SystemDiskUsageCommand {
     }
   }
 
-  private static func printVerbose(_ usage: JSON, _ session: CLISession) throws(CLIError) {
+  private static func printVerboseUsage(_ usage: JSON, in session: CLISession) throws(CLIError) {
     let now = session.now
     func formatSection(
-      _ title: String, _ listing: ListFormatter, _ table: String, _ rows: [TableRow]
+      title: String, formatter listing: ListFormatter, tableTemplate table: String, rows: [TableRow]
     ) throws(CLIError) -> String {
       var listing = listing
       listing.table = table
       return "\(title)\n\n" + (try listing.formatRows(rows, format: "", quiet: false))
     }
     // An image shows under its first name only.
-    let images = (usage["Images"].array ?? []).compactMap { makeImageRows($0, isTruncated: true, now).first }
+    let images = (usage["Images"].array ?? []).compactMap { makeImageRows($0, isTruncated: true, now: now).first }
     let containers = (usage["Containers"].array ?? []).map {
       ContainerListCommand.makeTableRow($0, isTruncated: true, now: now)
     }
@@ -145,19 +145,19 @@ enum SystemDiskUsageCommand {
       ], table: "")
     let sections = [
       try formatSection(
-        "Images space usage:", ImageListCommand.listing,
-        "{{.Repository}}\t{{.Tag}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}\t{{.SharedSize}}\t{{.UniqueSize}}\t"
-          + "{{.Containers}}", images),
+        title: "Images space usage:", formatter: ImageListCommand.listing,
+        tableTemplate: "{{.Repository}}\t{{.Tag}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}\t{{.SharedSize}}\t{{.UniqueSize}}\t"
+          + "{{.Containers}}", rows: images),
       try formatSection(
-        "Containers space usage:", ContainerListCommand.listing,
-        "{{.ID}}\t{{.Image}}\t{{.Command}}\t{{.LocalVolumes}}\t{{.Size}}\t{{.RunningFor}}\t{{.Status}}\t{{.Names}}",
-        containers.map { $0.truncatingField("Size", from: "(") }),
+        title: "Containers space usage:", formatter: ContainerListCommand.listing,
+        tableTemplate: "{{.ID}}\t{{.Image}}\t{{.Command}}\t{{.LocalVolumes}}\t{{.Size}}\t{{.RunningFor}}\t{{.Status}}\t{{.Names}}",
+        rows: containers.map { $0.truncatingField("Size", from: "(") }),
       try formatSection(
-        "Local Volumes space usage:", VolumeListCommand.listing, "{{.Name}}\t{{.Links}}\t{{.Size}}",
-        (usage["Volumes"].array ?? []).map(VolumeListCommand.makeTableRow)),
+        title: "Local Volumes space usage:", formatter: VolumeListCommand.listing, tableTemplate: "{{.Name}}\t{{.Links}}\t{{.Size}}",
+        rows: (usage["Volumes"].array ?? []).map(VolumeListCommand.makeTableRow)),
       try formatSection(
-        "Build cache usage: 0B", cache,
-        "{{.ID}}\t{{.CacheType}}\t{{.Size}}\t{{.CreatedSince}}\t{{.LastUsedSince}}\t{{.UsageCount}}\t{{.Shared}}", []),
+        title: "Build cache usage: 0B", formatter: cache,
+        tableTemplate: "{{.ID}}\t{{.CacheType}}\t{{.Size}}\t{{.CreatedSince}}\t{{.LastUsedSince}}\t{{.UsageCount}}\t{{.Shared}}", rows: []),
     ]
     session.write(sections.joined(separator: "\n"))
   }

@@ -18,7 +18,7 @@ enum SystemEventsCommand {
     var query = call.flags.filters().query
     for name in ["since", "until"] {
       guard let text = call.flags.valueIfGiven(name), !text.isEmpty else { continue }
-      guard let date = try? parseTimeFlag(text, now: call.session.now, of: name) else {
+      guard let date = try? parseTimeFlag(text, now: call.session.now, flagName: name) else {
         throw CLIError("failed to parse value as time or duration: \(text.goQuoted)")
       }
       query[name] = date
@@ -29,13 +29,13 @@ enum SystemEventsCommand {
     if !format.isEmpty {
       do throws(TemplateError) {
         let parsed = try Template(format == "json" ? "{{json .}}" : format)
-        _ = try parsed.run(on: .pointer(type, type.zero))
+        _ = try parsed.execute(on: .pointer(type, type.zero))
         template = parsed
       } catch {
         throw CLIError("Error parsing format: \(error.message)", status: 64)
       }
     }
-    let stream = try call.session.engine().open("GET", "/events", query)
+    let stream = try call.session.engine().openStream(method: "GET", path: "/events", query: query)
     defer { stream.close() }
     var pending: [UInt8] = []
     while !call.session.host.isInterrupted, let more = stream.read() {
@@ -43,15 +43,15 @@ enum SystemEventsCommand {
       while let end = pending.firstIndex(of: UInt8(ascii: "\n")) {
         let line = Array(pending[..<end])
         pending.removeSubrange(...end)
-        if let event = try? JSON.parse(line) { call.session.print(try formatEvent(event, template)) }
+        if let event = try? JSON.parse(line) { call.session.print(try formatEvent(event, template: template)) }
       }
     }
   }
 
-  private static func formatEvent(_ event: JSON, _ template: Template?) throws(CLIError) -> String {
+  private static func formatEvent(_ event: JSON, template: Template?) throws(CLIError) -> String {
     if let template {
       do throws(TemplateError) {
-        return try template.run(on: GoValue(event, as: "events.Message"))
+        return try template.execute(on: GoValue(event, as: "events.Message"))
       } catch {
         throw CLIError(error.message)
       }

@@ -1,7 +1,7 @@
 extension DockerCommandTree {
   static let system = CLICommand.group(
-    "system", "Manage Docker",
-    [
+    name: "system", summary: "Manage Docker",
+    subcommands: [
       SystemDiskUsageCommand.command, SystemEventsCommand.command, SystemInfoCommand.command,
       SystemPruneCommand.command,
     ])

@@ -14,7 +14,7 @@ enum SystemInfoCommand {
     var info = JSON.object([])
     var failure: CLIError?
     do throws(CLIError) { info = try call.session.engine().get("/info") } catch { failure = error }
-    if !format.isEmpty { return try printFormattedInfo(info, format, failure, call.session) }
+    if !format.isEmpty { return try printFormattedInfo(info, format: format, serverError: failure, in: call.session) }
     var text = ServerInfoFormatter(info: info)
     call.session.write("Client:\n Version:    \(DockerCommandLine.version)\n Context:    \(call.session.contextName)\n")
     call.session.write(" Debug Mode: \(call.session.globals.isDebug)\n")
@@ -29,7 +29,7 @@ enum SystemInfoCommand {
   }
 
   private static func printFormattedInfo(
-    _ info: JSON, _ format: String, _ failure: CLIError?, _ session: CLISession
+    _ info: JSON, format: String, serverError failure: CLIError?, in session: CLISession
   ) throws(CLIError) {
     var fields = info.fields ?? []
     if let failure { fields.append(.init("ServerErrors", [.string(failure.message)])) }
@@ -55,7 +55,7 @@ enum SystemInfoCommand {
       if let swarm = fields.first(where: { $0.key == "Swarm" }) {
         info["Swarm"] = GoValue(swarm.value, as: "swarm.Info")
       }
-      text = try template.run(on: info)
+      text = try template.execute(on: info)
     } catch {
       failure = CLIError(error.message)
     }
@@ -72,7 +72,7 @@ private struct ServerInfoFormatter {
   init(info: JSON) { self.info = info }
 
   private mutating func appendLine(_ text: String) { out += text + "\n" }
-  private mutating func appendField(_ title: String, _ key: String) {
+  private mutating func appendField(title: String, key: String) {
     appendLine(" \(title): \(scalarText(info[key]))")
   }
 
@@ -88,17 +88,17 @@ private struct ServerInfoFormatter {
   private func stringList(_ value: JSON) -> [String] { (value.array ?? []).compactMap(\.string) }
 
   mutating func formatServerSection() -> String {
-    appendField("Containers", "Containers")
+    appendField(title: "Containers", key: "Containers")
     appendLine("  Running: \(scalarText(info["ContainersRunning"]))")
     appendLine("  Paused: \(scalarText(info["ContainersPaused"]))")
     appendLine("  Stopped: \(scalarText(info["ContainersStopped"]))")
-    appendField("Images", "Images")
-    appendField("Server Version", "ServerVersion")
-    appendField("Storage Driver", "Driver")
+    appendField(title: "Images", key: "Images")
+    appendField(title: "Server Version", key: "ServerVersion")
+    appendField(title: "Storage Driver", key: "Driver")
     for pair in info["DriverStatus"].array ?? [] { appendLine("  \(scalarText(pair[0])): \(scalarText(pair[1]))") }
-    appendField("Logging Driver", "LoggingDriver")
-    appendField("Cgroup Driver", "CgroupDriver")
-    appendField("Cgroup Version", "CgroupVersion")
+    appendField(title: "Logging Driver", key: "LoggingDriver")
+    appendField(title: "Cgroup Driver", key: "CgroupDriver")
+    appendField(title: "Cgroup Version", key: "CgroupVersion")
     appendLine(" Plugins:")
     let plugins = info["Plugins"]
     appendLine("  Volume: \(stringList(plugins["Volume"]).joined(separator: " "))")
@@ -112,13 +112,13 @@ private struct ServerInfoFormatter {
       appendLine(" CDI spec directories:")
       for folder in folders { appendLine("  \(folder)") }
     }
-    appendSwarm()
+    appendSwarmSection()
     appendRuntimes()
     appendHostDetails()
     return out
   }
 
-  private mutating func appendSwarm() {
+  private mutating func appendSwarmSection() {
     let swarm = info["Swarm"]
     let state = swarm["LocalNodeState"].string ?? ""
     appendLine(" Swarm: \(state)")
@@ -127,7 +127,7 @@ private struct ServerInfoFormatter {
     if let error = swarm["Error"].string, !error.isEmpty { appendLine("  Error: \(error)") }
     let isManager = swarm["ControlAvailable"].bool ?? false
     appendLine("  Is Manager: \(isManager)")
-    if isManager, !swarm["Cluster"].isNull, (swarm["Error"].string ?? "").isEmpty { appendCluster(swarm) }
+    if isManager, !swarm["Cluster"].isNull, (swarm["Error"].string ?? "").isEmpty { appendClusterDetails(swarm) }
     appendLine("  Node Address: \(scalarText(swarm["NodeAddr"]))")
     let managers = (swarm["RemoteManagers"].array ?? []).compactMap { $0["Addr"].string }.sorted()
     if !managers.isEmpty {
@@ -136,7 +136,7 @@ private struct ServerInfoFormatter {
     }
   }
 
-  private mutating func appendCluster(_ swarm: JSON) {
+  private mutating func appendClusterDetails(_ swarm: JSON) {
     let cluster = swarm["Cluster"]
     let spec = cluster["Spec"]
     appendLine("  ClusterID: \(scalarText(cluster["ID"]))")
@@ -180,10 +180,10 @@ private struct ServerInfoFormatter {
     let names = (info["Runtimes"].fields ?? []).map(\.key)
     if !names.isEmpty {
       appendLine(" Runtimes: " + names.sorted().joined(separator: " "))
-      appendField("Default Runtime", "DefaultRuntime")
+      appendField(title: "Default Runtime", key: "DefaultRuntime")
     }
     guard info["OSType"].string == "linux" else { return }
-    appendField("Init Binary", "InitBinary")
+    appendField(title: "Init Binary", key: "InitBinary")
     for (title, key) in [("containerd", "ContainerdCommit"), ("runc", "RuncCommit"), ("init", "InitCommit")] {
       appendLine(" \(title) version: \(scalarText(info[key]["ID"]))")
     }
@@ -203,16 +203,16 @@ private struct ServerInfoFormatter {
   }
 
   private mutating func appendHostDetails() {
-    appendField("Kernel Version", "KernelVersion")
-    appendField("Operating System", "OperatingSystem")
-    appendField("OSType", "OSType")
-    appendField("Architecture", "Architecture")
-    appendField("CPUs", "NCPU")
+    appendField(title: "Kernel Version", key: "KernelVersion")
+    appendField(title: "Operating System", key: "OperatingSystem")
+    appendField(title: "OSType", key: "OSType")
+    appendField(title: "Architecture", key: "Architecture")
+    appendField(title: "CPUs", key: "NCPU")
     appendLine(" Total Memory: \(formatBinarySize(Double(info["MemTotal"].int ?? 0)))")
-    appendField("Name", "Name")
-    appendField("ID", "ID")
-    appendField("Docker Root Dir", "DockerRootDir")
-    appendField("Debug Mode", "Debug")
+    appendField(title: "Name", key: "Name")
+    appendField(title: "ID", key: "ID")
+    appendField(title: "Docker Root Dir", key: "DockerRootDir")
+    appendField(title: "Debug Mode", key: "Debug")
     if info["Debug"].bool == true {
       appendLine("  File Descriptors: \(info["NFd"].int ?? 0)")
       appendLine("  Goroutines: \(info["NGoroutines"].int ?? 0)")
@@ -220,16 +220,16 @@ private struct ServerInfoFormatter {
       appendLine("  EventsListeners: \(info["NEventsListener"].int ?? 0)")
     }
     for (title, key) in [("HTTP Proxy", "HttpProxy"), ("HTTPS Proxy", "HttpsProxy"), ("No Proxy", "NoProxy")]
-    where info[key].string?.isEmpty == false { appendField(title, key) }
+    where info[key].string?.isEmpty == false { appendField(title: title, key: key) }
     let labels = stringList(info["Labels"])
     if !labels.isEmpty {
       appendLine(" Labels:")
       for label in labels { appendLine("  \(label)") }
     }
-    appendField("Experimental", "ExperimentalBuild")
+    appendField(title: "Experimental", key: "ExperimentalBuild")
     appendRegistries()
-    appendField("Live Restore Enabled", "LiveRestoreEnabled")
-    if info["ProductLicense"].string?.isEmpty == false { appendField("Product License", "ProductLicense") }
+    appendField(title: "Live Restore Enabled", key: "LiveRestoreEnabled")
+    if info["ProductLicense"].string?.isEmpty == false { appendField(title: "Product License", key: "ProductLicense") }
     let pools = info["DefaultAddressPools"].array ?? []
     if !pools.isEmpty { appendLine(" Default Address Pools:") }
     for pool in pools { appendLine("   Base: \(pool["Base"].string ?? ""), Size: \(pool["Size"].int ?? 0)") }

@@ -29,7 +29,7 @@ enum SystemVersionCommand {
       do throws(CLIError) {
         call.session.write(
           try renderFormat(
-            format, InspectResponseConverter.makeGoValue(document, named: "system.versionInfo"), document))
+            format, value: InspectResponseConverter.makeGoValue(document, named: "system.versionInfo"), document: document))
       } catch {
         call.session.print("")
         throw error
@@ -38,13 +38,13 @@ enum SystemVersionCommand {
     if let failure { throw failure }
   }
 
-  private static func renderFormat(_ format: String, _ value: GoValue, _ document: JSON) throws(CLIError) -> String {
+  private static func renderFormat(_ format: String, value: GoValue, document: JSON) throws(CLIError) -> String {
     if format == "json" { return document.text + "\n" }
     let template: Template
     do throws(TemplateError) { template = try Template(format, name: "version") } catch {
       throw CLIError("template parsing error: \(error.message)", status: 64)
     }
-    do throws(TemplateError) { return try template.run(on: value) + "\n" } catch { throw CLIError(error.message) }
+    do throws(TemplateError) { return try template.execute(on: value) + "\n" } catch { throw CLIError(error.message) }
   }
 
   private static func clientVersionJSON(_ session: CLISession) -> JSON {
@@ -70,32 +70,32 @@ enum SystemVersionCommand {
     for component in server["Components"].array ?? [] {
       let details = component["Details"]
       out += " \(component["Name"].string ?? ""):\n  Version:\t\(component["Version"].string ?? "")\n"
-      func appendLine(_ title: String, _ value: String) { out += "  \(title):\t\(value)\n" }
+      func appendLine(title: String, value: String) { out += "  \(title):\t\(value)\n" }
       guard component["Name"].string == "Engine" else {
-        for detail in details.fields ?? [] { appendLine(detail.key, detail.value.string ?? "") }
+        for detail in details.fields ?? [] { appendLine(title: detail.key, value: detail.value.string ?? "") }
         continue
       }
       func detailValue(_ key: String) -> String { details[key].string ?? "" }
-      appendLine("API version", "\(detailValue("ApiVersion")) (minimum version \(detailValue("MinAPIVersion")))")
-      appendLine("Go version", detailValue("GoVersion"))
-      appendLine("Git commit", detailValue("GitCommit"))
-      appendLine("Built", formatBuildDate(detailValue("BuildTime")))
-      appendLine("OS/Arch", "\(detailValue("Os"))/\(detailValue("Arch"))")
-      appendLine("Experimental", detailValue("Experimental"))
+      appendLine(title: "API version", value: "\(detailValue("ApiVersion")) (minimum version \(detailValue("MinAPIVersion")))")
+      appendLine(title: "Go version", value: detailValue("GoVersion"))
+      appendLine(title: "Git commit", value: detailValue("GitCommit"))
+      appendLine(title: "Built", value: formatBuildDate(detailValue("BuildTime")))
+      appendLine(title: "OS/Arch", value: "\(detailValue("Os"))/\(detailValue("Arch"))")
+      appendLine(title: "Experimental", value: detailValue("Experimental"))
     }
     return out
   }
 
   /// Reformats each component's `BuildTime` for display. The older top-level `BuildTime` is left unchanged.
   private static func withReadableDates(_ server: JSON) -> JSON {
-    func transformField(_ json: JSON, _ key: String, _ body: (JSON) -> JSON) -> JSON {
+    func transformField(of json: JSON, key: String, using body: (JSON) -> JSON) -> JSON {
       .object((json.fields ?? []).map { $0.key == key ? .init(key, body($0.value)) : $0 })
     }
-    return transformField(server, "Components") { components in
+    return transformField(of: server, key: "Components") { components in
       .array(
         (components.array ?? []).map { component in
-          transformField(component, "Details") { details in
-            transformField(details, "BuildTime") { .string(formatBuildDate($0.string ?? "")) }
+          transformField(of: component, key: "Details") { details in
+            transformField(of: details, key: "BuildTime") { .string(formatBuildDate($0.string ?? "")) }
           }
         })
     }
@@ -109,6 +109,6 @@ enum SystemVersionCommand {
     let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
     let weekday = days[Int((date.unixNanoseconds / 86_400_000_000_000) % 7)]
     let day = c.day < 10 ? " \(c.day)" : String(c.day)
-    return "\(weekday) \(months[c.month - 1]) \(day) \(date.dateAndTime(" ").suffix(8)) \(c.year)"
+    return "\(weekday) \(months[c.month - 1]) \(day) \(date.dateAndTime(separator: " ").suffix(8)) \(c.year)"
   }
 }

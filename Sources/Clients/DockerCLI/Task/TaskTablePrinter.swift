@@ -71,7 +71,7 @@ struct TaskTablePrinter {
     let status = task["Status"]
     let age = formatAgeSince(parseGoTime(status["Timestamp"].string ?? ""), now: session.now).lowercased()
     var error = status["Err"].string ?? ""
-    if isTruncated { error = truncateWithEllipsis(error, 30) }
+    if isTruncated { error = truncateWithEllipsis(error, toColumns: 30) }
     let ports = (status["PortStatus"]["Ports"].array ?? []).map { port in
       "*:\(port["PublishedPort"].int ?? 0)->\(port["TargetPort"].int ?? 0)/\(port["Protocol"].string ?? "")"
     }
@@ -113,20 +113,20 @@ final class SwarmObjectNameResolver {
 
   /// Returns a service's name, or its ID if the name cannot be found.
   func resolveServiceName(_ id: String) throws(CLIError) -> String {
-    try resolveCachedName(id) { (engine: DaemonClient) throws(CLIError) -> String in
-      try engine.get("/services/\(pathEscaped(id))", ["insertDefaults": "false"])["Spec"]["Name"].string ?? ""
+    try resolveCachedName(id: id) { (engine: DaemonClient) throws(CLIError) -> String in
+      try engine.get("/services/\(pathEscaped(id))", query: ["insertDefaults": "false"])["Spec"]["Name"].string ?? ""
     }
   }
 
   /// Returns a node's name or hostname, or its ID if neither can be found.
   func resolveNodeName(_ id: String) throws(CLIError) -> String {
-    try resolveCachedName(id) { (engine: DaemonClient) throws(CLIError) -> String in
+    try resolveCachedName(id: id) { (engine: DaemonClient) throws(CLIError) -> String in
       let node = try engine.get("/nodes/\(pathEscaped(id))")
       return node["Spec"]["Name"].string ?? node["Description"]["Hostname"].string ?? ""
     }
   }
 
-  private func resolveCachedName(_ id: String, _ ask: (DaemonClient) throws(CLIError) -> String) throws(CLIError)
+  private func resolveCachedName(id: String, fetch ask: (DaemonClient) throws(CLIError) -> String) throws(CLIError)
     -> String
   {
     if isOff || id.isEmpty { return id }

@@ -33,8 +33,8 @@ package func capitalizedWord(_ text: String) -> String { text.prefix(1).uppercas
 package func formatPrettyDate(_ date: Timestamp?) -> String { formatGoTime(date).lowercased() }
 
 /// Converts `key=value` strings to a map. A string without `=` has an empty value.
-package func parseKeyValuePairs(_ words: [String]) -> SortedMap<String, String> {
-  SortedMap(words.map { word in word.splitOnce("=").map { ($0.before, $0.after) } ?? (word, "") })
+package func parseKeyValuePairs(_ pairTexts: [String]) -> SortedMap<String, String> {
+  SortedMap(pairTexts.map { word in word.splitOnce("=").map { ($0.before, $0.after) } ?? (word, "") })
 }
 
 /// Percent-encodes the characters of `text` that a URL path cannot contain.

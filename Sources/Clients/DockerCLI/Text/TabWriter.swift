@@ -63,7 +63,7 @@ private func displayWidth(_ scalar: Unicode.Scalar) -> Int {
 }
 
 /// Truncates `text` to `columns` terminal columns, ending in `…` if anything was removed.
-package func truncateWithEllipsis(_ text: String, _ columns: Int) -> String {
+package func truncateWithEllipsis(_ text: String, toColumns columns: Int) -> String {
   if displayWidth(text) <= columns { return text }
   if columns <= 1 { return String(text.prefix(columns)) }
   var result = String.UnicodeScalarView()

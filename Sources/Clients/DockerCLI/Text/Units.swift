@@ -13,26 +13,26 @@ package func formatAgeSince(_ date: Timestamp?, now: Timestamp) -> String {
 
 /// Formats a size in decimal units, such as `2.06MB`, with `digits` significant digits.
 package func formatDecimalSize(_ bytes: Double, digits: Int = 4) -> String {
-  formatWithUnit(bytes, 1000, ["B", "kB", "MB", "GB", "TB", "PB", "EB", "ZB", "YB"], digits)
+  formatWithUnit(bytes, base: 1000, units: ["B", "kB", "MB", "GB", "TB", "PB", "EB", "ZB", "YB"], digits: digits)
 }
 
 /// Formats a size in binary units, such as `23.54GiB`.
 package func formatBinarySize(_ bytes: Double) -> String {
-  formatWithUnit(bytes, 1024, ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB", "ZiB", "YiB"], 4)
+  formatWithUnit(bytes, base: 1024, units: ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB", "ZiB", "YiB"], digits: 4)
 }
 
-private func formatWithUnit(_ value: Double, _ base: Double, _ units: [String], _ digits: Int) -> String {
+private func formatWithUnit(_ value: Double, base: Double, units: [String], digits: Int) -> String {
   var rest = value
   var unit = 0
   while rest >= base, unit < units.count - 1 {
     rest /= base
     unit += 1
   }
-  return formatSignificantDigits(rest, digits) + units[unit]
+  return formatSignificantDigits(rest, digits: digits) + units[unit]
 }
 
 /// Formats a number like Go's `%.Ng`: `digits` significant digits, no trailing zeros, and an exponent if needed.
-package func formatSignificantDigits(_ value: Double, _ digits: Int) -> String {
+package func formatSignificantDigits(_ value: Double, digits: Int) -> String {
   if value == 0 { return "0" }
   let sign = value < 0 ? "-" : ""
   var exponent = 0
@@ -45,16 +45,16 @@ package func formatSignificantDigits(_ value: Double, _ digits: Int) -> String {
     rest *= 10
     exponent -= 1
   }
-  var text = formatFixedPoint(value.magnitude, max(0, digits - 1 - exponent))
+  var text = formatFixedPoint(value.magnitude, decimals: max(0, digits - 1 - exponent))
   let whole = text.prefix { $0 != "." }.count
   if exponent >= 0, whole > exponent + 1 {
     exponent += 1
-    text = formatFixedPoint(value.magnitude, max(0, digits - 1 - exponent))
+    text = formatFixedPoint(value.magnitude, decimals: max(0, digits - 1 - exponent))
   }
   if exponent >= digits || exponent < -4 {
     var scale = 1.0
     for _ in 0..<abs(exponent) { scale *= 10 }
-    let mantissa = formatFixedPoint(exponent < 0 ? value.magnitude * scale : value.magnitude / scale, digits - 1)
+    let mantissa = formatFixedPoint(exponent < 0 ? value.magnitude * scale : value.magnitude / scale, decimals: digits - 1)
     let power = abs(exponent)
     return "\(sign)\(trimmingTrailingZeros(mantissa))e\(exponent < 0 ? "-" : "+")\(power < 10 ? "0" : "")\(power)"
   }

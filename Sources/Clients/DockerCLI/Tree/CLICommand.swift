@@ -10,7 +10,7 @@ package struct CLICommand: Sendable {
     case any
   }
 
-  package typealias Run = @Sendable (CommandInvocation) throws(CLIError) -> Void
+  package typealias Implementation = @Sendable (CommandInvocation) throws(CLIError) -> Void
 
   /// The usage line, starting with the command's name: `create [OPTIONS] IMAGE [COMMAND] [ARG...]`.
   package var use: String
@@ -31,15 +31,15 @@ package struct CLICommand: Sendable {
   /// Whether the command requires an engine with experimental features, which no simulated engine has.
   package var needsExperimentalEngine = false
   /// The swarm role that the engine must have for the help to show the command.
-  package var need: EngineSwarmStatus.RoleRequirement?
+  package var requiredRole: EngineSwarmStatus.RoleRequirement?
   package var children: [CLICommand] = []
-  package var run: Run?
+  package var run: Implementation?
 
   package init(
     use: String, short: String, long: String? = nil, aliases: [String] = [], otherNames: [String] = [],
     arity: Arity = .none, options: [Option] = [], endsFlagsAtArgument: Bool = false, isHidden: Bool = false,
     isExperimental: Bool = false, needsExperimentalEngine: Bool = false, need: EngineSwarmStatus.RoleRequirement? = nil,
-    children: [CLICommand] = [], run: Run? = nil
+    children: [CLICommand] = [], run: Implementation? = nil
   ) {
     self.use = use
     self.short = short
@@ -52,7 +52,7 @@ package struct CLICommand: Sendable {
     self.isHidden = isHidden
     self.isExperimental = isExperimental
     self.needsExperimentalEngine = needsExperimentalEngine
-    self.need = need
+    self.requiredRole = need
     self.children = children
     self.run = run
   }
@@ -66,27 +66,27 @@ package struct CLICommand: Sendable {
 
   /// Returns the subcommand that the arguments select, and the remaining arguments. The subcommand inherits the group's
   /// flags, which, like `--help`, may precede its name.
-  func subcommand(calledBy words: [String]) -> (command: CLICommand, words: [String])? {
+  func selectSubcommand(from arguments: [String]) -> (command: CLICommand, words: [String])? {
     var place = 0
-    while place < words.count, words[place].hasPrefix("-") {
-      let word = words[place]
+    while place < arguments.count, arguments[place].hasPrefix("-") {
+      let word = arguments[place]
       let own = options.first { "--" + $0.name == word.splitOnce("=")?.before ?? word }
       guard own != nil || ["--help", "-h", "--help=true"].contains(word) else { return nil }
       place += own?.typeName.isEmpty == false && !word.contains("=") ? 2 : 1
     }
-    guard place < words.count, var child = subcommand(words[place]) else { return nil }
+    guard place < arguments.count, var child = subcommand(arguments[place]) else { return nil }
     child.options += options
-    return (child, words[..<place].map { $0 == "-h" ? "--help" : $0 } + words[(place + 1)...])
+    return (child, arguments[..<place].map { $0 == "-h" ? "--help" : $0 } + arguments[(place + 1)...])
   }
 
   /// Returns whether the help shows the command for an engine with this swarm status, which is nil if unknown.
-  package func isShownInHelp(to standing: EngineSwarmStatus?) -> Bool {
-    guard !isHidden, let need, let standing else { return !isHidden }
-    return standing.meets(need)
+  package func isShownInHelp(for swarmStatus: EngineSwarmStatus?) -> Bool {
+    guard !isHidden, let need = requiredRole, let swarmStatus else { return !isHidden }
+    return swarmStatus.meets(need)
   }
 
   /// Returns the usage line for the command's full `path`, as help and errors show it.
-  package func usageLine(_ path: String) -> String {
+  package func usageLine(path: String) -> String {
     let rest = use.splitOnce(" ").map { " " + $0.after } ?? ""
     return path + rest
   }
@@ -114,8 +114,8 @@ package struct CommandInvocation {
 extension CLICommand {
   /// Creates a command group with the given subcommands.
   package static func group(
-    _ name: String, _ short: String, otherNames: [String] = [], needs need: EngineSwarmStatus.RoleRequirement? = nil,
-    _ children: [CLICommand]
+    name: String, summary short: String, otherNames: [String] = [], requiredRole need: EngineSwarmStatus.RoleRequirement? = nil,
+    subcommands children: [CLICommand]
   ) -> CLICommand {
     CLICommand(use: name + " COMMAND", short: short, otherNames: otherNames, need: need, children: children)
   }

@@ -39,10 +39,10 @@ package final class CLISession {
   }
 
   /// Parses the arguments and runs a built-in `docker` command, so that tools such as Compose can reuse it.
-  package func runCommand(_ command: CLICommand, path: String, _ words: [String]) throws(CLIError) {
+  package func runCommand(_ command: CLICommand, path: String, arguments commandLine: [String]) throws(CLIError) {
     let parser = CommandParser(options: command.options, endsAtArgument: command.endsFlagsAtArgument, host: host)
     let outcome: CommandParser.ParseResult
-    do throws(FlagError) { outcome = try parser.parse(words) } catch { throw error.failure }
+    do throws(FlagError) { outcome = try parser.parse(commandLine) } catch { throw error.failure }
     guard case .parsed(let flags, let arguments) = outcome else { return }
     try command.run?(
       CommandInvocation(session: self, flags: flags, arguments: arguments, path: path, command: command))
@@ -62,7 +62,7 @@ package final class CLISession {
     // Files can be read without an engine, so the time comes from the client's clock without sending a request.
     let now = (try? host.makeEngineClient(for: engineAddress))?.now ?? Timestamp(unixNanoseconds: 0)
     guard host.isTerminal(.error) else {
-      return warn("time=\"\(now.dateAndTime("T"))Z\" level=warning msg=\(text.goQuoted)")
+      return warn("time=\"\(now.dateAndTime(separator: "T"))Z\" level=warning msg=\(text.goQuoted)")
     }
     let begin = firstLogged ?? now
     firstLogged = begin
@@ -82,7 +82,7 @@ package final class CLISession {
   /// Returns a transport client for the engine, using TLS if that is enabled.
   private func makeTransportClient() throws(EngineUnreachableError) -> any EngineClient {
     guard let credentials else { return try host.makeEngineClient(for: engineAddress) }
-    return try host.makeEngineClient(for: engineAddress, credentials, verifying: globals.tls?.isVerifying == true)
+    return try host.makeEngineClient(for: engineAddress, credentials: credentials, verifying: globals.tls?.isVerifying == true)
   }
 
   /// The unparsed engine address from `-H`, a non-default context or `DOCKER_HOST`; nil if none is set.
@@ -95,8 +95,8 @@ package final class CLISession {
 
   /// The engine's address. Nil means the default Unix socket; with TLS the default is a TCP address.
   package var engineAddress: String? {
-    if let written = configuredAddress, !written.trimmed().isEmpty { return try? EngineAddress.parseAddress(written) }
-    return usesTLS ? EngineAddress.standardTLS : nil
+    if let written = configuredAddress, !written.trimmed().isEmpty { return try? EngineAddressParser.parseAddress(written) }
+    return usesTLS ? EngineAddressParser.standardTLS : nil
   }
 
   /// Whether flags or environment variables enable TLS. They apply only to the default context.
@@ -106,14 +106,14 @@ package final class CLISession {
   package var helpWidth: Int { host.isTerminal(.input) ? (host.terminalSize?.columns ?? 80) - 1 : 79 }
 
   /// Returns a command's `--help` text, omitting what the engine does not support.
-  package func helpText(on command: CLICommand, path: String) -> String {
-    HelpTextFormatter(path: path, command: command, standing: engine().swarmStatus, width: helpWidth).text
+  package func helpText(for command: CLICommand, path: String) -> String {
+    HelpTextFormatter(path: path, command: command, swarmStatus: engine().swarmStatus, width: helpWidth).text
   }
 
   /// Validates the engine address and loads the TLS certificates. Throws if either is invalid or missing.
   package func checkEndpoint() throws(CLIError) {
     do throws(FlagError) {
-      if let written = configuredAddress { _ = try EngineAddress.parseAddress(written) }
+      if let written = configuredAddress { _ = try EngineAddressParser.parseAddress(written) }
     } catch {
       throw CLIError("Failed to initialize: \(error.reason)")
     }
@@ -141,7 +141,7 @@ package final class CLISession {
   /// The engine address of the default context.
   package var defaultAddress: String {
     let written = globals.host ?? host.environmentVariable("DOCKER_HOST") ?? ""
-    return (try? EngineAddress.parseAddress(written)) ?? written
+    return (try? EngineAddressParser.parseAddress(written)) ?? written
   }
 
   /// The current time on the engine's clock, from which ages are computed.
@@ -164,8 +164,8 @@ package final class CLISession {
   func save(settings: JSON) throws(HostFileError) {
     let path = host.resolvingSymlinks(configFolder + "/config.json")
     let mode = host.fileMode(path)
-    try host.replaceFile(path, Array(indentedJSON(Array(settings.text.utf8), by: "\t").utf8))
-    if let mode { try host.setMode(path, mode) }
+    try host.replaceFile(path, contents: Array(indentedJSON(Array(settings.text.utf8), by: "\t").utf8))
+    if let mode { try host.setMode(of: path, to: mode) }
     self.settings = settings
   }
 
@@ -194,7 +194,7 @@ package final class CLISession {
 
 extension CLIHost {
   /// Returns `path` as an absolute path, resolved against the working directory.
-  package func absolute(_ path: String) -> String {
+  package func absolutePath(_ path: String) -> String {
     path.hasPrefix("/") ? path : workingDirectory + (workingDirectory.hasSuffix("/") ? "" : "/") + path
   }
 }

@@ -20,10 +20,10 @@ package struct CommandParser {
     (self.options, self.endsAtArgument, self.host) = (options, endsAtArgument, host)
   }
 
-  package func parse(_ words: [String]) throws(FlagError) -> ParseResult {
+  package func parse(_ commandLine: [String]) throws(FlagError) -> ParseResult {
     var flags = ParsedFlags(options)
     var arguments: [String] = []
-    var rest = words[...]
+    var rest = commandLine[...]
     var help: HelpFlagForm?
     while let word = rest.popFirst() {
       if word == "--" {
@@ -31,9 +31,9 @@ package struct CommandParser {
         break
       }
       if word.hasPrefix("--") {
-        if let asked = try parseLongFlag(String(word.dropFirst(2)), &rest, &flags) { help = asked ? .byName : nil }
+        if let asked = try parseLongFlag(String(word.dropFirst(2)), remainingArguments: &rest, into: &flags) { help = asked ? .byName : nil }
       } else if word.hasPrefix("-"), word.count > 1 {
-        if try parseShortFlags(word.dropFirst(), &rest, &flags) { help = .byShorthand }
+        if try parseShortFlags(word.dropFirst(), remainingArguments: &rest, into: &flags) { help = .byShorthand }
       } else {
         arguments.append(word)
         if endsAtArgument {
@@ -50,7 +50,7 @@ package struct CommandParser {
   private enum HelpFlagForm { case byName, byShorthand }
 
   /// Parses `--name`, `--name=value` or `--name value`. Returns the value of `--help`, or nil for any other flag.
-  private func parseLongFlag(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout ParsedFlags)
+  private func parseLongFlag(_ text: String, remainingArguments rest: inout ArraySlice<String>, into flags: inout ParsedFlags)
     throws(FlagError)
     -> Bool?
   {
@@ -67,11 +67,11 @@ package struct CommandParser {
       throw FlagError("unknown flag: --\(name)")
     }
     if let value {
-      try validateAndSetFlag(option, value, &flags)
+      try validateAndSetFlag(option, value: value, in: &flags)
     } else if case .bool = option.kind {
-      try validateAndSetFlag(option, "true", &flags)
+      try validateAndSetFlag(option, value: "true", in: &flags)
     } else if let next = rest.popFirst() {
-      try validateAndSetFlag(option, next, &flags)
+      try validateAndSetFlag(option, value: next, in: &flags)
     } else {
       throw FlagError("flag needs an argument: --\(name)")
     }
@@ -80,7 +80,7 @@ package struct CommandParser {
 
   /// Parses `-f value`, `-fvalue`, `-f=value` or `-qf value`. Returns true if `-h` requests help.
   private func parseShortFlags(
-    _ cluster: Substring, _ rest: inout ArraySlice<String>, _ flags: inout ParsedFlags
+    _ cluster: Substring, remainingArguments rest: inout ArraySlice<String>, into flags: inout ParsedFlags
   ) throws(FlagError) -> Bool {
     var letters = cluster
     var asksForHelp = false
@@ -93,17 +93,17 @@ package struct CommandParser {
         throw FlagError("unknown shorthand flag: '\(letter)' in -\(String(letter) + letters)")
       }
       if letters.first == "=", letters.count > 1 {
-        try validateAndSetFlag(option, String(letters.dropFirst()), &flags)
+        try validateAndSetFlag(option, value: String(letters.dropFirst()), in: &flags)
         return asksForHelp
       }
       if case .bool = option.kind {
-        try validateAndSetFlag(option, "true", &flags)
+        try validateAndSetFlag(option, value: "true", in: &flags)
         continue
       }
       if !letters.isEmpty {
-        try validateAndSetFlag(option, String(letters), &flags)
+        try validateAndSetFlag(option, value: String(letters), in: &flags)
       } else if let next = rest.popFirst() {
-        try validateAndSetFlag(option, next, &flags)
+        try validateAndSetFlag(option, value: next, in: &flags)
       } else {
         throw FlagError("flag needs an argument: '\(letter)' in -\(letter)")
       }
@@ -112,7 +112,7 @@ package struct CommandParser {
     return asksForHelp
   }
 
-  private func validateAndSetFlag(_ option: Option, _ value: String, _ flags: inout ParsedFlags) throws(FlagError) {
+  private func validateAndSetFlag(_ option: Option, value: String, in flags: inout ParsedFlags) throws(FlagError) {
     do {
       try option.validateValue(value, in: host)
     } catch {
@@ -128,15 +128,15 @@ extension CLICommand.Arity {
   ///
   /// Source: docker/cli `cli/required.go`, which has the inconsistent `See` and `SRun`.
   package func argumentCountError(_ count: Int) -> (text: String, hint: String)? {
-    func pluralizeArguments(_ n: Int) -> String { n == 1 ? "1 argument" : "\(n) arguments" }
+    func pluralizeArguments(count n: Int) -> String { n == 1 ? "1 argument" : "\(n) arguments" }
     switch self {
     case .none: return count == 0 ? nil : ("accepts no arguments", "Run")
-    case .exactly(let n): return count == n ? nil : ("requires \(pluralizeArguments(n))", "Run")
-    case .atLeast(let n): return count >= n ? nil : ("requires at least \(pluralizeArguments(n))", "See")
-    case .atMost(let n): return count <= n ? nil : ("requires at most \(pluralizeArguments(n))", "SRun")
+    case .exactly(let n): return count == n ? nil : ("requires \(pluralizeArguments(count: n))", "Run")
+    case .atLeast(let n): return count >= n ? nil : ("requires at least \(pluralizeArguments(count: n))", "See")
+    case .atMost(let n): return count <= n ? nil : ("requires at most \(pluralizeArguments(count: n))", "SRun")
     case .between(let low, let high):
       return (low...high).contains(count)
-        ? nil : ("requires at least \(low) and at most \(pluralizeArguments(high))", "Run")
+        ? nil : ("requires at least \(low) and at most \(pluralizeArguments(count: high))", "Run")
     case .any: return nil
     }
   }

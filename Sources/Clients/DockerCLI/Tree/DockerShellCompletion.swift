@@ -8,10 +8,10 @@ package enum DockerShellCompletion: Equatable {
   case names(of: String)
 
   /// Computes the completions for the arguments typed after `docker`. `plugins` are additional commands.
-  package init(after words: [String], wantsFlag: Bool, plugins: [CLICommand]) {
+  package init(after typedArguments: [String], wantsFlag: Bool, plugins: [CLICommand]) {
     var command = DockerCommandTree.root
     command.children += plugins
-    var rest = words[...]
+    var rest = typedArguments[...]
     var arguments = 0
     while let word = rest.popFirst() {
       if word.hasPrefix("-") {

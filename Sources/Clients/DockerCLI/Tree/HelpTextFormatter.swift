@@ -8,26 +8,26 @@ package struct HelpTextFormatter {
   package let path: String
   package let command: CLICommand
   /// The engine's swarm status, or nil if it is unknown.
-  package var standing: EngineSwarmStatus?
+  package var swarmStatus: EngineSwarmStatus?
   /// The column at which flag descriptions wrap.
   package var width = 79
 
   package var text: String {
-    var sections = ["Usage:  " + command.usageLine(path), command.long ?? command.short]
+    var sections = ["Usage:  " + command.usageLine(path: path), command.long ?? command.short]
     if command.isExperimental { sections.append(Self.experimentalNotice(path)) }
     if !command.aliases.isEmpty { sections.append("Aliases:\n  " + command.aliases.joined(separator: ", ")) }
-    let options = command.options.filter { $0.isShownInHelp(to: standing) }
+    let options = command.options.filter { $0.isShownInHelp(for: swarmStatus) }
     if !options.isEmpty { sections.append("Options:\n" + Self.formatOptionList(options, width: width)) }
-    let children = command.children.filter { $0.isShownInHelp(to: standing) }
+    let children = command.children.filter { $0.isShownInHelp(for: swarmStatus) }
     if !children.isEmpty {
       let column = max(11, children.map { $0.name.count }.max() ?? 0)
-      func appendCommandSection(_ title: String, _ commands: [CLICommand]) {
+      func appendCommandSection(title: String, commands: [CLICommand]) {
         if commands.isEmpty { return }
         let lines = commands.sorted { $0.name < $1.name }.map { "  \($0.name.padded(to: column)) \($0.short)" }
         sections.append("\(title):\n" + lines.joined(separator: "\n"))
       }
-      appendCommandSection("Management Commands", children.filter { !$0.children.isEmpty })
-      appendCommandSection("Commands", children.filter { $0.children.isEmpty })
+      appendCommandSection(title: "Management Commands", commands: children.filter { !$0.children.isEmpty })
+      appendCommandSection(title: "Commands", commands: children.filter { $0.children.isEmpty })
       sections.append("Run '\(path) COMMAND --help' for more information on a command.")
     }
     return sections.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
@@ -71,10 +71,10 @@ package struct HelpTextFormatter {
     }
     if room < 24 { return text.replacing("\n", with: result) }
     let indent = "\n" + String(repeating: " ", count: column)
-    var (line, rest) = splitFirstLine(text, room: room - 5, slop: 5)
+    var (line, rest) = splitFirstLine(text, width: room - 5, tolerance: 5)
     result += line.replacing("\n", with: indent)
     while !rest.isEmpty {
-      (line, rest) = splitFirstLine(rest, room: room - 5, slop: 5)
+      (line, rest) = splitFirstLine(rest, width: room - 5, tolerance: 5)
       result += indent + line.replacing("\n", with: indent)
     }
     return result
@@ -82,7 +82,7 @@ package struct HelpTextFormatter {
 
   /// Splits text into a first line of at most `width` columns and the rest. The line may be up to `tolerance` columns
   /// longer if the whole text then fits on it.
-  private static func splitFirstLine(_ text: String, room: Int, slop: Int) -> (String, String) {
+  private static func splitFirstLine(_ text: String, width room: Int, tolerance slop: Int) -> (String, String) {
     if room + slop > text.count { return (text, "") }
     let window = text.prefix(room)
     guard let blank = window.lastIndex(where: { " \t\n".contains($0) }), blank > text.startIndex else {

@@ -24,7 +24,7 @@ package struct TableRow: GoObject {
   }
 
   /// Returns a field's value, or nil if the row has no such field.
-  package func member(_ name: String, _ arguments: [GoValue]) -> GoValue? {
+  package func member(_ name: String, arguments: [GoValue]) -> GoValue? {
     if name == "Label", let key = arguments.first?.string {
       if isHeader {
         let last = key.split(separator: ".").last.map(String.init) ?? key
@@ -81,7 +81,7 @@ package struct ListFormatter {
     do {
       let template = try Template(format)
       var body = ""
-      for row in rows { body += try template.run(on: .object(row)) + "\n" }
+      for row in rows { body += try template.execute(on: .object(row)) + "\n" }
       if !showsHeader { return body }
       var header = TableRow("formatter.SubHeaderContext", headers.map { ($0.field, .string($0.header)) })
       header.isHeader = true

@@ -30,14 +30,14 @@ package struct Option: Sendable {
   package var kind: ValueKind
   package var usage: String
   /// The default value, used when the flag is not given.
-  package var initial: String
+  package var defaultValue: String
   /// The default as shown in the help; nil shows `defaultValue`.
   package var shownDefault: String?
   package var isHidden: Bool
   /// The name of the flag that this flag is an alias for.
-  package var target: String?
+  package var aliasedFlagName: String?
   /// The swarm role that the engine must have for the help to show the flag.
-  package var need: EngineSwarmStatus.RoleRequirement?
+  package var requiredRole: EngineSwarmStatus.RoleRequirement?
   /// The deprecation notice to print whenever the flag is given.
   package var deprecation: String?
 
@@ -49,7 +49,7 @@ package struct Option: Sendable {
     self.short = short
     self.kind = kind
     self.usage = usage
-    self.initial = initial
+    self.defaultValue = initial
     self.shownDefault = shownDefault
     self.isHidden = isHidden
   }
@@ -64,7 +64,7 @@ package struct Option: Sendable {
   /// Returns the flag as an alias whose values are stored under the flag `name`.
   package func asAlias(for name: String) -> Option {
     var option = self
-    option.target = name
+    option.aliasedFlagName = name
     return option
   }
 
@@ -76,16 +76,16 @@ package struct Option: Sendable {
   }
 
   /// Returns the flag, shown in the help only if the engine has the required swarm role.
-  package func requiringRole(_ need: EngineSwarmStatus.RoleRequirement) -> Option {
+  package func requiringRole(_ role: EngineSwarmStatus.RoleRequirement) -> Option {
     var option = self
-    option.need = need
+    option.requiredRole = role
     return option
   }
 
   /// Returns whether the help shows the flag for an engine with this swarm status, which is nil if unknown.
-  package func isShownInHelp(to standing: EngineSwarmStatus?) -> Bool {
-    guard !isHidden, let need, let standing else { return !isHidden }
-    return standing.meets(need)
+  package func isShownInHelp(for swarmStatus: EngineSwarmStatus?) -> Bool {
+    guard !isHidden, let need = requiredRole, let swarmStatus else { return !isHidden }
+    return swarmStatus.meets(need)
   }
 
   /// The name of the value's type in the help; empty for a boolean flag.
@@ -119,9 +119,9 @@ package struct Option: Sendable {
   /// The ` (default …)` suffix that the help appends to the flag's description, if any.
   package var defaultNote: String {
     if let shownDefault { return shownDefault.isEmpty ? "" : " (default \(shownDefault))" }
-    if ["", "false", "0", "0s", "[]"].contains(initial) { return "" }
-    if case .string = kind { return " (default \(initial.goQuoted))" }
-    return " (default \(initial))"
+    if ["", "false", "0", "0s", "[]"].contains(defaultValue) { return "" }
+    if case .string = kind { return " (default \(defaultValue.goQuoted))" }
+    return " (default \(defaultValue))"
   }
 
   /// Validates a value of the flag. Throws Go's error message if it is invalid.

@@ -10,7 +10,7 @@ package struct ParsedFlags: Sendable {
 
   /// Records a validated value for a flag.
   package mutating func add(_ text: String, to option: Option) {
-    let name = option.target ?? option.name
+    let name = option.aliasedFlagName ?? option.name
     if option.isRepeatable { given[name, default: []].append(text) } else { given[name] = [text] }
   }
 
@@ -24,7 +24,7 @@ package struct ParsedFlags: Sendable {
   package var names: [String] { given.keys.sorted() }
 
   /// Returns a flag's last value as a string, or its default.
-  package func stringValue(_ name: String) -> String { given[name]?.last ?? declaredOption(name).initial }
+  package func stringValue(_ name: String) -> String { given[name]?.last ?? declaredOption(name).defaultValue }
 
   /// Returns a flag's last value as a string, or nil if the flag was not given.
   package func valueIfGiven(_ name: String) -> String? { given[declaredOption(name).name]?.last }
@@ -50,7 +50,7 @@ package struct ParsedFlags: Sendable {
   /// Returns all values of a repeatable flag in order. The values of a `.strings` flag are split at commas.
   package func allValues(_ name: String) -> [String] {
     let option = declaredOption(name)
-    guard let values = given[name] else { return option.initial.isEmpty ? [] : [option.initial] }
+    guard let values = given[name] else { return option.defaultValue.isEmpty ? [] : [option.defaultValue] }
     if case .strings = option.kind { return values.flatMap { (try? parseCSVFields($0)) ?? [] } }
     return values
   }
@@ -63,7 +63,7 @@ package struct ParsedFlags: Sendable {
     var filters = APIListFilters()
     for text in allValues(name) {
       guard let (key, value) = text.splitOnce("=") else { continue }
-      filters.add(key.lowercased().trimmed(), value.trimmed())
+      filters.add(key: key.lowercased().trimmed(), value: value.trimmed())
     }
     return filters
   }

@@ -25,7 +25,7 @@ package enum SharedOptions {
 extension CommandInvocation {
   /// Returns the output format of a list command: the value of `--format` or, if that and `--quiet` are absent, the
   /// value that `config.json` has under `configKey`.
-  package func listOutputFormat(setting: String) -> String {
+  package func listOutputFormat(configKey setting: String) -> String {
     let given = flags.stringValue("format")
     if !given.isEmpty || flags.isOn("quiet") { return given }
     return session.settings[setting].string ?? ""

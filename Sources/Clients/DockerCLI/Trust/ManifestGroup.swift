@@ -32,30 +32,30 @@ enum ManifestCommands {
     "insecure", nil, .bool, "Allow communication with an insecure registry")
 
   static let inspect = makeCommand(
-    "inspect [OPTIONS] [MANIFEST_LIST] MANIFEST", "Display an image manifest, or manifest list", .between(1, 2),
-    [insecure, Option("verbose", "v", .bool, "Output additional info including layers and platform")])
+    usage: "inspect [OPTIONS] [MANIFEST_LIST] MANIFEST", summary: "Display an image manifest, or manifest list", arity: .between(1, 2),
+    options: [insecure, Option("verbose", "v", .bool, "Output additional info including layers and platform")])
   static let create = makeCommand(
-    "create MANIFEST_LIST MANIFEST [MANIFEST...]",
-    "Create a local manifest list for annotating and pushing to a registry", .atLeast(2),
-    [Option("amend", "a", .bool, "Amend an existing manifest list"), insecure])
+    usage: "create MANIFEST_LIST MANIFEST [MANIFEST...]",
+    summary: "Create a local manifest list for annotating and pushing to a registry", arity: .atLeast(2),
+    options: [Option("amend", "a", .bool, "Amend an existing manifest list"), insecure])
   static let annotate = makeCommand(
-    "annotate [OPTIONS] MANIFEST_LIST MANIFEST", "Add additional information to a local image manifest", .exactly(2),
-    [
+    usage: "annotate [OPTIONS] MANIFEST_LIST MANIFEST", summary: "Add additional information to a local image manifest", arity: .exactly(2),
+    options: [
       Option("arch", nil, "Set architecture"), Option("os", nil, "Set operating system"),
       Option("os-features", nil, .strings, "Set operating system feature"),
       Option("os-version", nil, "Set operating system version"),
       Option("variant", nil, "Set architecture variant"),
     ])
   static let push = makeCommand(
-    "push [OPTIONS] MANIFEST_LIST", "Push a manifest list to a repository", .exactly(1),
-    [
+    usage: "push [OPTIONS] MANIFEST_LIST", summary: "Push a manifest list to a repository", arity: .exactly(1),
+    options: [
       Option("insecure", nil, .bool, "Allow push to an insecure registry"),
       Option("purge", "p", .bool, "Remove the local manifest list after push"),
     ])
   static let remove = makeCommand(
-    "rm MANIFEST_LIST [MANIFEST_LIST...]", "Delete one or more manifest lists from local storage", .atLeast(1), [])
+    usage: "rm MANIFEST_LIST [MANIFEST_LIST...]", summary: "Delete one or more manifest lists from local storage", arity: .atLeast(1), options: [])
 
-  private static func makeCommand(_ use: String, _ short: String, _ arity: CLICommand.Arity, _ options: [Option])
+  private static func makeCommand(usage use: String, summary short: String, arity: CLICommand.Arity, options: [Option])
     -> CLICommand
   {
     CLICommand(

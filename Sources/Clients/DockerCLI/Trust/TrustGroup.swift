@@ -2,12 +2,12 @@ import SimBase
 
 extension DockerCommandTree {
   static let trust = CLICommand.group(
-    "trust", "Manage trust on Docker images",
-    [
-      .group("key", "Manage keys for signing Docker images", [TrustCommands.generateKey, TrustCommands.loadKey]),
+    name: "trust", summary: "Manage trust on Docker images",
+    subcommands: [
+      .group(name: "key", summary: "Manage keys for signing Docker images", subcommands: [TrustCommands.generateKey, TrustCommands.loadKey]),
       .group(
-        "signer", "Manage entities who can sign Docker images",
-        [TrustCommands.addSigner, TrustCommands.removeSigner]),
+        name: "signer", summary: "Manage entities who can sign Docker images",
+        subcommands: [TrustCommands.addSigner, TrustCommands.removeSigner]),
       TrustCommands.inspect, TrustCommands.revoke, TrustCommands.sign,
     ])
 }
@@ -27,25 +27,25 @@ enum TrustCommands {
       throw CLIError(names.map { "no signatures or cannot access \($0)" }.joined(separator: "\n"))
     })
 
-  static let revoke = unsupportedCommand(
-    "revoke [OPTIONS] IMAGE[:TAG]", "Remove trust for an image", .exactly(1),
-    [Option("yes", "y", .bool, "Do not prompt for confirmation")])
-  static let sign = unsupportedCommand(
-    "sign IMAGE:TAG", "Sign an image", .exactly(1), [Option("local", nil, .bool, "Sign a locally tagged image")])
-  static let generateKey = unsupportedCommand(
-    "generate NAME", "Generate and load a signing key-pair", .exactly(1),
-    [Option("dir", nil, "Directory to generate key in, defaults to current directory")])
-  static let loadKey = unsupportedCommand(
-    "load [OPTIONS] KEYFILE", "Load a private key file for signing", .exactly(1),
-    [Option("name", nil, default: "signer", "Name for the loaded key")])
-  static let addSigner = unsupportedCommand(
-    "add OPTIONS NAME REPOSITORY [REPOSITORY...] ", "Add a signer", .atLeast(2),
-    [Option("key", nil, .list, "Path to the signer's public key file")])
-  static let removeSigner = unsupportedCommand(
-    "remove [OPTIONS] NAME REPOSITORY [REPOSITORY...]", "Remove a signer", .atLeast(2),
-    [Option("force", "f", .bool, "Do not prompt for confirmation before removing the most recent signer")])
+  static let revoke = makeUnsupportedCommand(
+    usage: "revoke [OPTIONS] IMAGE[:TAG]", summary: "Remove trust for an image", arity: .exactly(1),
+    options: [Option("yes", "y", .bool, "Do not prompt for confirmation")])
+  static let sign = makeUnsupportedCommand(
+    usage: "sign IMAGE:TAG", summary: "Sign an image", arity: .exactly(1), options: [Option("local", nil, .bool, "Sign a locally tagged image")])
+  static let generateKey = makeUnsupportedCommand(
+    usage: "generate NAME", summary: "Generate and load a signing key-pair", arity: .exactly(1),
+    options: [Option("dir", nil, "Directory to generate key in, defaults to current directory")])
+  static let loadKey = makeUnsupportedCommand(
+    usage: "load [OPTIONS] KEYFILE", summary: "Load a private key file for signing", arity: .exactly(1),
+    options: [Option("name", nil, default: "signer", "Name for the loaded key")])
+  static let addSigner = makeUnsupportedCommand(
+    usage: "add OPTIONS NAME REPOSITORY [REPOSITORY...] ", summary: "Add a signer", arity: .atLeast(2),
+    options: [Option("key", nil, .list, "Path to the signer's public key file")])
+  static let removeSigner = makeUnsupportedCommand(
+    usage: "remove [OPTIONS] NAME REPOSITORY [REPOSITORY...]", summary: "Remove a signer", arity: .atLeast(2),
+    options: [Option("force", "f", .bool, "Do not prompt for confirmation before removing the most recent signer")])
 
-  private static func unsupportedCommand(_ use: String, _ short: String, _ arity: CLICommand.Arity, _ options: [Option])
+  private static func makeUnsupportedCommand(usage use: String, summary short: String, arity: CLICommand.Arity, options: [Option])
     -> CLICommand
   {
     CLICommand(

@@ -28,7 +28,7 @@ package enum EnvVariableReader {
     -> [String]
   {
     func invalidFileError(_ reason: String) -> CLIError { CLIError("invalid env file (\(path)): \(reason)") }
-    if host.isFolder(host.absolute(path)) { throw invalidFileError("read \(path): is a directory") }
+    if host.isFolder(host.absolutePath(path)) { throw invalidFileError("read \(path): is a directory") }
     let bytes = try host.contents(of: path)
     let saved = DecodedTextFile(bytes)
     if let number = saved.encoding.isUTF16 ? 1 : saved.firstGuessedLine {

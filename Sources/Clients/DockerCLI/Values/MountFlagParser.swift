@@ -6,11 +6,11 @@ import SimBase
 /// Source: docker/cli `opts/mount.go`.
 enum MountFlagParser {
   static let kind = Option.ValueKind.custom("mount", .many) { (text, host) throws(FlagError) in
-    _ = try parse(text, host)
+    _ = try parse(text, host: host)
   }
 
   /// Parses a value into a `mount.Mount`. A source that begins with `.` is made absolute.
-  static func parse(_ text: String, _ host: any CLIHost) throws(FlagError) -> GoValue {
+  static func parse(_ text: String, host: any CLIHost) throws(FlagError) -> GoValue {
     var mount = GoValue.zero("mount.Mount")
     mount["Type"] = "volume"
     // Any `volume-*` option also adds an empty driver config.
@@ -23,7 +23,7 @@ enum MountFlagParser {
         throw FlagError("invalid field '\(field)' must be a key=value pair")
       }
       for family in ["bind", "volume", "image", "tmpfs"] where key.hasPrefix(family + "-") { families.insert(family) }
-      try applyMountOption(key, value, field, &mount, host)
+      try applyMountOption(key: key, value: value, fieldText: field, to: &mount, host: host)
     }
     let type = mount["Type"].string ?? ""
     if type.isEmpty { throw FlagError("type is required") }
@@ -38,18 +38,18 @@ enum MountFlagParser {
   private static let switches: Set<String> = ["readonly", "ro", "volume-nocopy", "bind-nonrecursive"]
 
   private static func applyMountOption(
-    _ key: String, _ value: String, _ field: String, _ mount: inout GoValue, _ host: any CLIHost
+    key: String, value: String, fieldText field: String, to mount: inout GoValue, host: any CLIHost
   ) throws(FlagError) {
     switch key {
     case "type": mount["Type"] = .string(value.lowercased())
     case "source", "src":
       let isRelative = value.hasPrefix("." + "/") || value == "." || value.hasPrefix("..")
-      mount["Source"] = .string(isRelative ? cleanPath(host.absolute(value)) : value)
+      mount["Source"] = .string(isRelative ? cleanPath(host.absolutePath(value)) : value)
     case "target", "dst", "destination": mount["Target"] = .string(value)
-    case "readonly", "ro": mount["ReadOnly"] = .bool(try parseBool(value, key))
+    case "readonly", "ro": mount["ReadOnly"] = .bool(try parseBool(value, key: key))
     case "consistency": mount["Consistency"] = .string(value.lowercased())
     case "bind-propagation": mount["BindOptions"]["Propagation"] = .string(value.lowercased())
-    case "bind-nonrecursive": mount["BindOptions"]["NonRecursive"] = .bool(try parseBool(value, key))
+    case "bind-nonrecursive": mount["BindOptions"]["NonRecursive"] = .bool(try parseBool(value, key: key))
     case "bind-recursive":
       switch value {
       case "enabled": break
@@ -61,7 +61,7 @@ enum MountFlagParser {
           "invalid value for \(key): \(value) (must be \"enabled\", \"disabled\", \"writable\", or \"readonly\")")
       }
     case "volume-subpath": mount["VolumeOptions"]["Subpath"] = .string(value)
-    case "volume-nocopy": mount["VolumeOptions"]["NoCopy"] = .bool(try parseBool(value, key, of: "volume-nocopy"))
+    case "volume-nocopy": mount["VolumeOptions"]["NoCopy"] = .bool(try parseBool(value, key: key, nameInError: "volume-nocopy"))
     case "volume-label":
       var labels = mount["VolumeOptions"]["Labels"].textMap
       let (name, text) = value.splitOnce("=") ?? (value, "")
@@ -84,7 +84,7 @@ enum MountFlagParser {
     }
   }
 
-  private static func parseBool(_ text: String, _ key: String, of name: String = "") throws(FlagError) -> Bool {
+  private static func parseBool(_ text: String, key: String, nameInError name: String = "") throws(FlagError) -> Bool {
     guard let truth = try? parseGoBool(text) else {
       throw FlagError("invalid value for \(name.isEmpty ? key : name): \(text)")
     }

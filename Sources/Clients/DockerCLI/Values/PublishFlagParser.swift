@@ -47,8 +47,8 @@ enum PublishFlagParser {
           throw FlagError("invalid publish mode value (\(value)): must be either 'ingress' or 'host'")
         }
         mode = value
-      case "target": target = try parsePortNumber(value, "target")
-      case "published": published = try parsePortNumber(value, "published")
+      case "target": target = try parsePortNumber(value, nameInError: "target")
+      case "published": published = try parsePortNumber(value, nameInError: "published")
       default: throw FlagError("invalid field key: \(key)")
       }
     }
@@ -56,7 +56,7 @@ enum PublishFlagParser {
     return makePortConfig(target: target, published: published, transport: transport, mode: mode)
   }
 
-  private static func parsePortNumber(_ text: String, _ name: String) throws(FlagError) -> UInt64 {
+  private static func parsePortNumber(_ text: String, nameInError name: String) throws(FlagError) -> UInt64 {
     do throws(FlagError) {
       return try parseGoUint(text, bits: 16)
     } catch {
@@ -95,7 +95,7 @@ package struct PortMapping {
       (host, container) = (parts[parts.count - 2], parts[parts.count - 1])
       address = parts.dropLast(2).joined(separator: ":")
       if address.hasPrefix("["), address.hasSuffix("]") { address = String(address.dropFirst().dropLast()) }
-      if !address.isEmpty, NetworkAddress(address) == nil { throw FlagError("invalid IP address: \(address)") }
+      if !address.isEmpty, DualStackIPAddress(address) == nil { throw FlagError("invalid IP address: \(address)") }
     }
     let (port, suffix) = container.splitOnce("/").map { ($0.before, $0.after) } ?? (container, "tcp")
     transport = suffix.isEmpty ? "tcp" : suffix.lowercased()

@@ -144,14 +144,14 @@ extension Option.ValueKind {
     guard let (name, address) = parseHostMapping(text), !name.isEmpty else {
       throw FlagError("bad format for add-host: \(text.goQuoted)")
     }
-    if address != "host-gateway", NetworkAddress(address) == nil {
+    if address != "host-gateway", DualStackIPAddress(address) == nil {
       throw FlagError("invalid IP address in add-host: \(address.goQuoted)")
     }
   }
 
   /// The flag value type for the IP addresses of name servers.
   static let addresses = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
-    if NetworkAddress(text.trimmed()) == nil { throw FlagError("IP address is not correctly formatted: \(text)") }
+    if DualStackIPAddress(text.trimmed()) == nil { throw FlagError("IP address is not correctly formatted: \(text)") }
   }
 
   /// The flag value type for an amount of a generic resource that nodes advertise, such as `gpu=2`.
@@ -196,16 +196,16 @@ func parseCPUCount(_ text: String) throws(FlagError) -> Int64 {
   let sign: Int64 = text.hasPrefix("-") ? -1 : 1
   let size = sign < 0 ? String(text.dropFirst()) : text
   /// The largest CPU count whose nano-CPUs fit in an `Int64`.
-  let most: UInt64 = 9_000_000_000
+  let maxCPUCount: UInt64 = 9_000_000_000
   if let (top, bottom) = size.splitOnce("/") {
-    guard let top = Int64(top), let bottom = Int64(bottom), bottom > 0, top.magnitude < most else { throw unreadable }
+    guard let top = Int64(top), let bottom = Int64(bottom), bottom > 0, top.magnitude < maxCPUCount else { throw unreadable }
     if top * 1_000_000_000 % bottom != 0 { throw FlagError("value is too precise") }
     return sign * top * 1_000_000_000 / bottom
   }
   let (whole, fraction) = size.splitOnce(".") ?? (size, "")
   let digits = fraction.utf8.reversed().drop { $0 == UInt8(ascii: "0") }.reversed()
   let isNumber = (whole + fraction).utf8.allSatisfy { (48...57).contains($0) } && !(whole + fraction).isEmpty
-  guard isNumber, let number = Int64(whole.isEmpty ? "0" : whole), number < most else { throw unreadable }
+  guard isNumber, let number = Int64(whole.isEmpty ? "0" : whole), number < maxCPUCount else { throw unreadable }
   if digits.count > 9 { throw FlagError("value is too precise") }
   let padded = String(decoding: Array(digits), as: UTF8.self).padded(to: 9).replacing(" ", with: "0")
   return sign * (number * 1_000_000_000 + (Int64(padded) ?? 0))

@@ -37,11 +37,11 @@ enum VolumeCreateCommand {
       throw CLIError("conflicting options: cannot specify a volume-name through both --name and as a positional arg")
     }
     var request: [JSON.Field] = [.init("Driver", .string(flags.stringValue("driver")))]
-    func appendMapField(_ key: String, _ map: SortedMap<String, String>) {
+    func appendMapField(key: String, map: SortedMap<String, String>) {
       if !map.isEmpty { request.append(.init(key, GoValue.strings(map).json)) }
     }
-    appendMapField("DriverOpts", flags.keyValueMap("opt"))
-    appendMapField("Labels", flags.keyValueMap("label"))
+    appendMapField(key: "DriverOpts", map: flags.keyValueMap("opt"))
+    appendMapField(key: "Labels", map: flags.keyValueMap("label"))
     let name = call.arguments.first ?? flags.stringValue("name")
     if !name.isEmpty { request.append(.init("Name", .string(name))) }
     // `--secret` and the topology flags alone do not make it a cluster volume.
@@ -69,8 +69,8 @@ enum VolumeCreateCommand {
       .init(
         "AccessibilityRequirements",
         .object(
-          makeTopologyField("Requisite", flags.allValues("topology-required"))
-            + makeTopologyField("Preferred", flags.allValues("topology-preferred")))))
+          makeTopologyField(key: "Requisite", topologies: flags.allValues("topology-required"))
+            + makeTopologyField(key: "Preferred", topologies: flags.allValues("topology-preferred")))))
     let least = flags.byteSizeValue("required-bytes")
     let most = flags.byteSizeValue("limit-bytes")
     spec.append(.init("CapacityRange", ["RequiredBytes": .int(least), "LimitBytes": .int(most)]))
@@ -83,9 +83,9 @@ enum VolumeCreateCommand {
   }
 
   /// Converts topologies of the form `region=R1,zone=Z1` into a field of the request.
-  private static func makeTopologyField(_ key: String, _ places: [String]) -> [JSON.Field] {
-    if places.isEmpty { return [] }
-    let topologies = places.map { place in
+  private static func makeTopologyField(key: String, topologies topologyTexts: [String]) -> [JSON.Field] {
+    if topologyTexts.isEmpty { return [] }
+    let topologies = topologyTexts.map { place in
       var segments = SortedMap<String, String>()
       for segment in place.split(separator: ",", omittingEmptySubsequences: false) {
         let parts = segment.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)

@@ -1,7 +1,7 @@
 extension DockerCommandTree {
   static let volume = CLICommand.group(
-    "volume", "Manage volumes",
-    [
+    name: "volume", summary: "Manage volumes",
+    subcommands: [
       VolumeCreateCommand.command, VolumeInspectCommand.command, VolumeListCommand.command, VolumePruneCommand.command,
       VolumeRemoveCommand.command,
       VolumeUpdateCommand.command,

@@ -26,14 +26,14 @@ package enum VolumeListCommand {
   private static let clusterTable = "table {{.Name}}\t{{.Group}}\t{{.Driver}}\t{{.Availability}}\t{{.Status}}"
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let volumes = try call.session.engine().get("/volumes", call.flags.filters().query)["Volumes"].array ?? []
+    let volumes = try call.session.engine().get("/volumes", query: call.flags.filters().query)["Volumes"].array ?? []
     let isCluster = call.flags.isOn("cluster")
     let shown = isCluster ? volumes.filter { !$0["ClusterVolume"].isNull } : volumes
     let rows = shown.sorted(naturallyBy: { $0["Name"].string ?? "" }).map(makeTableRow)
     let isQuiet = call.flags.isOn("quiet")
     // `--cluster` overrides `--format`.
     let clusterFormat = isQuiet ? "table" : clusterTable
-    let format = isCluster ? clusterFormat : call.listOutputFormat(setting: "volumesFormat")
+    let format = isCluster ? clusterFormat : call.listOutputFormat(configKey: "volumesFormat")
     call.session.write(try listing.formatRows(rows, format: format, quiet: isQuiet))
   }
 

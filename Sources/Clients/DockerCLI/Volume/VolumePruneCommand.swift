@@ -18,14 +18,14 @@ enum VolumePruneCommand {
       if filters.contains("all") {
         throw CLIError("conflicting options: cannot specify both --all and --filter all=1")
       }
-      filters.add("all", "true")
+      filters.add(key: "all", value: "true")
     }
     let question =
       "WARNING! This will remove \(takesAll ? "all" : "anonymous") local volumes not used by at least one container.\n"
       + "Are you sure you want to continue?"
     if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
-    let answer = try call.session.engine().post("/volumes/prune", filters.query)
-    call.session.write(PruneReportFormatter.formatDeletedList("Deleted Volumes:", answer["VolumesDeleted"]))
+    let answer = try call.session.engine().post("/volumes/prune", query: filters.query)
+    call.session.write(PruneReportFormatter.formatDeletedList(title: "Deleted Volumes:", names: answer["VolumesDeleted"]))
     call.session.print(PruneReportFormatter.formatReclaimedSpace(answer["SpaceReclaimed"].int ?? 0))
   }
 }

@@ -8,7 +8,7 @@ enum VolumeRemoveCommand {
     run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
         let query: URLQueryParameters = call.flags.isOn("force") ? ["force": "1"] : [:]
-        try call.session.engine().delete("/volumes/\(pathEscaped(name))", query)
+        try call.session.engine().delete("/volumes/\(pathEscaped(name))", query: query)
         call.session.print(name)
       }
     })

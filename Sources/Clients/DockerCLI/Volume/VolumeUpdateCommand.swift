@@ -24,6 +24,6 @@ enum VolumeUpdateCommand {
       let id = pathEscaped(volume["ID"].string ?? "")
       let version = String(volume["Version"]["Index"].int ?? 0)
       try call.session.engine().send(
-        "PUT", "/volumes/\(id)", ["version": version], body: ["Spec": .object(spec)])
+        method: "PUT", path: "/volumes/\(id)", query: ["version": version], body: ["Spec": .object(spec)])
     })
 }

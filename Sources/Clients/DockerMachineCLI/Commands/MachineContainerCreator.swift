@@ -23,7 +23,7 @@ struct MachineContainerCreator {
         if flags.stringValue("generic-ip-address").isEmpty || address == request { return nil }
         return "The lab has no free machine at \(flags.stringValue("generic-ip-address")): this one is at \(address)."
       } catch {
-        try inventory.engine.delete("/containers/\(id)", ["force": "1", "v": "1"])
+        try inventory.engine.delete("/containers/\(id)", query: ["force": "1", "v": "1"])
         // A concurrent `create` took the address first.
         guard error.message.includes("Address already in use") else { throw error }
         addresses.markUsed(address)
@@ -35,7 +35,7 @@ struct MachineContainerCreator {
 
   private func createContainer(at address: IPv4Address) throws(CLIError) -> String {
     func sendCreateRequest() throws(CLIError) -> String {
-      try inventory.engine.post("/containers/create", ["name": name], body: makeCreateBody(at: address))["Id"].string
+      try inventory.engine.post("/containers/create", query: ["name": name], body: makeCreateBody(at: address))["Id"].string
         ?? ""
     }
     do throws(CLIError) {
@@ -56,7 +56,7 @@ struct MachineContainerCreator {
       "Cmd": jsonArray(engineFlags),
       "Env": jsonArray(flags.allValues("engine-env")),
       "Labels": .object([
-        .init(Machine.Label.driver, .string(driver.name)), .init(Machine.Label.flags, .string(given.text)),
+        .init(Machine.ContainerLabel.driver, .string(driver.name)), .init(Machine.ContainerLabel.flags, .string(given.text)),
       ]),
       "HostConfig": ["Privileged": true, "NetworkMode": .string(Machine.network)],
       "NetworkingConfig": [

@@ -11,7 +11,7 @@ enum MachineCreateCommand {
     name: "create", usage: "Create a machine",
     description: "Run 'docker-machine create --driver name --help' to include the create flags for that driver in the"
       + " help text.",
-    flags: MachineCreateFlags.shared, takesWordsAsTheyAre: true, run: run)
+    flags: MachineCreateFlags.shared, skipsFlagParsing: true, run: run)
 
   /// Parses the command line and creates the machine. `--driver` is read first, because it determines the other flags.
   private static func run(_ call: MachineInvocation) throws(CLIError) {
@@ -23,25 +23,25 @@ enum MachineCreateCommand {
     }
     var command = call.command
     command.flags = MachineCreateFlags.allFlags(for: driver)
-    command.takesWordsAsTheyAre = false
-    command.run = { (call) throws(CLIError) in try createMachine(call, driver) }
-    try MachineCommandLine.runSubcommand(command, call.arguments, in: call.session)
+    command.skipsFlagParsing = false
+    command.run = { (call) throws(CLIError) in try createMachine(call, driver: driver) }
+    try MachineCommandLine.runSubcommand(command, arguments: call.arguments, in: call.session)
   }
 
-  private static func driverName(in words: [String]) -> String? {
-    for (place, word) in words.enumerated() {
-      if word == "-d" || word == "--driver" { return words.dropFirst(place + 1).first }
+  private static func driverName(in arguments: [String]) -> String? {
+    for (place, word) in arguments.enumerated() {
+      if word == "-d" || word == "--driver" { return arguments.dropFirst(place + 1).first }
       for start in ["-d=", "--driver="] where word.hasPrefix(start) { return String(word.dropFirst(start.count)) }
     }
     return nil
   }
 
-  private static func createMachine(_ call: MachineInvocation, _ driver: MachineDriver) throws(CLIError) {
-    let session = call.session
-    let store = call.session.store
-    let name = try validateMachineName(call)
-    if try call.inventory.findMachine(name) != nil { throw CLIError("Docker machine \(name.goQuoted) already exists") }
-    for need in driver.requiredFlags where need.flags.contains(where: { call.flags.stringValue($0).isEmpty }) {
+  private static func createMachine(_ invocation: MachineInvocation, driver: MachineDriver) throws(CLIError) {
+    let session = invocation.session
+    let store = invocation.session.store
+    let name = try validateMachineName(invocation)
+    if try invocation.inventory.findMachine(name) != nil { throw CLIError("Docker machine \(name.goQuoted) already exists") }
+    for need in driver.requiredFlags where need.flags.contains(where: { invocation.flags.stringValue($0).isEmpty }) {
       throw CLIError("Error setting machine configuration from flags provided: \(need.complaint)")
     }
     if !store.hasAuthority {
@@ -49,35 +49,35 @@ enum MachineCreateCommand {
       session.log("Creating client certificate: \(store.certificates)/cert.pem")
     }
     session.log("Running pre-create checks...")
-    let key = call.flags.stringValue("generic-ssh-key")
-    if !key.isEmpty, !session.host.fileExists(session.host.absolute(key)) {
+    let key = invocation.flags.stringValue("generic-ssh-key")
+    if !key.isEmpty, !session.host.fileExists(session.host.absolutePath(key)) {
       throw CLIError("Error with pre-create check: \("SSH key does not exist: \(key.goQuoted)".goQuoted)", status: 3)
     }
-    session.log(driver.preCreateMessages, of: name)
+    session.log(driver.preCreateMessages, ofMachine: name)
     session.log("Creating machine...")
     if driver.name == "none" {
-      try store.save(makeExternalMachine(name, call.flags))
+      try store.saveConfig(of: makeExternalMachine(name, invocation.flags))
     } else {
-      try createAndProvision(name, driver, call)
+      try createAndProvisionMachine(named: name, driver: driver, invocation: invocation)
     }
     session.log(
       "To see how to connect your Docker Client to the Docker Engine running on this virtual machine, run:"
         + " \(session.program) env \(name)")
   }
 
-  private static func validateMachineName(_ call: MachineInvocation) throws(CLIError) -> String {
-    if call.arguments.count > 1 {
-      let extra = call.arguments.dropFirst().joined(separator: " ")
+  private static func validateMachineName(_ invocation: MachineInvocation) throws(CLIError) -> String {
+    if invocation.arguments.count > 1 {
+      let extra = invocation.arguments.dropFirst().joined(separator: " ")
       throw CLIError("Invalid command line. Found extra arguments [\(extra)]")
     }
-    guard let name = call.arguments.first, !name.isEmpty else {
-      throw call.usageError("Error: No machine name specified")
+    guard let name = invocation.arguments.first, !name.isEmpty else {
+      throw invocation.usageError("Error: No machine name specified")
     }
     if !Machine.isValidName(name) {
       throw CLIError(
         "Error creating machine: Invalid hostname specified. Allowed hostname chars are: 0-9a-zA-Z . -")
     }
-    let discovery = call.flags.stringValue("swarm-discovery")
+    let discovery = invocation.flags.stringValue("swarm-discovery")
     if !discovery.isEmpty, !discovery.includes("://") {
       throw CLIError(
         "Error parsing swarm discovery: Swarm Discovery URL was in the wrong format: \(discovery)")
@@ -92,38 +92,38 @@ enum MachineCreateCommand {
     return Machine(name: name, driver: "none", state: .running, address: place, url: url, flags: flags)
   }
 
-  private static func createAndProvision(_ name: String, _ driver: MachineDriver, _ call: MachineInvocation)
+  private static func createAndProvisionMachine(named name: String, driver: MachineDriver, invocation: MachineInvocation)
     throws(CLIError)
   {
-    let session = call.session
-    let inventory = call.inventory
+    let session = invocation.session
+    let inventory = invocation.inventory
     func formatDriverMessages(_ texts: [String]) -> [String] {
-      driver.fillPlaceholders(texts, about: name, flags: call.flags, store: session.store)
+      driver.fillPlaceholders(in: texts, machineName: name, flags: invocation.flags, store: session.store)
     }
     if driver.name == "generic" {
-      let hasKey = !call.flags.stringValue("generic-ssh-key").isEmpty
+      let hasKey = !invocation.flags.stringValue("generic-ssh-key").isEmpty
       let text =
         hasKey ? "Importing SSH key..." : "No SSH key specified. Assuming an existing key at the default location."
-      session.log([text], of: name)
+      session.log([text], ofMachine: name)
     }
-    session.log(formatDriverMessages(driver.createMessages), of: name)
-    let maker = MachineContainerCreator(name: name, driver: driver, flags: call.flags, inventory: inventory)
+    session.log(formatDriverMessages(driver.createMessages), ofMachine: name)
+    let maker = MachineContainerCreator(name: name, driver: driver, flags: invocation.flags, inventory: inventory)
     do throws(CLIError) {
-      if let notice = try maker.createAndStart() { session.log([notice], of: name) }
+      if let notice = try maker.createAndStart() { session.log([notice], ofMachine: name) }
     } catch {
       throw CLIError("Error creating machine: Error in driver during machine creation: \(error.message)")
     }
-    session.log(formatDriverMessages(driver.startMessages), of: name)
+    session.log(formatDriverMessages(driver.startMessages), ofMachine: name)
     session.log("Waiting for machine to be running, this may take a few minutes...")
     session.log("Detecting operating system of created instance...")
     do throws(CLIError) {
       let machine = try inventory.requireMachine(name)
-      try ProvisionCommands.provisionMachine(machine, in: call, announcing: driver)
-      try session.store.save(try inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
+      try ProvisionCommands.provisionMachine(machine, in: invocation, announcing: driver)
+      try session.store.saveTLSFiles(try inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
     } catch {
       throw CLIError("Error creating machine: Error running provisioning: \(error.message)")
     }
-    if call.flags.isOn("swarm") || call.flags.isOn("swarm-master") {
+    if invocation.flags.isOn("swarm") || invocation.flags.isOn("swarm-master") {
       session.log("The lab has no standalone Swarm: make a swarm of the machines with `docker swarm init`.")
     }
     session.log("Checking connection to Docker...")

@@ -16,7 +16,7 @@ enum MachineEnvCommand {
     call.session.messages = .error
     let machine = try call.targetMachine()
     let url: String
-    do throws(CLIError) { url = try engineURL(of: machine, in: call) } catch {
+    do throws(CLIError) { url = try saveCertificatesAndGetEngineURL(of: machine, in: call) } catch {
       throw CLIError("Error running connection boilerplate: \(error.message)")
     }
     let folder = call.session.store.machineFolder(of: machine.name)
@@ -46,42 +46,42 @@ enum MachineEnvCommand {
     if call.flags.isOn("unset") {
       if !call.arguments.isEmpty { throw CLIError("Error: Expected no machine name when the -u flag is present") }
       syntax = try detectShellSyntax(of: call)
-      lines = unsetCommands(call, syntax)
+      lines = makeUnsetStatements(for: call, syntax: syntax)
     } else {
       let machine = try call.singleTargetMachine()
       let url: String
-      do throws(CLIError) { url = try engineURL(of: machine, in: call) } catch {
+      do throws(CLIError) { url = try saveCertificatesAndGetEngineURL(of: machine, in: call) } catch {
         throw CLIError("Error checking TLS connection: \(error.message)")
       }
       syntax = try detectShellSyntax(of: call)
       let values = ["1", url, call.session.store.machineFolder(of: machine.name), machine.name]
-      lines = zip(names, values).map { syntax.setVariableLine($0, $1) }
+      lines = zip(names, values).map { syntax.exportStatement($0, to: $1) }
       if call.flags.isOn("no-proxy") {
         var (name, value) = noProxyVariable(in: call)
         if !value.includes(machine.address) { value += (value.isEmpty ? "" : ",") + machine.address }
-        lines.append(syntax.setVariableLine(name, value))
+        lines.append(syntax.exportStatement(name, to: value))
       }
     }
-    call.session.write(lines.joined() + syntax.evalHintComment(call.session.line))
+    call.session.write(lines.joined() + syntax.evalHintComment(for: call.session.line))
   }
 
   private static let names = ["DOCKER_TLS_VERIFY", "DOCKER_HOST", "DOCKER_CERT_PATH", "DOCKER_MACHINE_NAME"]
 
   /// Returns the shell lines for `env --unset`. Inside `swarmlab shell` they point `DOCKER_HOST` at the lab's simulated
   /// client machine, because unsetting the variable would select the user's real Docker.
-  private static func unsetCommands(_ call: MachineInvocation, _ syntax: ShellSyntax) -> [String] {
-    let names = names + (call.flags.isOn("no-proxy") ? [noProxyVariable(in: call).name] : [])
-    guard call.session.host.environmentVariable("SWARMLAB_LAB") != nil, let laptop = call.session.address else {
-      return names.map(syntax.unsetVariableLine)
+  private static func makeUnsetStatements(for invocation: MachineInvocation, syntax: ShellSyntax) -> [String] {
+    let names = names + (invocation.flags.isOn("no-proxy") ? [noProxyVariable(in: invocation).name] : [])
+    guard invocation.session.host.environmentVariable("SWARMLAB_LAB") != nil, let laptop = invocation.session.address else {
+      return names.map(syntax.unsetStatement)
     }
-    return [syntax.terminatedWithSemicolon(syntax.setVariableLine("DOCKER_HOST", laptop))]
-      + names.filter { $0 != "DOCKER_HOST" }.map(syntax.unsetVariableLine)
+    return [syntax.terminatedWithSemicolon(syntax.exportStatement("DOCKER_HOST", to: laptop))]
+      + names.filter { $0 != "DOCKER_HOST" }.map(syntax.unsetStatement)
   }
 
   /// Saves a machine's certificates and returns the URL of its engine.
-  private static func engineURL(of machine: Machine, in call: MachineInvocation) throws(CLIError) -> String {
+  private static func saveCertificatesAndGetEngineURL(of machine: Machine, in invocation: MachineInvocation) throws(CLIError) -> String {
     if !machine.isRunning { throw CLIError("Host is not running") }
-    if call.flags.isOn("swarm") {
+    if invocation.flags.isOn("swarm") {
       if !machine.flags.isOn("swarm-master") {
         throw CLIError(
           "\(machine.name.goQuoted) is not a swarm master. The --swarm flag is intended for use with swarm masters")
@@ -90,7 +90,7 @@ enum MachineEnvCommand {
     }
     if machine.container == nil { return machine.url }
     do throws(CLIError) {
-      try call.inventory.saveConnectionFiles(machine)
+      try invocation.inventory.saveConnectionFiles(machine)
     } catch {
       let place = machine.url.firstRange(of: "://").map { String(machine.url[$0.upperBound...]) } ?? machine.url
       throw CLIError(
@@ -106,21 +106,21 @@ enum MachineEnvCommand {
   }
 
   /// Returns the syntax of the shell from `--shell`, or else from `$SHELL`.
-  private static func detectShellSyntax(of call: MachineInvocation) throws(CLIError) -> ShellSyntax {
-    let wanted = call.flags.stringValue("shell")
+  private static func detectShellSyntax(of invocation: MachineInvocation) throws(CLIError) -> ShellSyntax {
+    let wanted = invocation.flags.stringValue("shell")
     if !wanted.isEmpty { return ShellSyntax(wanted) }
-    if let own = call.session.host.environmentVariable("SHELL")?.split(separator: "/").last {
+    if let own = invocation.session.host.environmentVariable("SHELL")?.split(separator: "/").last {
       return ShellSyntax(String(own))
     }
-    call.session.write(
+    invocation.session.write(
       "The default lines below are for a sh/bash shell, you can specify the shell you're using, with the --shell flag."
         + "\n\n")
     throw CLIError("Error: Unknown shell")
   }
 
   /// Returns the name (`no_proxy` or `NO_PROXY`) and current value of the proxy exclusion variable.
-  private static func noProxyVariable(in call: MachineInvocation) -> (name: String, value: String) {
-    if let value = call.session.host.environmentVariable("no_proxy"), !value.isEmpty { return ("no_proxy", value) }
-    return ("NO_PROXY", call.session.host.environmentVariable("NO_PROXY") ?? "")
+  private static func noProxyVariable(in invocation: MachineInvocation) -> (name: String, value: String) {
+    if let value = invocation.session.host.environmentVariable("no_proxy"), !value.isEmpty { return ("no_proxy", value) }
+    return ("NO_PROXY", invocation.session.host.environmentVariable("NO_PROXY") ?? "")
   }
 }

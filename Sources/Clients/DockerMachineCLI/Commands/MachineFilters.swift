@@ -24,7 +24,7 @@ struct MachineFilters {
       var fits = true
       for (key, values) in wanted {
         var hasHit = false
-        for value in values where try matches(machine, key, value, among: machines) { hasHit = true }
+        for value in values where try matches(machine, filterKey: key, filterValue: value, among: machines) { hasHit = true }
         fits = fits && hasHit
       }
       if fits { kept.append(machine) }
@@ -33,7 +33,7 @@ struct MachineFilters {
   }
 
   private func matches(
-    _ machine: Machine, _ key: String, _ value: String, among all: [Machine]
+    _ machine: Machine, filterKey key: String, filterValue value: String, among all: [Machine]
   ) throws(CLIError) -> Bool {
     func matchesIgnoringCase(_ text: String) -> Bool { text.lowercased() == value.lowercased() }
     switch key {

@@ -21,7 +21,7 @@ enum MachineInspectCommand {
       throw CLIError("template parsing error: \(error.message)")
     }
     do throws(TemplateError) {
-      call.session.print(try template.run(on: GoValue(untyped: document)))
+      call.session.print(try template.execute(on: GoValue(untyped: document)))
     } catch {
       throw CLIError(error.message)
     }
@@ -32,7 +32,7 @@ enum MachineInspectCommand {
 struct InspectTemplateFunctions: TemplateFunctions {
   let names = ["json", "prettyjson"]
 
-  func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
+  func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue {
     let text = try call.singleArgument().json.text
     return .string(call.name == "json" ? text : indentedJSON(Array(text.utf8)))
   }

@@ -35,11 +35,11 @@ enum MachineListCommand {
     defer { call.session.write(isTable ? TabWriter(minimum: 5, padding: 3).alignColumns(output) : output) }
     do throws(TemplateError) {
       let template = try Template(format + "\n", functions: EmptyTemplateFunctions())
-      if isTable { output += try template.run(on: MachineListRow.headers) }
+      if isTable { output += try template.execute(on: MachineListRow.headers) }
       for machine in machines {
         let row = MachineListRow(
           machine, among: all, host: call.session.host.environmentVariable("DOCKER_HOST") ?? "", in: call.inventory)
-        output += try template.run(on: row.value)
+        output += try template.execute(on: row.value)
       }
     } catch {
       throw CLIError(error.message)
@@ -50,7 +50,7 @@ enum MachineListCommand {
 /// An empty function set: the templates of `ls` have only Go's built-in functions.
 private struct EmptyTemplateFunctions: TemplateFunctions {
   let names: [String] = []
-  func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue { .none }
+  func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue { .none }
 }
 
 extension String {

@@ -21,15 +21,15 @@ struct MachineListRow {
       }
     }
     let document = MachineConfigBuilder(machine: machine, store: inventory.store).json["HostOptions"]
-    let isActive = machine.isActive(at: host)
+    let isActive = machine.isActive(dockerHost: host)
     let milliseconds = (inventory.engine.now.unixNanoseconds - begin.unixNanoseconds) / 1_000_000
     value = MachineListRow.makeHostListItem([
       ("Name", .string(machine.name)), ("Active", .string(isActive ? "*" : "-")), ("ActiveHost", .bool(isActive)),
       ("ActiveSwarm", .bool(false)), ("DriverName", .string(machine.driver)),
       ("State", .named("state.State", .string(machine.state.rawValue))), ("URL", .string(machine.url)),
-      ("SwarmOptions", MachineListRow.makeGoStruct(document["SwarmOptions"], "swarm.Options")),
+      ("SwarmOptions", MachineListRow.makeGoStruct(from: document["SwarmOptions"], typeName: "swarm.Options")),
       ("Swarm", .string(MachineListRow.swarmMasterName(of: machine, among: all))),
-      ("EngineOptions", MachineListRow.makeGoStruct(document["EngineOptions"], "engine.Options")),
+      ("EngineOptions", MachineListRow.makeGoStruct(from: document["EngineOptions"], typeName: "engine.Options")),
       ("Error", .string(failure)),
       ("DockerVersion", .string(version)), ("ResponseTime", .duration(.milliseconds(milliseconds))),
     ])
@@ -50,7 +50,7 @@ struct MachineListRow {
   }
 
   /// Converts a JSON object of options into a Go struct whose field names are its keys.
-  private static func makeGoStruct(_ document: JSON, _ name: String) -> GoValue {
+  private static func makeGoStruct(from document: JSON, typeName name: String) -> GoValue {
     let fields = document.fields ?? []
     let type = GoStruct(name: name, fields: fields.map { GoStruct.Field($0.key, .any) })
     return .pointer(.structure(type), .record(type, fields.map { GoValue(untyped: $0.value) }))

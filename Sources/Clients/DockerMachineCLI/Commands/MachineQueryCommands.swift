@@ -8,7 +8,7 @@ enum MachineQueryCommands {
   ) { (call) throws(CLIError) in
     if !call.arguments.isEmpty { throw CLIError("Error: Too many arguments given") }
     let host = call.session.host.environmentVariable("DOCKER_HOST") ?? ""
-    guard let machine = try call.inventory.listMachines().first(where: { $0.isActive(at: host) }) else {
+    guard let machine = try call.inventory.listMachines().first(where: { $0.isActive(dockerHost: host) }) else {
       throw CLIError("No active host found")
     }
     call.session.print(machine.name)
@@ -40,7 +40,7 @@ enum MachineQueryCommands {
   ) { (call) throws(CLIError) in
     if call.arguments.isEmpty {
       let name = call.session.program.split(separator: "/").last ?? ""
-      return call.session.print("\(name) version \(MachineHelp.version)")
+      return call.session.print("\(name) version \(MachineHelpFormatter.version)")
     }
     let machine = try call.singleTargetMachine()
     if !machine.isRunning { throw CLIError("Host is not running") }
@@ -50,5 +50,5 @@ enum MachineQueryCommands {
 
 extension Machine {
   /// Returns whether this is the active machine, given the value of `DOCKER_HOST`.
-  func isActive(at host: String) -> Bool { isRunning && url == host }
+  func isActive(dockerHost host: String) -> Bool { isRunning && url == host }
 }

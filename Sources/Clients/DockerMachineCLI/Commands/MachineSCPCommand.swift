@@ -23,8 +23,8 @@ enum MachineSCPCommand {
 
   private static func run(_ call: MachineInvocation) throws(CLIError) {
     if call.arguments.count != 2 { throw call.usageError("Improper number of arguments") }
-    let source = try parseLocation(call.arguments[0], call)
-    let target = try parseLocation(call.arguments[1], call)
+    let source = try parseLocation(call.arguments[0], in: call)
+    let target = try parseLocation(call.arguments[1], in: call)
     do throws(CLIError) {
       var archive = try source.makeArchive()
       guard let first = archive.items.first else { throw CLIError("\(source.path): No such file or directory") }
@@ -39,16 +39,16 @@ enum MachineSCPCommand {
     }
   }
 
-  private static func parseLocation(_ text: String, _ call: MachineInvocation) throws(CLIError) -> SCPLocation {
-    guard let (owner, path) = text.splitOnce(":") else { return .here(call.session.host, path: text) }
+  private static func parseLocation(_ text: String, in invocation: MachineInvocation) throws(CLIError) -> SCPLocation {
+    guard let (owner, path) = text.splitOnce(":") else { return .here(invocation.session.host, path: text) }
     let name = owner.splitOnce("@")?.after ?? owner
-    if name == "localhost" { return .here(call.session.host, path: path) }
+    if name == "localhost" { return .here(invocation.session.host, path: path) }
     let machine: Machine
-    do throws(CLIError) { machine = try call.inventory.requireMachine(name) } catch {
+    do throws(CLIError) { machine = try invocation.inventory.requireMachine(name) } catch {
       throw CLIError("Error loading host: Error loading host: \(error.message)")
     }
     if !machine.isRunning { throw CLIError("Host is not running") }
-    let home = MachineHomeDirectory(machine: machine, inventory: call.inventory)
+    let home = MachineHomeDirectory(machine: machine, inventory: invocation.inventory)
     try home.createIfMissing()
     return .there(home, path: MachineHomeDirectory.resolvePath(path))
   }

@@ -10,7 +10,7 @@ import SimBase
 enum MachineSSHCommand {
   static let command = MachineCommand(
     name: "ssh", usage: "Log into or run a command on a machine with SSH.",
-    description: "Arguments are [machine-name] [command]", takesWordsAsTheyAre: true, run: run)
+    description: "Arguments are [machine-name] [command]", skipsFlagParsing: true, run: run)
 
   /// The login banner of boot2docker.
   private static let greeting = """
@@ -23,7 +23,7 @@ enum MachineSSHCommand {
 
   private static func run(_ call: MachineInvocation) throws(CLIError) {
     if let first = call.arguments.first, ["-help", "--help", "-h"].contains(first) {
-      return call.session.write(MachineHelp.commandHelpText(of: call.command))
+      return call.session.write(MachineHelpFormatter.commandHelpText(of: call.command))
     }
     let machine = try call.targetMachine()
     if !machine.isRunning {
@@ -32,7 +32,7 @@ enum MachineSSHCommand {
     let host = call.session.host
     let (wantsTerminal, words) = parseSSHOptions(in: Array(call.arguments.dropFirst()))
     let isShell = words.isEmpty
-    var program = MachineExec(isShell ? ["sh", "-l"] : ["sh", "-c", words.joined(separator: " ")])
+    var program = MachineExecCommand(isShell ? ["sh", "-l"] : ["sh", "-c", words.joined(separator: " ")])
     program.isTerminal = wantsTerminal ?? (isShell && host.isTerminal(.input))
     program.size = program.isTerminal ? host.terminalSize : nil
     // Without a TTY, terminal input is not attached, so that the command does not wait for the user to send EOF.
@@ -54,8 +54,8 @@ enum MachineSSHCommand {
   }
 
   /// Separates ssh's options from the command. `wantsTerminal` is true for `-t`, false for `-T`, and otherwise nil.
-  private static func parseSSHOptions(in words: [String]) -> (wantsTerminal: Bool?, command: [String]) {
-    var rest = words[...]
+  private static func parseSSHOptions(in arguments: [String]) -> (wantsTerminal: Bool?, command: [String]) {
+    var rest = arguments[...]
     var wantsTerminal: Bool?
     while let word = rest.first, word.hasPrefix("-"), word.count > 1 {
       rest.removeFirst()

@@ -31,7 +31,7 @@ enum ProvisionCommands {
     try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
       if call.flags.isOn("client-certs") {
         session.log("Regenerating local certificates")
-        try session.store.save(
+        try session.store.saveTLSFiles(
           try call.inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
       }
       try provisionMachine(machine, in: call)
@@ -48,49 +48,49 @@ enum ProvisionCommands {
 
   /// Waits for a machine's engine and saves its certificates. `driver` is given only for a newly created machine.
   static func provisionMachine(
-    _ machine: Machine, in call: MachineInvocation, announcing driver: MachineDriver? = nil
+    _ machine: Machine, in invocation: MachineInvocation, announcing driver: MachineDriver? = nil
   ) throws(CLIError) {
-    let session = call.session
+    let session = invocation.session
     if driver == nil, !machine.isRunning { throw CLIError("Host is not running") }
-    try waitForEngine(of: machine, in: call)
+    try waitForEngine(of: machine, in: invocation)
     if let driver {
       session.log("Provisioning with \(driver.system)...")
       if !driver.hasImage { session.log("Installing Docker...") }
     }
     session.log("Copying certs to the local machine directory...")
-    try call.inventory.saveConnectionFiles(try call.inventory.requireMachine(machine.name))
+    try invocation.inventory.saveConnectionFiles(try invocation.inventory.requireMachine(machine.name))
     session.log("Copying certs to the remote machine...")
     session.log("Setting Docker configuration on the remote daemon...")
   }
 
   /// Prints docker-machine's waiting messages and waits until the machine's engine responds.
-  static func waitForEngine(of machine: Machine, in call: MachineInvocation) throws(CLIError) {
-    call.session.log("Waiting for SSH to be available...")
-    call.session.log("Detecting the provisioner...")
-    try call.inventory.waitForEngine(of: machine)
+  static func waitForEngine(of machine: Machine, in invocation: MachineInvocation) throws(CLIError) {
+    invocation.session.log("Waiting for SSH to be available...")
+    invocation.session.log("Detecting the provisioner...")
+    try invocation.inventory.waitForEngine(of: machine)
   }
 
-  private static func upgradeMachine(_ machine: Machine, in call: MachineInvocation) throws(CLIError) {
-    let session = call.session
+  private static func upgradeMachine(_ machine: Machine, in invocation: MachineInvocation) throws(CLIError) {
+    let session = invocation.session
     let driver = MachineDriver.forMachine(machine)
     if !machine.isRunning {
       session.log("Starting machine so machine can be upgraded...")
-      try MachinePowerCommands.startMachine(machine, in: call)
+      try MachinePowerCommands.startMachine(machine, in: invocation)
     }
-    try waitForEngine(of: machine, in: call)
+    try waitForEngine(of: machine, in: invocation)
     session.log("Upgrading docker...")
     if driver.hasImage {
       session.log("Stopping machine to do the upgrade...")
-      try call.inventory.stop(machine)
+      try invocation.inventory.stop(machine)
       session.log("Upgrading machine \(machine.name.goQuoted)...")
       let store = session.store
       session.log(
         "Copying \(store.root)/cache/boot2docker.iso to \(store.machineFolder(of: machine.name))/boot2docker.iso...")
       session.log("Starting machine back up...")
-      try call.inventory.start(machine)
-      MachinePowerCommands.printStartMessages(machine, in: call)
+      try invocation.inventory.start(machine)
+      MachinePowerCommands.printStartMessages(machine, in: invocation)
     }
     session.log("Restarting docker...")
-    try call.inventory.waitForEngine(of: machine)
+    try invocation.inventory.waitForEngine(of: machine)
   }
 }

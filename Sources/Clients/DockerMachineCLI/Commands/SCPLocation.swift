@@ -26,11 +26,11 @@ enum SCPLocation {
   private func isFolder() throws(CLIError) -> Bool? {
     switch self {
     case .here(let host, let path):
-      let path = cleanPath(host.absolute(path))
+      let path = cleanPath(host.absolutePath(path))
       return host.fileExists(path) ? host.isFolder(path) : nil
     case .there(let home, let path):
       let archive = "\(try home.inventory.containerAPIPath(of: home.machine))/archive"
-      guard let answer = try home.inventory.engine.head(archive, ["path": path]) else { return nil }
+      guard let answer = try home.inventory.engine.head(archive, query: ["path": path]) else { return nil }
       let facts = Base64.decode(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
       // The highest bit of Go's `os.FileMode` marks a directory.
       return ((try? JSON.parse(facts))?["mode"].int ?? 0) & 1 << 31 != 0
@@ -43,11 +43,11 @@ enum SCPLocation {
     switch self {
     case .here(let host, let path):
       var archive = TarArchive()
-      try archive.addLocalPath(cleanPath(host.absolute(path)), as: "source", from: host)
+      try archive.addLocalPath(cleanPath(host.absolutePath(path)), as: "source", from: host)
       return archive
     case .there(let home, let path):
       let bytes = try home.inventory.engine.download(
-        "\(try home.inventory.containerAPIPath(of: home.machine))/archive", ["path": cleanPath(path)])
+        "\(try home.inventory.containerAPIPath(of: home.machine))/archive", query: ["path": cleanPath(path)])
       guard let archive = TarArchive(bytes) else { throw CLIError("\(path): lost connection") }
       return archive
     }
@@ -56,7 +56,7 @@ enum SCPLocation {
   /// Returns the directory and name that a file or directory gets when it is copied to this path.
   func destination(of name: String, isFolder isCopyFolder: Bool) throws(CLIError) -> (folder: String, name: String) {
     var whole = path
-    if case .here(let host, _) = self { whole = host.absolute(path) }
+    if case .here(let host, _) = self { whole = host.absolutePath(path) }
     let bare = cleanPath(whole)
     let there = try isFolder()
     if there == true { return (bare, name) }
@@ -71,13 +71,13 @@ enum SCPLocation {
     case .here(let host, let path):
       if !host.isFolder(folder) { throw CLIError("\(path): No such file or directory") }
       for item in archive.items {
-        try ContainerCopyCommand.extractArchiveItem(item, at: (folder == "/" ? "" : folder) + "/" + item.path, host)
+        try ContainerCopyCommand.extractArchiveItem(item, at: (folder == "/" ? "" : folder) + "/" + item.path, host: host)
       }
     case .there(let home, let path):
       do throws(CLIError) {
         try home.inventory.engine.put(
           "\(try home.inventory.containerAPIPath(of: home.machine))/archive",
-          ["path": folder, "noOverwriteDirNonDir": "true"],
+          query: ["path": folder, "noOverwriteDirNonDir": "true"],
           bytes: archive.bytes)
       } catch {
         if error.isNotFound { throw CLIError("\(path): No such file or directory") }

@@ -18,7 +18,7 @@ enum ShellSyntax {
     }
   }
 
-  func setVariableLine(_ name: String, _ value: String) -> String {
+  func exportStatement(_ name: String, to value: String) -> String {
     switch self {
     case .bash: "export \(name)=\"\(value)\"\n"
     case .fish: "set -gx \(name) \"\(value)\";\n"
@@ -29,7 +29,7 @@ enum ShellSyntax {
     }
   }
 
-  func unsetVariableLine(_ name: String) -> String {
+  func unsetStatement(_ name: String) -> String {
     switch self {
     case .bash: "unset \(name)\n"
     case .fish: "set -e \(name);\n"
@@ -44,9 +44,9 @@ enum ShellSyntax {
   func terminatedWithSemicolon(_ line: String) -> String { self == .bash ? line.dropLast() + ";\n" : line }
 
   /// Returns the closing comment that shows how to evaluate the output of the given command line.
-  func evalHintComment(_ words: [String]) -> String {
-    let program = words[0].contains(where: { $0 == " " || $0 == "\\" }) ? "\"\(words[0])\"" : words[0]
-    let line = ([program] + words.dropFirst()).joined(separator: " ")
+  func evalHintComment(for commandLine: [String]) -> String {
+    let program = commandLine[0].contains(where: { $0 == " " || $0 == "\\" }) ? "\"\(commandLine[0])\"" : commandLine[0]
+    let line = ([program] + commandLine.dropFirst()).joined(separator: " ")
     let (comment, command) =
       switch self {
       case .bash: ("#", "eval $(\(line))")

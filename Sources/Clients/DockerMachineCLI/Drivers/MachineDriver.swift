@@ -49,7 +49,7 @@ struct MachineDriver: Sendable {
   /// Returns the driver of an existing machine.
   static func forMachine(_ machine: Machine) -> MachineDriver { named(machine.driver) ?? lab }
 
-  private static func makeDriver(_ name: String, _ flags: String, _ change: (inout MachineDriver) -> Void = { _ in })
+  private static func makeDriver(name: String, flagTable flags: String, configure change: (inout MachineDriver) -> Void = { _ in })
     -> MachineDriver
   {
     var driver = MachineDriver(name, flags)
@@ -58,12 +58,12 @@ struct MachineDriver: Sendable {
   }
 
   static let all: [MachineDriver] = [
-    makeDriver("virtualbox", DriverFlags.virtualbox) {
+    makeDriver(name: "virtualbox", flagTable: DriverFlags.virtualbox) {
       $0.system = "boot2docker"
       $0.startMessages = ["Check network to re-create if needed...", "Waiting for an IP..."]
       $0.createMessages = [copying, "Creating VirtualBox VM...", "Creating SSH key...", "Starting the VM..."]
     },
-    makeDriver("hyperv", DriverFlags.hyperv) {
+    makeDriver(name: "hyperv", flagTable: DriverFlags.hyperv) {
       $0.system = "boot2docker"
       $0.startMessages = ["Waiting for host to start..."]
       $0.stopMessages = ["Waiting for host to stop..."]
@@ -72,21 +72,21 @@ struct MachineDriver: Sendable {
         "Starting VM...",
       ]
     },
-    makeDriver("generic", DriverFlags.generic) {
+    makeDriver(name: "generic", flagTable: DriverFlags.generic) {
       $0.requiredFlags = [(["generic-ip-address"], "generic driver requires the --generic-ip-address option")]
       $0.unsupportedMessage = { "generic driver does not support \($0)" }
     },
-    makeDriver("none", DriverFlags.none) {
+    makeDriver(name: "none", flagTable: DriverFlags.none) {
       $0.requiredFlags = [(["url"], "--url option is required when no driver is selected")]
       let past = ["start": "started", "stop": "stopped", "kill": "killed", "restart": "restarted"]
       $0.unsupportedMessage = { "hosts without a driver cannot be \(past[$0] ?? $0)" }
     },
-    makeDriver("amazonec2", DriverFlags.amazonec2) { $0.createMessages = ["Launching instance..."] },
-    makeDriver("azure", DriverFlags.azure) {
+    makeDriver(name: "amazonec2", flagTable: DriverFlags.amazonec2) { $0.createMessages = ["Launching instance..."] },
+    makeDriver(name: "azure", flagTable: DriverFlags.azure) {
       $0.preCreateMessages = ["Completed machine pre-create checks."]
       $0.requiredFlags = [(["azure-subscription-id"], "azure driver requires the \"azure-subscription-id\" option.")]
     },
-    makeDriver("digitalocean", DriverFlags.digitalocean) {
+    makeDriver(name: "digitalocean", flagTable: DriverFlags.digitalocean) {
       $0.requiredFlags = [
         (["digitalocean-access-token"], "digitalocean driver requires the --digitalocean-access-token option")
       ]
@@ -95,7 +95,7 @@ struct MachineDriver: Sendable {
         "Waiting for IP address to be assigned to the Droplet...",
       ]
     },
-    makeDriver("exoscale", DriverFlags.exoscale) {
+    makeDriver(name: "exoscale", flagTable: DriverFlags.exoscale) {
       $0.requiredFlags = [
         (
           ["exoscale-api-key", "exoscale-api-secret-key"],
@@ -106,13 +106,13 @@ struct MachineDriver: Sendable {
         "Querying exoscale for the requested parameters...", "Generate an SSH keypair...", "Spawn exoscale host...",
       ]
     },
-    makeDriver("google", DriverFlags.google) {
+    makeDriver(name: "google", flagTable: DriverFlags.google) {
       $0.requiredFlags = [(["google-project"], "no Google Cloud Project name specified (--google-project)")]
       $0.preCreateMessages = ["Check that the project exists", "Check if the instance already exists"]
       $0.createMessages = ["Generating SSH Key", "Creating host..."]
     },
-    makeDriver("openstack", DriverFlags.openstack),
-    makeDriver("rackspace", DriverFlags.rackspace) {
+    makeDriver(name: "openstack", flagTable: DriverFlags.openstack),
+    makeDriver(name: "rackspace", flagTable: DriverFlags.rackspace) {
       $0.requiredFlags = [("Region", "OS_REGION_NAME", "region"), ("Username", "OS_USERNAME", "username")].map {
         (
           ["rackspace-\($0.2)"],
@@ -120,18 +120,18 @@ struct MachineDriver: Sendable {
         )
       }
     },
-    makeDriver("softlayer", DriverFlags.softlayer) {
+    makeDriver(name: "softlayer", flagTable: DriverFlags.softlayer) {
       $0.createMessages = [
         "Creating SSH key...", "Waiting for host to become available", "Getting Host IP",
         "Waiting for host setup transactions to complete",
       ]
     },
-    makeDriver("vmwarefusion", DriverFlags.vmwarefusion) {
+    makeDriver(name: "vmwarefusion", flagTable: DriverFlags.vmwarefusion) {
       $0.system = "boot2docker"
       $0.startMessages = ["Starting NAME...", "Waiting for VM to come online..."]
       $0.createMessages = [copying, "Creating SSH key...", "Creating VM..."]
     },
-    makeDriver("vmwarevcloudair", DriverFlags.vmwarevcloudair) {
+    makeDriver(name: "vmwarevcloudair", flagTable: DriverFlags.vmwarevcloudair) {
       $0.requiredFlags = [
         (
           ["username", "password", "vdcid", "publicip"].map { "vmwarevcloudair-" + $0 },
@@ -144,7 +144,7 @@ struct MachineDriver: Sendable {
         "Waiting for the VM to power on and run the customization script...",
       ]
     },
-    makeDriver("vmwarevsphere", DriverFlags.vmwarevsphere) {
+    makeDriver(name: "vmwarevsphere", flagTable: DriverFlags.vmwarevsphere) {
       $0.system = "boot2docker"
       $0.startMessages = ["Waiting for VMware Tools to come online..."]
       $0.createMessages = [
@@ -156,7 +156,7 @@ struct MachineDriver: Sendable {
   private static let copying = "Copying ISO to FOLDER/boot2docker.iso..."
 
   /// Returns the driver's messages with a machine's name, paths and flag values filled in.
-  func fillPlaceholders(_ lines: [String], about name: String, flags: MachineFlags, store: MachineStore) -> [String] {
+  func fillPlaceholders(in lines: [String], machineName name: String, flags: MachineFlags, store: MachineStore) -> [String] {
     let image = store.root + "/cache/boot2docker.iso"
     let network = flags.stringValue("hyperv-virtual-switch")
     return lines.map {

@@ -7,7 +7,7 @@ struct Machine: Sendable {
   /// The power state of a machine, as `docker-machine ls` shows it.
   ///
   /// Source: docker/machine v0.16.2 `libmachine/state/state.go`.
-  enum State: String, Sendable {
+  enum PowerState: String, Sendable {
     case none = ""
     case running = "Running"
     case paused = "Paused"
@@ -17,7 +17,7 @@ struct Machine: Sendable {
   }
 
   /// The labels of a container that docker-machine created.
-  enum Label {
+  enum ContainerLabel {
     static let driver = "swarmlab.machine.driver"
     /// The label that holds the flags of `create`, as JSON.
     static let flags = "swarmlab.machine.flags"
@@ -29,7 +29,7 @@ struct Machine: Sendable {
   var name: String
   /// The driver that created the machine; `swarmlab` if the lab created it without docker-machine.
   var driver: String
-  var state: State
+  var state: PowerState
   /// The machine's IP address on the lab network; empty while the machine is not running.
   var address = ""
   /// The static IP address that the machine keeps while it is stopped.
@@ -62,27 +62,27 @@ extension Machine {
     else { return nil }
     self.name = name.hasPrefix("/") ? String(name.dropFirst()) : name
     container = id
-    driver = config["Labels"][Label.driver].string ?? "swarmlab"
+    driver = config["Labels"][ContainerLabel.driver].string ?? "swarmlab"
     let standing = Machine.states[document["State"]["Status"].string ?? ""] ?? .none
     state = standing
-    let written = (try? JSON.parse(Array((config["Labels"][Label.flags].string ?? "").utf8))) ?? .null
+    let written = (try? JSON.parse(Array((config["Labels"][ContainerLabel.flags].string ?? "").utf8))) ?? .null
     flags = MachineFlags(
       given: SortedMap((written.fields ?? []).map { ($0.key, ($0.value.array ?? []).compactMap(\.string)) }))
     reservedAddress = endpoint["IPAMConfig"]["IPv4Address"].string ?? ""
     guard standing == .running else { return }
     address = endpoint["IPAddress"].string ?? ""
-    url = Machine.engineURL(address, document["NetworkSettings"]["Ports"]["2376/tcp"][0])
+    url = Machine.engineURL(address: address, portBinding: document["NetworkSettings"]["Ports"]["2376/tcp"][0])
   }
 
   /// The machine state for each container status.
-  private static let states: [String: State] = [
+  private static let states: [String: PowerState] = [
     "running": .running, "paused": .paused, "restarting": .starting, "removing": .stopping, "created": .stopped,
     "exited": .stopped, "dead": .stopped,
   ]
 
   /// Returns the URL of a machine's engine. A published port is preferred, because the machines' own network may exist
   /// only in the simulation.
-  private static func engineURL(_ address: String, _ binding: JSON) -> String {
+  private static func engineURL(address: String, portBinding binding: JSON) -> String {
     guard let port = binding["HostPort"].string, !port.isEmpty else {
       return address.isEmpty ? "" : "tcp://\(address):2376"
     }

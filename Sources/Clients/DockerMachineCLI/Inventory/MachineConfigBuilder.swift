@@ -14,7 +14,7 @@ struct MachineConfigBuilder {
     var flags = MachineFlags(MachineCreateFlags.shared + MachineDriver.forMachine(machine).flags)
     for given in machine.flags.given {
       for value in given.value {
-        flags.set(MachineFlag(.list, given.key, usage: ""), value)
+        flags.set(MachineFlag(.list, given.key, usage: ""), to: value)
       }
     }
     return flags
@@ -88,12 +88,12 @@ struct MachineConfigBuilder {
 
   private func engineOptionsJSON(_ flags: MachineFlags) -> JSON {
     [
-      "ArbitraryFlags": listFlagJSON(flags, "engine-opt"), "Dns": .null, "GraphDir": "",
-      "Env": listFlagJSON(flags, "engine-env"),
-      "Ipv6": false, "InsecureRegistry": listFlagJSON(flags, "engine-insecure-registry"),
-      "Labels": listFlagJSON(flags, "engine-label"), "LogLevel": "",
+      "ArbitraryFlags": listFlagJSON(in: flags, named: "engine-opt"), "Dns": .null, "GraphDir": "",
+      "Env": listFlagJSON(in: flags, named: "engine-env"),
+      "Ipv6": false, "InsecureRegistry": listFlagJSON(in: flags, named: "engine-insecure-registry"),
+      "Labels": listFlagJSON(in: flags, named: "engine-label"), "LogLevel": "",
       "StorageDriver": .string(flags.stringValue("engine-storage-driver")), "SelinuxEnabled": false, "TlsVerify": true,
-      "RegistryMirror": listFlagJSON(flags, "engine-registry-mirror"),
+      "RegistryMirror": listFlagJSON(in: flags, named: "engine-registry-mirror"),
       "InstallURL": .string(flags.stringValue("engine-install-url")),
     ]
   }
@@ -107,8 +107,8 @@ struct MachineConfigBuilder {
       "Agent": .bool(flags.isOn("swarm")), "Master": .bool(isMaster), "Host": swarmFlagJSON("host"),
       "Image": swarmFlagJSON("image"),
       "Strategy": swarmFlagJSON("strategy"), "Heartbeat": 0, "Overcommit": 0,
-      "ArbitraryFlags": listFlagJSON(flags, "swarm-opt"),
-      "ArbitraryJoinFlags": listFlagJSON(flags, "swarm-join-opt"), "Env": .null,
+      "ArbitraryFlags": listFlagJSON(in: flags, named: "swarm-opt"),
+      "ArbitraryJoinFlags": listFlagJSON(in: flags, named: "swarm-join-opt"), "Env": .null,
       "IsExperimental": .bool(flags.isOn("swarm-experimental")),
     ]
   }
@@ -121,12 +121,12 @@ struct MachineConfigBuilder {
       "CaPrivateKeyPath": .string(certificates + "/ca-key.pem"), "CaCertRemotePath": "",
       "ServerCertPath": .string(folder + "/server.pem"), "ServerKeyPath": .string(folder + "/server-key.pem"),
       "ClientKeyPath": .string(certificates + "/key.pem"), "ServerCertRemotePath": "", "ServerKeyRemotePath": "",
-      "ClientCertPath": .string(certificates + "/cert.pem"), "ServerCertSANs": listFlagJSON(flags, "tls-san"),
+      "ClientCertPath": .string(certificates + "/cert.pem"), "ServerCertSANs": listFlagJSON(in: flags, named: "tls-san"),
       "StorePath": .string(folder),
     ]
   }
 
-  private func listFlagJSON(_ flags: MachineFlags, _ name: String) -> JSON {
+  private func listFlagJSON(in flags: MachineFlags, named name: String) -> JSON {
     .array(flags.allValues(name).map { .string($0) })
   }
 }

@@ -13,11 +13,11 @@ struct MachineHomeDirectory {
   /// Creates the home directory if it is missing; the `docker:dind` image does not have it.
   func createIfMissing() throws(CLIError) {
     let archive = "\(try inventory.containerAPIPath(of: machine))/archive"
-    if try inventory.engine.head(archive, ["path": Self.path]) != nil { return }
+    if try inventory.engine.head(archive, query: ["path": Self.path]) != nil { return }
     var folders = TarArchive()
     folders.add(.init(path: "home", kind: .directory, mode: 0o755))
     folders.add(.init(path: "home/docker", kind: .directory, mode: 0o755))
-    try inventory.engine.put(archive, ["path": "/"], bytes: folders.bytes)
+    try inventory.engine.put(archive, query: ["path": "/"], bytes: folders.bytes)
   }
 
   /// The environment variables of a login shell in the machine.

@@ -12,7 +12,7 @@ struct MachineInventory {
   /// Returns all machines in the order of `docker-machine ls`: natural, case-insensitive order of their names.
   func listMachines() throws(CLIError) -> [Machine] {
     var machines = store.externalMachines
-    for summary in try engine.get("/containers/json", ["all": "1"]).array ?? [] {
+    for summary in try engine.get("/containers/json", query: ["all": "1"]).array ?? [] {
       if summary["NetworkSettings"]["Networks"][Machine.network].isNull { continue }
       // A container that was removed after the listing is skipped.
       if let machine = try inspectMachine(summary["Id"].string ?? "") { machines.append(machine) }
@@ -61,8 +61,8 @@ struct MachineInventory {
 
   /// Removes a machine's container, its volumes and its stored files.
   func remove(_ machine: Machine) throws(CLIError) {
-    if machine.container != nil { try engine.delete(try containerAPIPath(of: machine), ["force": "1", "v": "1"]) }
-    try store.remove(machine.name)
+    if machine.container != nil { try engine.delete(try containerAPIPath(of: machine), query: ["force": "1", "v": "1"]) }
+    try store.removeMachineFolder(named: machine.name)
   }
 
   /// Returns the API path of a machine's container. Throws for an external machine, which has no container.
@@ -79,8 +79,8 @@ struct MachineInventory {
       let answer = try SimpleEngineClient(address: machine.url, host: store.host).get("/version")
       return answer["Version"].string ?? ""
     }
-    let answer = try MachineExec(["docker", "version", "--format", "{{.Server.Version}}"]).runCapturingOutput(
-      machine, in: self)
+    let answer = try MachineExecCommand(["docker", "version", "--format", "{{.Server.Version}}"]).runCapturingOutput(
+      on: machine, in: self)
     if answer.status == 0 { return answer.output.trimmed() }
     throw CLIError("Unable to query docker version: \(answer.errors.trimmed())")
   }
@@ -102,8 +102,8 @@ struct MachineInventory {
   /// Returns the last log line of a machine's container, to explain why it stopped.
   private func lastLogLine(of machine: Machine) throws(CLIError) -> String {
     let stream = ContainerOutputReader(
-      stream: try engine.open(
-        "\(try containerAPIPath(of: machine))/logs", ["stderr": "1", "stdout": "1", "tail": "1"]),
+      stream: try engine.openStream(
+        "\(try containerAPIPath(of: machine))/logs", query: ["stderr": "1", "stdout": "1", "tail": "1"]),
       isFramed: true)
     var bytes: [UInt8] = []
     try stream.forEach { piece, _ in
@@ -116,14 +116,14 @@ struct MachineInventory {
 
   /// Downloads the client certificates that a machine's engine generated.
   func downloadClientCertificates(of machine: Machine) throws(CLIError) -> ClientTLSFiles {
-    let archive = try engine.download("\(try containerAPIPath(of: machine))/archive", ["path": "/certs/client"])
+    let archive = try engine.download("\(try containerAPIPath(of: machine))/archive", query: ["path": "/certs/client"])
     if let keys = ClientTLSFiles(archive) { return keys }
     throw CLIError("/certs/client is missing ca.pem, cert.pem or key.pem")
   }
 
   /// Saves a machine's client certificates and `config.json` in the store.
   func saveConnectionFiles(_ machine: Machine) throws(CLIError) {
-    try store.save(try downloadClientCertificates(of: machine), in: store.machineFolder(of: machine.name))
-    try store.save(machine)
+    try store.saveTLSFiles(try downloadClientCertificates(of: machine), in: store.machineFolder(of: machine.name))
+    try store.saveConfig(of: machine)
   }
 }

@@ -19,34 +19,34 @@ struct MachineStore {
   var hasAuthority: Bool { host.fileExists(certificates + "/ca.pem") }
 
   /// Writes a machine's `config.json` into the storage directory.
-  func save(_ machine: Machine) throws(CLIError) {
+  func saveConfig(of machine: Machine) throws(CLIError) {
     let text = indentedJSON(Array(MachineConfigBuilder(machine: machine, store: self).json.text.utf8))
-    try writePrivateFile(Array(text.utf8), to: machineFolder(of: machine.name), "config.json")
+    try writePrivateFile(Array(text.utf8), inFolder: machineFolder(of: machine.name), named: "config.json")
   }
 
   /// Writes a client's certificates into a folder.
-  func save(_ keys: ClientTLSFiles, in folder: String) throws(CLIError) {
-    for (name, bytes) in keys.files { try writePrivateFile(bytes, to: folder, name) }
+  func saveTLSFiles(_ keys: ClientTLSFiles, in folder: String) throws(CLIError) {
+    for (name, bytes) in keys.files { try writePrivateFile(bytes, inFolder: folder, named: name) }
   }
 
   /// Writes a file that only its owner can access: directories get mode 0700 and files 0600.
-  private func writePrivateFile(_ bytes: [UInt8], to folder: String, _ name: String) throws(CLIError) {
+  private func writePrivateFile(_ bytes: [UInt8], inFolder folder: String, named name: String) throws(CLIError) {
     let path = folder + "/" + name
     if (try? host.readFile(path)) == bytes { return }
     do throws(HostFileError) {
       if !host.fileExists(folder) {
         try host.makeFolder(folder)
-        try host.setMode(folder, 0o700)
+        try host.setMode(of: folder, to: 0o700)
       }
-      try host.replaceFile(path, bytes)
-      try host.setMode(path, 0o600)
+      try host.replaceFile(path, contents: bytes)
+      try host.setMode(of: path, to: 0o600)
     } catch {
       throw CLIError("open \(path): \(error.reason)")
     }
   }
 
   /// Removes a machine's directory.
-  func remove(_ name: String) throws(CLIError) {
+  func removeMachineFolder(named name: String) throws(CLIError) {
     do throws(HostFileError) { try host.remove(machineFolder(of: name)) } catch {
       throw CLIError("remove \(machineFolder(of: name)): \(error.reason)")
     }

@@ -10,16 +10,16 @@ struct GoFlagParser {
   struct UsageError: Error {
     var reason: String
     /// Whether one flag was given under two names. The reason then replaces `Incorrect Usage.` above the help.
-    var isTwice = false
+    var isDuplicateFlag = false
   }
 
   let flags: [MachineFlag]
   let environment: (String) -> String?
 
   /// Parses the leading flags and returns them with the remaining arguments.
-  func parse(_ words: [String]) throws(UsageError) -> (flags: MachineFlags, rest: [String]) {
+  func parse(_ commandLine: [String]) throws(UsageError) -> (flags: MachineFlags, rest: [String]) {
     var values = MachineFlags(flags, environment: environment)
-    var rest = words[...]
+    var rest = commandLine[...]
     var seen = SortedMap<String, String>()
     while let word = rest.first, word.hasPrefix("-"), word != "-" {
       rest.removeFirst()
@@ -36,23 +36,23 @@ struct GoFlagParser {
       if let other = seen[flag.name], other != name {
         let order = flag.names.filter { $0 == other || $0 == name }
         throw UsageError(
-          reason: "Cannot use two forms of the same flag: \(order[1]) \(order[0])", isTwice: true)
+          reason: "Cannot use two forms of the same flag: \(order[1]) \(order[0])", isDuplicateFlag: true)
       }
       seen[flag.name] = name
-      values.set(flag, try parseValue(of: flag, called: name, written: parts?.after, &rest))
+      values.set(flag, to: try parseValue(of: flag, typedName: name, inlineValue: parts?.after, remainingArguments: &rest))
     }
     return (values, Array(rest))
   }
 
   /// Parses flags that may follow positional arguments, by moving those arguments after the flags.
-  func parseInterspersed(_ words: [String]) throws(UsageError) -> (flags: MachineFlags, rest: [String]) {
-    let end = words.firstIndex(of: "--") ?? words.endIndex
-    guard let first = words[..<end].firstIndex(where: { $0.hasPrefix("-") }) else { return try parse(words) }
-    return try parse(Array(words[first..<end]) + words[..<first] + words[end...])
+  func parseInterspersed(_ commandLine: [String]) throws(UsageError) -> (flags: MachineFlags, rest: [String]) {
+    let end = commandLine.firstIndex(of: "--") ?? commandLine.endIndex
+    guard let first = commandLine[..<end].firstIndex(where: { $0.hasPrefix("-") }) else { return try parse(commandLine) }
+    return try parse(Array(commandLine[first..<end]) + commandLine[..<first] + commandLine[end...])
   }
 
   private func parseValue(
-    of flag: MachineFlag, called name: String, written: String?, _ rest: inout ArraySlice<String>
+    of flag: MachineFlag, typedName name: String, inlineValue written: String?, remainingArguments rest: inout ArraySlice<String>
   ) throws(UsageError) -> String {
     if flag.kind == .bool {
       guard let written else { return "true" }

@@ -2,15 +2,15 @@ import DockerCLI
 
 /// A command of docker-machine.
 struct MachineCommand: Sendable {
-  typealias Run = @Sendable (MachineInvocation) throws(CLIError) -> Void
+  typealias Implementation = @Sendable (MachineInvocation) throws(CLIError) -> Void
 
   var name: String
   var usage: String
   var description = ""
   var flags: [MachineFlag] = []
   /// Whether the arguments after the command's name are passed on without parsing flags.
-  var takesWordsAsTheyAre = false
-  var run: Run
+  var skipsFlagParsing = false
+  var run: Implementation
 
   /// All commands, in the order that the help lists them.
   static let all: [MachineCommand] = [
@@ -37,9 +37,9 @@ struct MachineInvocation {
   var inventory: MachineInventory { session.inventory }
 
   /// Prints the command's help to standard output and returns an error with the given message.
-  func usageError(_ complaint: String) -> CLIError {
-    session.write(MachineHelp.commandHelpText(of: command))
-    return CLIError(complaint)
+  func usageError(_ message: String) -> CLIError {
+    session.write(MachineHelpFormatter.commandHelpText(of: command))
+    return CLIError(message)
   }
 
   /// Returns the machine named by the first argument, or the machine called `default` if there is no argument.
@@ -86,5 +86,5 @@ extension MachineCommand {
   }
 
   /// A placeholder that only supplies help text; `help` itself is handled before commands are dispatched.
-  private static let help = MachineCommand(name: "help", usage: MachineHelp.helpUsage) { _ in }
+  private static let help = MachineCommand(name: "help", usage: MachineHelpFormatter.helpUsage) { _ in }
 }

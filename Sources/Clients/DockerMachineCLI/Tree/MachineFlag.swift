@@ -22,7 +22,7 @@ struct MachineFlag: Sendable {
   var names: [String]
   var usage: String
   /// The default value.
-  var standard = ""
+  var defaultValue = ""
   /// The environment variable that can supply the value.
   var variable: String?
 
@@ -32,7 +32,7 @@ struct MachineFlag: Sendable {
     self.kind = kind
     self.names = names
     self.usage = usage
-    self.standard = standard
+    self.defaultValue = standard
     self.variable = variable
   }
 
@@ -63,8 +63,8 @@ struct MachineFlag: Sendable {
     let value: String
     switch kind {
     case .bool: value = ""
-    case .int: value = " \"\(standard.isEmpty ? "0" : standard)\""
-    case .text: value = standard.isEmpty ? " " : " \"\(standard)\""
+    case .int: value = " \"\(defaultValue.isEmpty ? "0" : defaultValue)\""
+    case .text: value = defaultValue.isEmpty ? " " : " \"\(defaultValue)\""
     case .list: value = " [\(withDashPrefix(name)) option \(withDashPrefix(name)) option]"
     }
     return all + value + "\t" + usage + (variable.map { " [$\($0)]" } ?? "")
@@ -80,7 +80,7 @@ struct MachineFlags: Sendable {
   /// Creates the initial values from the environment variables and the flags' defaults.
   init(_ flags: [MachineFlag] = [], environment: (String) -> String? = { _ in nil }) {
     for flag in flags {
-      standards[flag.name] = flag.standard
+      standards[flag.name] = flag.defaultValue
       guard let text = flag.variable.flatMap(environment), !text.isEmpty else { continue }
       switch flag.kind {
       case .bool: if let value = parseGoBool(text) { given[flag.name] = [String(value)] }
@@ -94,7 +94,7 @@ struct MachineFlags: Sendable {
   /// Creates flags from previously stored values.
   init(given: SortedMap<String, [String]>) { self.given = given }
 
-  mutating func set(_ flag: MachineFlag, _ value: String) {
+  mutating func set(_ flag: MachineFlag, to value: String) {
     given[flag.name] = (flag.kind == .list ? given[flag.name] ?? [] : []) + [value]
   }
 

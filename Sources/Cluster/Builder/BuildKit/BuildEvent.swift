@@ -48,16 +48,16 @@ public enum BuildEvent: Hashable, Sendable {
 
   /// Decodes an event from its wire format; nil if the JSON is not an event.
   public init?(_ json: JSON) {
-    func intValue(_ json: JSON) -> Int { Int(json.int ?? 0) }
+    func decodeInt(from json: JSON) -> Int { Int(json.int ?? 0) }
     let text = json[1].string ?? ""
     switch json[0].string {
     case "step": self = .step(text)
     case "output": self = .output(text)
     case "progress":
-      self = .progress(text, current: intValue(json[2]), total: intValue(json[3]), isDone: json[4] == true)
+      self = .progress(text, current: decodeInt(from: json[2]), total: decodeInt(from: json[3]), isDone: json[4] == true)
     case "done": self = .done(isCached: json[1] == true)
     case "built": self = .built(text)
-    case "failed": self = .failed(BuildKitError(text, lines: (json[2].array ?? []).map(intValue)))
+    case "failed": self = .failed(BuildKitError(text, lines: (json[2].array ?? []).map(decodeInt)))
     case "needsWholeContext": self = .needsWholeContext
     default: return nil
     }

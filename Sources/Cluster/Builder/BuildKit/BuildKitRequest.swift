@@ -33,18 +33,18 @@ public struct BuildKitRequest: Sendable {
   }
 
   /// Returns the options named `PREFIX:NAME`, such as `label:version`, keyed by `NAME`.
-  public func optionsWithPrefix(_ kind: String) -> SortedMap<String, String> {
+  public func options(withPrefix kind: String) -> SortedMap<String, String> {
     SortedMap(
       options.filter { $0.key.hasPrefix(kind + ":") }.map { (String($0.key.dropFirst(kind.count + 1)), $0.value) })
   }
 
   /// The encoded request body: a tar archive of a JSON document, the folders and the secrets.
   public var bytes: [UInt8] {
-    func jsonArray(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
+    func makeJSONArray(of texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
     let document: JSON = [
-      "options": .object(options.map { JSON.Field($0.key, .string($0.value)) }), "names": names.map(jsonArray) ?? .null,
+      "options": .object(options.map { JSON.Field($0.key, .string($0.value)) }), "names": names.map(makeJSONArray) ?? .null,
       "dockerfile": .string(dockerfile), "ignoreFileBytes": .int(Int64(ignoreFileBytes)), "partial": .bool(isPartial),
-      "folders": jsonArray(folders.keys), "secrets": jsonArray(secrets.keys),
+      "folders": makeJSONArray(of: folders.keys), "secrets": makeJSONArray(of: secrets.keys),
     ]
     var archive = TarArchive()
     for (number, part) in ([Array(document.text.utf8)] + folders.values.map(\.bytes) + secrets.values).enumerated() {
@@ -58,13 +58,13 @@ public struct BuildKitRequest: Sendable {
     var parts: ArraySlice<[UInt8]> = []
     for case .file(let part) in TarArchive(bytes)?.items.map(\.kind) ?? [] { parts.append(part) }
     guard let first = parts.popFirst(), let document = try? JSON.parse(first) else { return nil }
-    func decodeStrings(_ key: String) -> [String]? { document[key].array?.compactMap(\.string) }
+    func decodeStrings(forKey key: String) -> [String]? { document[key].array?.compactMap(\.string) }
     options = SortedMap((document["options"].fields ?? []).map { ($0.key, $0.value.string ?? "") })
-    names = decodeStrings("names")
+    names = decodeStrings(forKey: "names")
     dockerfile = document["dockerfile"].string ?? ""
     ignoreFileBytes = Int(document["ignoreFileBytes"].int ?? 0)
     isPartial = document["partial"] == true
-    for name in decodeStrings("folders") ?? [] { folders[name] = parts.popFirst().flatMap { TarArchive($0) } }
-    for name in decodeStrings("secrets") ?? [] { secrets[name] = parts.popFirst() }
+    for name in decodeStrings(forKey: "folders") ?? [] { folders[name] = parts.popFirst().flatMap { TarArchive($0) } }
+    for name in decodeStrings(forKey: "secrets") ?? [] { secrets[name] = parts.popFirst() }
   }
 }

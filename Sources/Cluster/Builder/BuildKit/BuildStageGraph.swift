@@ -7,7 +7,7 @@ import Workloads
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go`.
 public struct BuildStageGraph: Sendable {
   /// The image, stage or build context that a name in `FROM` or `--from` refers to.
-  public enum Source: Sendable, Hashable {
+  public enum StageInput: Sendable, Hashable {
     /// The empty `scratch` image.
     case scratch
     /// A stage, by its number.
@@ -28,7 +28,7 @@ public struct BuildStageGraph: Sendable {
     /// The stage's name, or a generated one such as `stage-1`.
     public let name: String
     /// The image, earlier stage or build context that the stage's `FROM` names.
-    public let base: Source
+    public let base: StageInput
     /// The stage's `--platform` value; empty to use the build's platform.
     public let platform: String
     /// The line numbers of the `FROM` instruction.
@@ -58,14 +58,14 @@ public struct BuildStageGraph: Sendable {
   public static let platform = "linux/amd64"
 
   /// Parses a request's Dockerfile and finds what its target needs.
-  public init(_ order: BuildKitRequest) throws(BuildKitError) {
-    arguments = BuildArguments(order.optionsWithPrefix("build-arg"))
-    contexts = order.optionsWithPrefix("context")
-    let target = order.options["target"] ?? ""
-    declarePlatformArguments("BUILD", BuildStageGraph.platform)
-    declarePlatformArguments("TARGET", order.options["platform"] ?? BuildStageGraph.platform)
-    arguments.declareArgument("TARGETSTAGE", target.isEmpty ? "default" : target, isGlobal: true)
-    for step in try BuildStageGraph.parseSteps(of: order.dockerfile) {
+  public init(_ request: BuildKitRequest) throws(BuildKitError) {
+    arguments = BuildArguments(clientValues: request.options(withPrefix: "build-arg"))
+    contexts = request.options(withPrefix: "context")
+    let target = request.options["target"] ?? ""
+    declarePlatformArguments(namePrefix: "BUILD", platform: BuildStageGraph.platform)
+    declarePlatformArguments(namePrefix: "TARGET", platform: request.options["platform"] ?? BuildStageGraph.platform)
+    arguments.declareArgument("TARGETSTAGE", defaultValue: target.isEmpty ? "default" : target, isGlobal: true)
+    for step in try BuildStageGraph.parseSteps(of: request.dockerfile) {
       do throws(BuildKitError) { try addStep(step) } catch { throw BuildKitError(error.message, lines: step.lines) }
     }
     if stages.isEmpty { throw BuildKitError("dockerfile contains no stages to build") }
@@ -77,9 +77,9 @@ public struct BuildStageGraph: Sendable {
     needed = [last]
     // A stage can depend only on earlier stages.
     for number in (0...last).reversed() where needed.contains(number) {
-      addDependency(stages[number].base, ["."], stages[number].lines)
+      addDependency(on: stages[number].base, paths: ["."], lineNumbers: stages[number].lines)
       for step in stages[number].steps {
-        do throws(BuildKitError) { try addDependencies(step, of: number) } catch {
+        do throws(BuildKitError) { try addDependencies(of: step, inStage: number) } catch {
           throw BuildKitError(error.message, lines: step.lines)
         }
       }
@@ -92,7 +92,7 @@ public struct BuildStageGraph: Sendable {
     let file: Dockerfile
     do throws(DockerfileError) { file = try Dockerfile(text) } catch {
       guard let line = error.line else { throw BuildKitError(error.reason) }
-      throw BuildKitError(error.fullMessage(of: "Dockerfile"), lines: [line])
+      throw BuildKitError(error.fullMessage(fileName: "Dockerfile"), lines: [line])
     }
     if let syntax = file.syntax, !syntax.includes("docker/dockerfile") {
       throw BuildKitError(
@@ -102,10 +102,10 @@ public struct BuildStageGraph: Sendable {
     return zip(file.instructions, file.lines).map { ($0, Array($1.number...$1.lastNumber)) }
   }
 
-  private mutating func declarePlatformArguments(_ side: String, _ platform: String) {
+  private mutating func declarePlatformArguments(namePrefix: String, platform: String) {
     let values = [platform] + platform.split(separator: "/").map(String.init) + ["", ""]
     for (name, value) in zip(["PLATFORM", "OS", "ARCH", "VARIANT"], values) {
-      arguments.declareArgument(side + name, value, isGlobal: true)
+      arguments.declareArgument(namePrefix + name, defaultValue: value, isGlobal: true)
     }
   }
 
@@ -114,9 +114,9 @@ public struct BuildStageGraph: Sendable {
     scope.arguments = arguments.globals
     switch step.instruction.kind {
     case .from(let written, let name, let platform):
-      let image = try scope.expandForBuildKit(of: written, step.instruction)
+      let image = try scope.expandVariablesForBuildKit(in: written, of: step.instruction)
       if image.isEmpty { throw BuildKitError("base name (\(written)) should not be blank") }
-      let platform = try scope.expandForBuildKit(of: platform ?? "", step.instruction)
+      let platform = try scope.expandVariablesForBuildKit(in: platform ?? "", of: step.instruction)
       stages.append(
         Stage(
           name: name ?? "stage-\(stages.count)", base: try resolveSourceName(image), platform: platform,
@@ -125,8 +125,8 @@ public struct BuildStageGraph: Sendable {
       for pair in pairs {
         // An `ARG` without a value keeps the value of a predefined platform argument.
         var value = scope.variables[pair.name]
-        if let written = pair.value { value = try scope.expandForBuildKit(of: written, step.instruction) }
-        arguments.declareArgument(pair.name, value, isGlobal: true)
+        if let written = pair.value { value = try scope.expandVariablesForBuildKit(in: written, of: step.instruction) }
+        arguments.declareArgument(pair.name, defaultValue: value, isGlobal: true)
         scope.arguments = arguments.globals
       }
     default:
@@ -138,25 +138,25 @@ public struct BuildStageGraph: Sendable {
   // MARK: Names
 
   /// Returns the sources that an instruction copies from or mounts.
-  public func resolveSources(of instruction: DockerfileInstruction, in stage: Int) throws(BuildKitError) -> [Source] {
-    var sources: [Source] = []
+  public func resolveSources(of instruction: DockerfileInstruction, inStage stage: Int) throws(BuildKitError) -> [StageInput] {
+    var sources: [StageInput] = []
     for name in instruction.flagValues(of: "from")
       + instruction.flagValues(of: "mount").compactMap({ try? RunMount($0).from })
     {
-      sources.append(try resolveSource(from: name, in: stage))
+      sources.append(try resolveSource(from: name, inStage: stage))
     }
     return sources
   }
 
   /// Resolves the `--from` value of an instruction in the given stage. If `name` is nil, returns the build context.
-  public func resolveSource(from name: String?, in stage: Int) throws(BuildKitError) -> Source {
+  public func resolveSource(from name: String?, inStage stage: Int) throws(BuildKitError) -> StageInput {
     guard let name, !name.isEmpty else { return .folder(BuildKitRequest.context) }
     if name.contains("$") {
       throw BuildKitError(
         "variable expansion is not supported for --from, define a new stage with FROM using ARG from global scope as a "
           + "workaround")
     }
-    let found = if let number = Int(name) { Source.stage(number) } else { try resolveSourceName(name) }
+    let found = if let number = Int(name) { StageInput.stage(number) } else { try resolveSourceName(name) }
     guard case .stage(let number) = found, !(0..<stage).contains(number) else { return found }
     if number == stage { throw BuildKitError("circular dependency detected on stage: \(stages[stage].name)") }
     if !stages.indices.contains(number) { throw BuildKitError("invalid stage index \(number)") }
@@ -165,7 +165,7 @@ public struct BuildStageGraph: Sendable {
     )
   }
 
-  private func resolveSourceName(_ name: String) throws(BuildKitError) -> Source {
+  private func resolveSourceName(_ name: String) throws(BuildKitError) -> StageInput {
     let short = (try? ImageReference(name)).map { $0.tag == "latest" ? $0.familiarName : $0.familiar }
     guard let given = contexts[short ?? name] else {
       if let number = stages.lastIndex(where: { $0.name == name.lowercased() }) { return .stage(number) }
@@ -182,7 +182,7 @@ public struct BuildStageGraph: Sendable {
     }
   }
 
-  private func parseImageSource(_ name: String) throws(BuildKitError) -> Source {
+  private func parseImageSource(_ name: String) throws(BuildKitError) -> StageInput {
     if name == "scratch" { return .scratch }
     do throws(ImageReference.ParseError) { return .image(try ImageReference(name).withDefaultTag) } catch {
       throw BuildKitError("failed to parse stage name \(name.goQuoted): \(error.message)")
@@ -191,9 +191,9 @@ public struct BuildStageGraph: Sendable {
 
   // MARK: Dependencies
 
-  private mutating func addDependencies(_ step: Step, of stage: Int) throws(BuildKitError) {
+  private mutating func addDependencies(of step: Step, inStage stage: Int) throws(BuildKitError) {
     if case .copy(let sources, _, let from, _, _) = step.instruction.kind, !sources.isEmpty {
-      addDependency(try resolveSource(from: from, in: stage), sources, step.lines)
+      addDependency(on: try resolveSource(from: from, inStage: stage), paths: sources, lineNumbers: step.lines)
       if from != nil { showsNames = true }
     }
     for text in step.instruction.flagValues(of: "mount") {
@@ -201,17 +201,17 @@ public struct BuildStageGraph: Sendable {
       showsNames = true
       if mount.kind == .secret, !secrets.contains(mount.id) { secrets.append(mount.id) }
       if mount.kind == .bind {
-        addDependency(try resolveSource(from: mount.from, in: stage), [mount.source], step.lines)
+        addDependency(on: try resolveSource(from: mount.from, inStage: stage), paths: [mount.source], lineNumbers: step.lines)
       }
     }
   }
 
-  private mutating func addDependency(_ source: Source, _ wanted: [String], _ lines: [Int]) {
+  private mutating func addDependency(on source: StageInput, paths neededPaths: [String], lineNumbers lines: [Int]) {
     switch source {
     case .stage(let number): if !needed.contains(number) { needed.append(number) }
     case .image(let reference):
       if !images.contains(where: { $0.reference == reference }) { images.append((reference, lines)) }
-    case .folder(let name): paths[name, default: []] += wanted
+    case .folder(let name): paths[name, default: []] += neededPaths
     case .scratch, .result: break
     }
   }

@@ -41,7 +41,7 @@ public struct RunMount: Sendable {
   public init(_ text: String) throws(BuildKitError) {
     for field in text.split(separator: ",") {
       let key = field.prefix { $0 != "=" }
-      try setOption(key.lowercased(), String(field.dropFirst(key.count + 1)))
+      try setOption(key.lowercased(), to: String(field.dropFirst(key.count + 1)))
     }
     switch kind {
     case .secret:
@@ -55,7 +55,7 @@ public struct RunMount: Sendable {
     }
   }
 
-  private mutating func setOption(_ key: String, _ value: String) throws(BuildKitError) {
+  private mutating func setOption(_ key: String, to value: String) throws(BuildKitError) {
     switch key {
     case "type":
       guard let known = Kind(rawValue: value.lowercased()) else {

@@ -10,28 +10,28 @@ extension ClusterVolumeSpec {
   init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     self.init()
     group = try fields.decodeString("Group")
-    accessMode = try fields.nestedObject("AccessMode", "AccessMode").map { fields throws(JSONDecodingError) in
+    accessMode = try fields.nestedObject("AccessMode", goType: "AccessMode").map { fields throws(JSONDecodingError) in
       try AccessMode(fields)
     }
-    for fields in try fields.nestedObjects("Secrets", "Secret") {
-      var credential = Credential()
+    for fields in try fields.nestedObjects("Secrets", goType: "Secret") {
+      var credential = CSISecret()
       credential.key = try fields.decodeString("Key")
       credential.secret = try fields.decodeString("Secret")
       secrets.append(credential)
     }
-    if let fields = try fields.nestedObject("AccessibilityRequirements", "TopologyRequirement") {
-      var topology = Topology()
-      topology.requisite = try TopologySegments.decodeTopologies(fields, "Requisite")
-      topology.preferred = try TopologySegments.decodeTopologies(fields, "Preferred")
+    if let fields = try fields.nestedObject("AccessibilityRequirements", goType: "TopologyRequirement") {
+      var topology = TopologyRequirements()
+      topology.requisite = try TopologySegments.decodeTopologies(from: fields, key: "Requisite")
+      topology.preferred = try TopologySegments.decodeTopologies(from: fields, key: "Preferred")
       self.topology = topology
     }
-    if let fields = try fields.nestedObject("CapacityRange", "CapacityRange") {
+    if let fields = try fields.nestedObject("CapacityRange", goType: "CapacityRange") {
       var capacity = Capacity()
       capacity.requiredBytes = try fields.decodeInt("RequiredBytes")
       capacity.limitBytes = try fields.decodeInt("LimitBytes")
       self.capacity = capacity
     }
-    availability = Availability(word: try fields.decodeString("Availability")) ?? .active
+    availability = Availability(name: try fields.decodeString("Availability")) ?? .active
   }
 }
 
@@ -40,9 +40,9 @@ extension ClusterVolumeSpec.AccessMode {
     self.init()
     isMultiNode = try fields.decodeString("Scope") == "multi"
     let word = try fields.decodeString("Sharing")
-    sharing = [.readonly, .onewriter, .all].first { $0.word == word } ?? .none
-    if try fields.nestedObject("BlockVolume", "TypeBlock") != nil { form = .block }
-    if let mount = try fields.nestedObject("MountVolume", "TypeMount") {
+    sharing = [.readonly, .onewriter, .all].first { $0.apiName == word } ?? .none
+    if try fields.nestedObject("BlockVolume", goType: "TypeBlock") != nil { form = .block }
+    if let mount = try fields.nestedObject("MountVolume", goType: "TypeMount") {
       form = .mount
       fileSystem = try mount.decodeString("FsType")
       mountFlags = try mount.decodeStrings("MountFlags")
@@ -51,11 +51,11 @@ extension ClusterVolumeSpec.AccessMode {
 }
 
 extension ClusterVolumeSpec.TopologySegments {
-  fileprivate static func decodeTopologies(_ fields: JSONObjectDecoder, _ key: String) throws(JSONDecodingError)
+  fileprivate static func decodeTopologies(from fields: JSONObjectDecoder, key: String) throws(JSONDecodingError)
     -> [Self]
   {
     var places: [Self] = []
-    for fields in try fields.nestedObjects(key, "Topology") {
+    for fields in try fields.nestedObjects(key, goType: "Topology") {
       var place = Self()
       place.segments = try fields.decodeStringMap("Segments")
       places.append(place)

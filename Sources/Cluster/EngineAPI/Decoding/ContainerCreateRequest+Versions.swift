@@ -11,7 +11,7 @@ import Workloads
 extension ContainerCreateRequest {
   /// Applies the limits of older API versions: one network at creation (before 1.44), no gateway priority (before
   /// 1.48).
-  mutating func applyLegacyNetworkRules(_ version: APIVersion) throws(JSONDecodingError) {
+  mutating func applyLegacyNetworkRules(for version: APIVersion) throws(JSONDecodingError) {
     if version < APIVersion("1.44"), spec.networks.count > 1 {
       throw .malformed(
         "Container cannot be created with multiple network endpoints: "

@@ -18,10 +18,10 @@ struct ContainerCreateRequest {
   let storage: SortedMap<String, String>
 
   /// Decodes a create request according to the client's API version.
-  init(name: String, _ json: JSON, for version: APIVersion = .newest) throws(JSONDecodingError) {
-    let fields = try JSONObjectDecoder(json, "container.CreateRequest")
+  init(name: String, body json: JSON, for version: APIVersion = .newest) throws(JSONDecodingError) {
+    let fields = try JSONObjectDecoder(json, goType: "container.CreateRequest")
     var config = try ContainerConfig(fields.embedded)
-    let hostFields = try fields.nestedObject("HostConfig") ?? .emptyObject("HostConfig")
+    let hostFields = try fields.nestedObject("HostConfig") ?? .emptyObject(goType: "HostConfig")
     try hostFields.checkMachineLimits()
     var host = try HostConfig(hostFields, for: version)
     if version < APIVersion("1.25") { host.autoRemove = false }
@@ -39,12 +39,12 @@ struct ContainerCreateRequest {
       warnings.append("Published ports are discarded when using host network mode")
     }
     let networking = try fields.nestedObject("NetworkingConfig")
-    for (network, settings) in networking?.sortedEntries("EndpointsConfig") ?? [] {
+    for (network, settings) in networking?.sortedEntries(forKey: "EndpointsConfig") ?? [] {
       spec.networks.append(
-        EngineContainerSpec.NetworkRequest(network, settings: try EndpointSettings(settings, of: network)))
+        EngineContainerSpec.NetworkRequest(network, settings: try EndpointSettings(settings, networkName: network)))
     }
     warnings += try hostFields.blockIOWeightWarnings()
-    try applyLegacyNetworkRules(version)
+    try applyLegacyNetworkRules(for: version)
     if let warning = host.volumeDriverWarning(for: version) { warnings.append(warning) }
     if let warning = try migrateMACAddress(try fields.embedded.decodeString("MacAddress"), for: version) {
       warnings.append(warning)
@@ -64,7 +64,7 @@ extension JSONObjectDecoder {
     if try decodeUInt("BlkioWeight", as: "uint16") > 0 {
       warnings.append("Your kernel does not support Block I/O weight \(remedy) Weight discarded.")
     }
-    if try !nestedObjects("BlkioWeightDevice", "WeightDevice").isEmpty {
+    if try !nestedObjects("BlkioWeightDevice", goType: "WeightDevice").isEmpty {
       warnings.append("Your kernel does not support Block I/O weight_device \(remedy) Weight-device discarded.")
     }
     return warnings
@@ -81,7 +81,7 @@ extension ContainerCreateRequest {
 
   /// Rejects a request body that contains no `container.Config` field.
   static func checkHasConfig(_ json: JSON) throws(JSONDecodingError) {
-    let fields = try JSONObjectDecoder(json, "container.CreateRequest")
+    let fields = try JSONObjectDecoder(json, goType: "container.CreateRequest")
     if !configNames.contains(where: { fields.isPresent($0) }) {
       throw .malformed("config cannot be empty in order to create a container")
     }
@@ -99,20 +99,20 @@ extension ContainerConfig {
     attachStdout = try fields.decodeBool("AttachStdout")
     attachStderr = try fields.decodeBool("AttachStderr")
     // Invalid port specifications are skipped here, because nothing is bound to them.
-    exposedPorts = fields.sortedEntries("ExposedPorts").compactMap { ContainerPort($0.key) }
+    exposedPorts = fields.sortedEntries(forKey: "ExposedPorts").compactMap { ContainerPort($0.key) }
     exposedPorts.sort()
     tty = try fields.decodeBool("Tty")
     openStdin = try fields.decodeBool("OpenStdin")
     stdinOnce = try fields.decodeBool("StdinOnce")
     env = try fields.decodeStrings("Env")
-    command = try fields.decodeCommandLine("Cmd")
+    command = try fields.decodeCommandLine(forKey: "Cmd")
     healthCheck = try fields.nestedObject("Healthcheck").map { fields throws(JSONDecodingError) in
       try HealthCheck(fields)
     }
     image = try fields.decodeString("Image")
-    volumes = fields.sortedEntries("Volumes").map(\.key)
+    volumes = fields.sortedEntries(forKey: "Volumes").map(\.key)
     workingDirectory = try fields.decodeString("WorkingDir")
-    entrypoint = try fields.decodeCommandLine("Entrypoint")
+    entrypoint = try fields.decodeCommandLine(forKey: "Entrypoint")
     labels = try fields.decodeStringMap("Labels")
     let signal = try fields.decodeString("StopSignal")
     stopSignal = signal.isEmpty ? nil : signal
@@ -137,9 +137,9 @@ extension EndpointSettings {
   /// - Parameters:
   ///   - network: the network's name if a container is being created, so that error messages can include the name.
   ///   - isDefaultBridge: whether the network is the default bridge, where static addresses are not allowed.
-  init?(_ json: JSON, of network: String?, isDefaultBridge: Bool = false) throws(JSONDecodingError) {
+  init?(_ json: JSON, networkName network: String?, isDefaultBridge: Bool = false) throws(JSONDecodingError) {
     if json.isNull { return nil }
-    let fields = try JSONObjectDecoder(json, "network.EndpointSettings")
+    let fields = try JSONObjectDecoder(json, goType: "network.EndpointSettings")
     self.init()
     aliases = try fields.decodeStrings("Aliases")
     specifiesAliases = json.field("Aliases").array != nil
@@ -177,7 +177,7 @@ extension EndpointSettings {
 
 extension ContainerPort {
   /// Parses a port map key such as `80/tcp`.
-  init(checking text: String) throws(JSONDecodingError) {
+  init(parsing text: String) throws(JSONDecodingError) {
     guard let port = ContainerPort(text) else { throw .malformed("invalid port specification: \(text.goQuoted)") }
     self = port
   }
@@ -185,15 +185,15 @@ extension ContainerPort {
 
 extension JSONObjectDecoder {
   /// Decodes a command line: an array of strings, or a single string that is one argument.
-  func decodeCommandLine(_ key: String) throws(JSONDecodingError) -> [String]? {
+  func decodeCommandLine(forKey key: String) throws(JSONDecodingError) -> [String]? {
     if !hasValue(key) { return nil }
-    if let text = rawJSON(key).string { return [text] }
+    if let text = rawJSON(forKey: key).string { return [text] }
     return try decodeStrings(key)
   }
 
   /// Returns the entries of a JSON object, sorted by key.
-  func sortedEntries(_ key: String) -> [(key: String, value: JSON)] {
-    (rawJSON(key).fields ?? []).map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
+  func sortedEntries(forKey key: String) -> [(key: String, value: JSON)] {
+    (rawJSON(forKey: key).fields ?? []).map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
   }
 
   /// Decodes an array of strings; nil if absent.
@@ -203,11 +203,11 @@ extension JSONObjectDecoder {
 
   /// Decodes an array of objects, each with the given closure. Returns nil if the field is absent or `null`.
   func decodeOptionalList<T>(
-    _ key: String, _ type: String, _ read: (JSONObjectDecoder) throws(JSONDecodingError) -> T
+    _ key: String, goType type: String, decodeElement read: (JSONObjectDecoder) throws(JSONDecodingError) -> T
   ) throws(JSONDecodingError) -> [T]? {
     if !hasValue(key) { return nil }
     var values: [T] = []
-    for element in try nestedObjects(key, type) { values.append(try read(element)) }
+    for element in try nestedObjects(key, goType: type) { values.append(try read(element)) }
     return values
   }
 }

@@ -23,7 +23,7 @@ public struct ContainerListOptions: Sendable, Equatable {
     case .success(let number): limit = Int(number)
     case .failure(let failure):
       guard query["limit"].isEmpty else {
-        throw APIError(.system, failure.goErrorMessage(of: "Atoi", query["limit"]))
+        throw APIError(.system, failure.goErrorMessage(functionName: "Atoi", input: query["limit"]))
       }
       limit = 0
     }
@@ -32,20 +32,20 @@ public struct ContainerListOptions: Sendable, Equatable {
       "ancestor", "before", "exited", "expose", "health", "id", "isolation", "label", "name", "network", "publish",
       "since", "status", "volume", "is-task")
     for word in filters["status"] where !ContainerListOptions.states.contains(word) {
-      throw ContainerListOptions.invalidFilterValueError(word, "status", "state", ContainerListOptions.states)
+      throw ContainerListOptions.invalidFilterValueError(word, filterName: "status", valueDescription: "state", validValues: ContainerListOptions.states)
     }
     for word in filters["health"] where !ContainerListOptions.healths.contains(word) {
-      throw ContainerListOptions.invalidFilterValueError(word, "health", "health", ContainerListOptions.healths)
+      throw ContainerListOptions.invalidFilterValueError(word, filterName: "health", valueDescription: "health", validValues: ContainerListOptions.healths)
     }
   }
 
-  private static func invalidFilterValueError(_ word: String, _ key: String, _ noun: String, _ words: [String])
+  private static func invalidFilterValueError(_ value: String, filterName key: String, valueDescription noun: String, validValues: [String])
     -> APIError
   {
     APIError(
       .invalidParameter,
-      "invalid filter '\(key)=\(word)': invalid value for \(noun) (\(word)): must be one of "
-        + words.joined(separator: ", "))
+      "invalid filter '\(key)=\(value)': invalid value for \(noun) (\(value)): must be one of "
+        + validValues.joined(separator: ", "))
   }
 }
 
@@ -69,13 +69,13 @@ public struct LogOptions: Sendable, Equatable {
   public var tail: String
 
   init(_ query: URLQuery) throws(APIError) {
-    self.init(streamsOf: query)
+    self.init(ignoringTimesIn: query)
     since = try TimeParameterParser.parseInstant(query["since"])
     until = try TimeParameterParser.parseInstant(query["until"])
   }
 
   /// Parses every option except `since` and `until`, which can be invalid.
-  init(streamsOf query: URLQuery) {
+  init(ignoringTimesIn query: URLQuery) {
     stdout = query.boolValue("stdout")
     stderr = query.boolValue("stderr")
     follow = query.boolValue("follow")
@@ -108,7 +108,7 @@ enum TimeParameterParser {
     if text.isEmpty || text == "0" { return nil }
     let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     guard let whole = Int64(parts[0]), whole.magnitude < 9_000_000_000 else {
-      throw APIError(.system, GoNumberParser.ParseError.syntax.goErrorMessage(of: "ParseInt", text))
+      throw APIError(.system, GoNumberParser.ParseError.syntax.goErrorMessage(functionName: "ParseInt", input: text))
     }
     let digits = parts.count > 1 ? String(parts[1].prefix(9)) : ""
     let fraction = Int64(digits + String(repeating: "0", count: 9 - digits.count)) ?? 0
@@ -188,11 +188,11 @@ public struct ExecConfig: Sendable, Equatable {
   public var command: [String]
 
   init(_ json: JSON) throws(JSONDecodingError) {
-    let fields = try JSONObjectDecoder(json, "container.ExecOptions")
+    let fields = try JSONObjectDecoder(json, goType: "container.ExecOptions")
     user = try fields.decodeString("User")
     isPrivileged = try fields.decodeBool("Privileged")
     tty = try fields.decodeBool("Tty")
-    consoleSize = fields.rawJSON("ConsoleSize").array?.compactMap { $0.int.map(Int.init) }
+    consoleSize = fields.rawJSON(forKey: "ConsoleSize").array?.compactMap { $0.int.map(Int.init) }
     attachesStdin = try fields.decodeBool("AttachStdin")
     attachesStdout = try fields.decodeBool("AttachStdout")
     attachesStderr = try fields.decodeBool("AttachStderr")

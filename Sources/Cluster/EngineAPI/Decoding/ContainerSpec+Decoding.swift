@@ -24,24 +24,24 @@ extension ContainerSpec {
     readOnly = try fields.decodeBool("ReadOnly")
     stopGracePeriod = try fields.decodeOptionalDuration("StopGracePeriod")
     hosts = try fields.decodeStrings("Hosts")
-    for secret in try fields.nestedObjects("Secrets", "*SecretReference") {
+    for secret in try fields.nestedObjects("Secrets", goType: "*SecretReference") {
       secrets.append(try SecretReference(secret))
     }
     let wanted = try fields.decodeString("Isolation").lowercased()
     isolation = ["hyperv", "process"].contains(wanted) ? wanted : "default"
     try decodeLimits(fields, version: version)
-    dns = try fields.nestedObject("DNSConfig", "DNSConfig").map { fields throws(JSONDecodingError) in
+    dns = try fields.nestedObject("DNSConfig", goType: "DNSConfig").map { fields throws(JSONDecodingError) in
       try DNSConfig(fields)
     }
     privileges =
-      try fields.nestedObject("Privileges", "Privileges").map { fields throws(JSONDecodingError) in
+      try fields.nestedObject("Privileges", goType: "Privileges").map { fields throws(JSONDecodingError) in
         try PrivilegesNormalizer.normalizedJSONText(fields, version: version)
       } ?? ""
-    for config in try fields.nestedObjects("Configs", "*ConfigReference") {
+    for config in try fields.nestedObjects("Configs", goType: "*ConfigReference") {
       configs.append(try ConfigReference(config, version: version))
     }
-    for mount in try fields.nestedObjects("Mounts", "mount.Mount") { mounts.append(try Mount(mount)) }
-    healthcheck = try fields.nestedObject("Healthcheck", "v1.HealthcheckConfig").map {
+    for mount in try fields.nestedObjects("Mounts", goType: "mount.Mount") { mounts.append(try Mount(mount)) }
+    healthcheck = try fields.nestedObject("Healthcheck", goType: "v1.HealthcheckConfig").map {
       fields throws(JSONDecodingError) in
       try HealthConfig(fields, version: version)
     }
@@ -53,7 +53,7 @@ extension ContainerSpec {
     if version >= APIVersion("1.41") {
       capabilityAdd = try fields.decodeStrings("CapabilityAdd")
       capabilityDrop = try fields.decodeStrings("CapabilityDrop")
-      for limit in try fields.nestedObjects("Ulimits", "*units.Ulimit") { ulimits.append(try Ulimit(limit)) }
+      for limit in try fields.nestedObjects("Ulimits", goType: "*units.Ulimit") { ulimits.append(try Ulimit(limit)) }
     }
     if version >= APIVersion("1.46") { oomScoreAdj = try fields.decodeInt("OomScoreAdj") }
   }
@@ -80,7 +80,7 @@ extension HealthConfig {
   }
 }
 
-extension FileTarget {
+extension SecretOrConfigFileTarget {
   fileprivate init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     self.init()
     name = try fields.decodeString("Name")
@@ -95,8 +95,8 @@ extension SecretReference {
     self.init()
     secretID = try fields.decodeString("SecretID")
     secretName = try fields.decodeString("SecretName")
-    file = try fields.nestedObject("File", "SecretReferenceFileTarget").map { fields throws(JSONDecodingError) in
-      try FileTarget(fields)
+    file = try fields.nestedObject("File", goType: "SecretReferenceFileTarget").map { fields throws(JSONDecodingError) in
+      try SecretOrConfigFileTarget(fields)
     }
   }
 }
@@ -106,8 +106,8 @@ extension ConfigReference {
     self.init()
     configID = try fields.decodeString("ConfigID")
     configName = try fields.decodeString("ConfigName")
-    file = try fields.nestedObject("File", "ConfigReferenceFileTarget").map { fields throws(JSONDecodingError) in
-      try FileTarget(fields)
+    file = try fields.nestedObject("File", goType: "ConfigReferenceFileTarget").map { fields throws(JSONDecodingError) in
+      try SecretOrConfigFileTarget(fields)
     }
     isRuntime = version >= APIVersion("1.40") && fields.hasValue("Runtime")
     if file == nil && !isRuntime { throw .conversion("invalid Config: either File or Runtime should be set") }
@@ -140,11 +140,11 @@ extension Mount {
     source = try fields.decodeString("Source")
     target = try fields.decodeString("Target")
     readOnly = try fields.decodeBool("ReadOnly")
-    if let options = try fields.nestedObject("BindOptions", "BindOptions") { try decodeBindOptions(options) }
-    volumeOptions = try fields.nestedObject("VolumeOptions", "VolumeOptions").map { fields throws(JSONDecodingError) in
+    if let options = try fields.nestedObject("BindOptions", goType: "BindOptions") { try decodeBindOptions(options) }
+    volumeOptions = try fields.nestedObject("VolumeOptions", goType: "VolumeOptions").map { fields throws(JSONDecodingError) in
       try VolumeOptions(fields)
     }
-    if let options = try fields.nestedObject("TmpfsOptions", "TmpfsOptions") {
+    if let options = try fields.nestedObject("TmpfsOptions", goType: "TmpfsOptions") {
       tmpfsSize = try options.decodeInt("SizeBytes")
       tmpfsMode = try options.decodeInt("Mode", as: "fs.FileMode")
       details.memoryOptions = options.tmpfsOptions
@@ -169,8 +169,8 @@ extension Mount.VolumeOptions {
     noCopy = try fields.decodeBool("NoCopy")
     labels = try fields.decodeStringMap("Labels")
     subpath = try fields.decodeString("Subpath")
-    driver = try fields.nestedObject("DriverConfig", "Driver").map { fields throws(JSONDecodingError) in
-      try Driver(fields)
+    driver = try fields.nestedObject("DriverConfig", goType: "Driver").map { fields throws(JSONDecodingError) in
+      try DriverSpec(fields)
     }
   }
 }
@@ -178,7 +178,7 @@ extension Mount.VolumeOptions {
 /// Normalises a service's `Privileges` object, which the model stores as the JSON text that Docker would write.
 private enum PrivilegesNormalizer {
   static func normalizedJSONText(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) -> String {
-    let credential = try fields.nestedObject("CredentialSpec", "CredentialSpec").map {
+    let credential = try fields.nestedObject("CredentialSpec", goType: "CredentialSpec").map {
       fields throws(JSONDecodingError) in
       try decodeCredentialSpec(fields, version: version)
     }
@@ -187,14 +187,14 @@ private enum PrivilegesNormalizer {
       JSON.Field("CredentialSpec", credential ?? .null),
       JSON.Field("SELinuxContext", try decodeSELinuxContext(fields)),
     ]
-    if knowsNewFields, let seccomp = try fields.nestedObject("Seccomp", "SeccompOpts") {
+    if knowsNewFields, let seccomp = try fields.nestedObject("Seccomp", goType: "SeccompOpts") {
       var options = [JSON.Field("Mode", .string(try seccomp.decodeString("Mode")))]
       if let profile = try seccomp.decodeBase64("Profile") {
         options.append(JSON.Field("Profile", .string(Base64.encode(profile))))
       }
       entries.append(JSON.Field("Seccomp", .object(options)))
     }
-    if knowsNewFields, let armor = try fields.nestedObject("AppArmor", "AppArmorOpts") {
+    if knowsNewFields, let armor = try fields.nestedObject("AppArmor", goType: "AppArmorOpts") {
       entries.append(JSON.Field("AppArmor", ["Mode": .string(try armor.decodeString("Mode"))]))
     }
     entries.append(
@@ -203,7 +203,7 @@ private enum PrivilegesNormalizer {
   }
 
   private static func decodeSELinuxContext(_ fields: JSONObjectDecoder) throws(JSONDecodingError) -> JSON {
-    guard let context = try fields.nestedObject("SELinuxContext", "SELinuxContext") else { return .null }
+    guard let context = try fields.nestedObject("SELinuxContext", goType: "SELinuxContext") else { return .null }
     return [
       "Disable": .bool(try context.decodeBool("Disable")), "User": .string(try context.decodeString("User")),
       "Role": .string(try context.decodeString("Role")), "Type": .string(try context.decodeString("Type")),

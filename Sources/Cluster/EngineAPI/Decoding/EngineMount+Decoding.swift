@@ -7,7 +7,7 @@ extension EngineMount {
   /// Decodes and validates an entry of `HostConfig.Mounts`, which the `--mount` flag produces.
   init(_ fields: JSONObjectDecoder, for version: APIVersion) throws(JSONDecodingError) {
     let word = try fields.decodeString("Type")
-    try EngineMount.validateMountFields(fields, of: word, for: version)
+    try EngineMount.validateMountFields(fields, mountType: word, for: version)
     guard let kind = EngineMount.kinds.first(where: { $0.text == word }) else {
       throw .malformed("invalid mount config for type \(word.goQuoted): mount type unknown")
     }
@@ -17,7 +17,7 @@ extension EngineMount {
     details.consistency = try fields.decodeString("Consistency")
     if kind == .bind, let options = try fields.nestedObject("BindOptions") {
       propagation = try options.decodeString("Propagation")
-      for name in MountDetails.bindSwitches where try options.decodeBool(name) { details.switches.append(name) }
+      for name in AdvancedMountOptions.bindSwitches where try options.decodeBool(name) { details.switches.append(name) }
       if version < APIVersion("1.42") { details.switches.removeAll { $0 != "NonRecursive" } }
     }
     // Options for another mount type reach this point only with older API versions, which ignore them.
@@ -59,7 +59,7 @@ extension EngineMount {
   /// Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersCreate`),
   /// `volume/mounts/linux_parser.go` (`validateMountConfigImpl`).
   private static func validateMountFields(
-    _ fields: JSONObjectDecoder, of kind: String, for version: APIVersion
+    _ fields: JSONObjectDecoder, mountType kind: String, for version: APIVersion
   ) throws(JSONDecodingError) {
     let isOld = version < APIVersion("1.42")
     let others = [("VolumeOptions", "volume"), ("BindOptions", "bind"), ("TmpfsOptions", "tmpfs")]
@@ -100,6 +100,6 @@ extension EngineMount {
 extension JSONObjectDecoder {
   /// The extra tmpfs options, which arrive as a list of names with optional values.
   var tmpfsOptions: [String] {
-    (rawJSON("Options").array ?? []).map { ($0.array ?? []).compactMap(\.string).joined(separator: "=") }
+    (rawJSON(forKey: "Options").array ?? []).map { ($0.array ?? []).compactMap(\.string).joined(separator: "=") }
   }
 }

@@ -29,33 +29,33 @@ extension HostConfig {
     autoRemove = try fields.decodeBool("AutoRemove")
     volumeDriver = try fields.decodeString("VolumeDriver")
     volumesFrom = try fields.decodeOptionalStrings("VolumesFrom")
-    if version >= APIVersion("1.42"), let size = fields.rawJSON("ConsoleSize").array, size.count == 2 {
+    if version >= APIVersion("1.42"), let size = fields.rawJSON(forKey: "ConsoleSize").array, size.count == 2 {
       consoleSize = size.map { Int($0.int ?? 0) }
     }
     try decodeNamespaceAndSecuritySettings(fields)
     try decodeResourceLimits(fields)
     try decodeDeviceSettings(fields)
-    mounts = try fields.decodeOptionalList("Mounts", "Mount") { mount throws(JSONDecodingError) in
+    mounts = try fields.decodeOptionalList("Mounts", goType: "Mount") { mount throws(JSONDecodingError) in
       try EngineMount(mount, for: version)
     }
     tmpfs = try fields.decodeStringMap("Tmpfs")
     sysctls = try fields.decodeStringMap("Sysctls")
     deviceRules = try fields.decodeOptionalStrings("DeviceCgroupRules")
     usesInit = try fields.decodeOptionalBool("Init")
-    if version >= APIVersion("1.43") { notes.annotations = try fields.decodeStringMap("Annotations") }
-    notes.idFile = try fields.decodeString("ContainerIDFile")
-    notes.maskedPaths = try fields.decodeOptionalStrings("MaskedPaths")
-    notes.readonlyPaths = try fields.decodeOptionalStrings("ReadonlyPaths")
+    if version >= APIVersion("1.43") { displayOnly.annotations = try fields.decodeStringMap("Annotations") }
+    displayOnly.idFile = try fields.decodeString("ContainerIDFile")
+    displayOnly.maskedPaths = try fields.decodeOptionalStrings("MaskedPaths")
+    displayOnly.readonlyPaths = try fields.decodeOptionalStrings("ReadonlyPaths")
   }
 
   private mutating func decodePortBindings(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     publishesAllPorts = try fields.decodeBool("PublishAllPorts")
     if !fields.hasValue("PortBindings") { return }
     var asked: [PortBinding] = []
-    for (text, bindings) in fields.sortedEntries("PortBindings") {
-      let port = try ContainerPort(checking: text)
+    for (text, bindings) in fields.sortedEntries(forKey: "PortBindings") {
+      let port = try ContainerPort(parsing: text)
       for binding in bindings.array ?? [] {
-        let place = try JSONObjectDecoder(binding, "nat.PortBinding")
+        let place = try JSONObjectDecoder(binding, goType: "nat.PortBinding")
         asked.append(
           PortBinding(port, hostAddress: try place.decodeString("HostIp"), hostPort: try place.decodeString("HostPort"))
         )
@@ -103,39 +103,39 @@ extension HostConfig {
     if let limit = pidsLimit, limit <= 0 { pidsLimit = nil }
     oomScoreAdjustment = Int(try fields.decodeInt("OomScoreAdj", as: "int"))
     isOOMKillDisabled = try fields.decodeBool("OomKillDisable")
-    limits = try fields.decodeOptionalList("Ulimits", "Ulimit") { limit throws(JSONDecodingError) in
+    limits = try fields.decodeOptionalList("Ulimits", goType: "Ulimit") { limit throws(JSONDecodingError) in
       ResourceLimit(
         try limit.decodeString("Name"), soft: try limit.decodeInt("Soft"), hard: try limit.decodeInt("Hard"))
     }
   }
 
   private mutating func decodeDeviceSettings(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
-    devices = try fields.decodeOptionalList("Devices", "DeviceMapping") { device throws(JSONDecodingError) in
+    devices = try fields.decodeOptionalList("Devices", goType: "DeviceMapping") { device throws(JSONDecodingError) in
       DeviceMapping(
         hostPath: try device.decodeString("PathOnHost"), containerPath: try device.decodeString("PathInContainer"),
         permissions: try device.decodeString("CgroupPermissions"))
     }
-    deviceRequests = try fields.decodeOptionalList("DeviceRequests", "DeviceRequest") {
+    deviceRequests = try fields.decodeOptionalList("DeviceRequests", goType: "DeviceRequest") {
       asked throws(JSONDecodingError) in
       var request = DeviceRequest()
       request.driver = try asked.decodeString("Driver")
       request.count = try asked.decodeInt("Count", as: "int")
       request.deviceIDs = try asked.decodeOptionalStrings("DeviceIDs")
-      request.capabilities = asked.rawJSON("Capabilities").array?.map { $0.array?.compactMap(\.string) ?? [] } ?? []
+      request.capabilities = asked.rawJSON(forKey: "Capabilities").array?.map { $0.array?.compactMap(\.string) ?? [] } ?? []
       request.options = try asked.decodeStringMap("Options")
       return request
     }
     blockIO.hasWeights = fields.hasValue("BlkioWeightDevice")
-    blockIO.readBytes = try decodeThrottleRates(fields, "BlkioDeviceReadBps")
-    blockIO.writtenBytes = try decodeThrottleRates(fields, "BlkioDeviceWriteBps")
-    blockIO.reads = try decodeThrottleRates(fields, "BlkioDeviceReadIOps")
-    blockIO.writes = try decodeThrottleRates(fields, "BlkioDeviceWriteIOps")
+    blockIO.readBytes = try decodeThrottleRates(from: fields, key: "BlkioDeviceReadBps")
+    blockIO.writtenBytes = try decodeThrottleRates(from: fields, key: "BlkioDeviceWriteBps")
+    blockIO.reads = try decodeThrottleRates(from: fields, key: "BlkioDeviceReadIOps")
+    blockIO.writes = try decodeThrottleRates(from: fields, key: "BlkioDeviceWriteIOps")
   }
 
-  private func decodeThrottleRates(_ fields: JSONObjectDecoder, _ key: String) throws(JSONDecodingError)
+  private func decodeThrottleRates(from fields: JSONObjectDecoder, key: String) throws(JSONDecodingError)
     -> [DeviceRateLimit]?
   {
-    try fields.decodeOptionalList(key, "ThrottleDevice") { device throws(JSONDecodingError) in
+    try fields.decodeOptionalList(key, goType: "ThrottleDevice") { device throws(JSONDecodingError) in
       DeviceRateLimit(path: try device.decodeString("Path"), rate: try device.decodeUInt("Rate"))
     }
   }

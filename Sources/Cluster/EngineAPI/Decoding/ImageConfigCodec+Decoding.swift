@@ -49,7 +49,7 @@ extension ImageConfigCodec {
 extension ImageConfig {
   /// Decodes the settings in an image config or a commit request.
   init(_ json: JSON) throws(JSONDecodingError) {
-    let fields = try JSONObjectDecoder(json, "container.Config")
+    let fields = try JSONObjectDecoder(json, goType: "container.Config")
     let config = try ContainerConfig(fields)
     self.init(config)
     triggers = try fields.decodeStrings("OnBuild")
@@ -57,7 +57,7 @@ extension ImageConfig {
   }
 
   /// Decodes the settings from a real engine's image inspect output; nil if they are invalid.
-  public init?(shown json: JSON) { try? self.init(json) }
+  public init?(inspectOutput json: JSON) { try? self.init(json) }
 
   /// Copies the container settings that an image inherits.
   init(_ config: ContainerConfig) {

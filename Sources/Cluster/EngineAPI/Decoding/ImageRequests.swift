@@ -62,15 +62,15 @@ public struct ImageBuildRequest: Sendable, Equatable {
     dockerfile = query["dockerfile"].isEmpty ? "Dockerfile" : query["dockerfile"]
     isQuiet = query.boolValue("q")
     ignoresCache = query.boolValue("nocache")
-    arguments = try ImageBuildRequest.decodeStringMap(query, "buildargs", "build args")
-    labels = try ImageBuildRequest.decodeStringMap(query, "labels", "labels")
-    _ = try ImageBuildRequest.decodeStringMap(query, "ulimits", "ulimit settings")
+    arguments = try ImageBuildRequest.decodeStringMap(from: query, parameter: "buildargs", nameInErrors: "build args")
+    labels = try ImageBuildRequest.decodeStringMap(from: query, parameter: "labels", nameInErrors: "labels")
+    _ = try ImageBuildRequest.decodeStringMap(from: query, parameter: "ulimits", nameInErrors: "ulimit settings")
     target = query["target"]
     builder = query["version"].isEmpty ? "1" : query["version"]
     if !["1", "2"].contains(builder) { throw APIError(.invalidParameter, "invalid version \(builder.goQuoted)") }
     let size = query["shmsize"]
     if !size.isEmpty, case .failure(let failure) = GoNumberParser.parseInt(size) {
-      throw APIError(.system, failure.goErrorMessage(of: "ParseInt", size))
+      throw APIError(.system, failure.goErrorMessage(functionName: "ParseInt", input: size))
     }
     for tag in tags {
       do { _ = try ImageReference(tag) } catch { throw APIError(.system, error.message) }
@@ -82,8 +82,8 @@ public struct ImageBuildRequest: Sendable, Equatable {
     cacheSources = sources.isEmpty ? nil : sources
     pulls = query.boolValue("pull")
     alwaysRemoves = query.boolValue("forcerm")
-    removes = alwaysRemoves || query.boolValue("rm", absent: true)
-    _ = try ImagePlatform.parse(query["platform"])
+    removes = alwaysRemoves || query.boolValue("rm", default: true)
+    _ = try ImagePlatformParser.parse(query["platform"])
     if !remote.isEmpty && !["http://", "https://", "git://", "git@", "github.com/"].contains(where: remote.hasPrefix) {
       throw APIError(.system, "remoteURL (\(remote)) could not be recognized as URL")
     }
@@ -92,7 +92,7 @@ public struct ImageBuildRequest: Sendable, Equatable {
 
   /// Decodes a JSON string map from a query parameter. A `null` value refers to the client's environment, which is
   /// unknown here, so it is skipped.
-  private static func decodeStringMap(_ query: URLQuery, _ name: String, _ noun: String) throws(APIError) -> Labels {
+  private static func decodeStringMap(from query: URLQuery, parameter name: String, nameInErrors noun: String) throws(APIError) -> Labels {
     let text = query[name]
     if text.isEmpty { return Labels() }
     let document: JSON
@@ -120,17 +120,17 @@ public struct VolumeCreateRequest: Sendable, Equatable {
   static let clusterVersion = APIVersion("1.42")
 
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
-    let fields = try JSONObjectDecoder(json, "volume.CreateOptions")
+    let fields = try JSONObjectDecoder(json, goType: "volume.CreateOptions")
     name = try fields.decodeString("Name")
     driver = try fields.decodeString("Driver")
     options = fields.hasValue("DriverOpts") ? try fields.decodeStringMap("DriverOpts") : nil
     labels = fields.hasValue("Labels") ? try fields.decodeStringMap("Labels") : nil
     if version >= VolumeCreateRequest.clusterVersion,
-      let request = try fields.nestedObject("ClusterVolumeSpec", "ClusterVolumeSpec")
+      let request = try fields.nestedObject("ClusterVolumeSpec", goType: "ClusterVolumeSpec")
     {
       var spec = try ClusterVolumeSpec(request)
       spec.annotations = Annotations(name: name, labels: labels ?? Labels())
-      spec.driver = Driver(name: driver, options: options)
+      spec.driver = DriverSpec(name: driver, options: options)
       cluster = spec
     }
   }

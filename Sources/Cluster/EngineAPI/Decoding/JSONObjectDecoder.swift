@@ -22,7 +22,7 @@ struct JSONObjectDecoder {
   private let package: String
 
   /// Wraps a JSON document. `type` is the name of the Go struct that Docker decodes it into.
-  init(_ json: JSON, _ type: String) throws(JSONDecodingError) {
+  init(_ json: JSON, goType type: String) throws(JSONDecodingError) {
     guard json.isNull || json.fields != nil else {
       throw .malformed(
         "invalid JSON: json: cannot unmarshal \(JSONObjectDecoder.goTypeName(of: json)) into Go value of type \(type)")
@@ -32,7 +32,7 @@ struct JSONObjectDecoder {
   }
 
   /// Returns a decoder for an empty JSON object of the given Go type, for use when an object is absent.
-  static func emptyObject(_ type: String) -> JSONObjectDecoder {
+  static func emptyObject(goType type: String) -> JSONObjectDecoder {
     JSONObjectDecoder(json: .null, path: type, package: "swarm")
   }
 
@@ -58,7 +58,7 @@ struct JSONObjectDecoder {
   func decodeString(_ key: String, as type: String = "string") throws(JSONDecodingError) -> String {
     let value = json.field(key)
     if value.isNull { return "" }
-    guard let text = value.string else { throw typeMismatchError(key, value, type) }
+    guard let text = value.string else { throw typeMismatchError(key: key, value: value, expectedGoType: type) }
     return text
   }
 
@@ -69,7 +69,7 @@ struct JSONObjectDecoder {
   func decodeOptionalBool(_ key: String) throws(JSONDecodingError) -> Bool? {
     let value = json.field(key)
     if value.isNull { return nil }
-    guard let flag = value.bool else { throw typeMismatchError(key, value, "bool") }
+    guard let flag = value.bool else { throw typeMismatchError(key: key, value: value, expectedGoType: "bool") }
     return flag
   }
 
@@ -82,7 +82,7 @@ struct JSONObjectDecoder {
   func decodeOptionalInt(_ key: String, as type: String = "int64") throws(JSONDecodingError) -> Int64? {
     let value = json.field(key)
     if value.isNull { return nil }
-    guard case .int(let number) = value else { throw typeMismatchError(key, value, type) }
+    guard case .int(let number) = value else { throw typeMismatchError(key: key, value: value, expectedGoType: type) }
     return number
   }
 
@@ -92,7 +92,7 @@ struct JSONObjectDecoder {
     if value.isNull { return nil }
     if case .double(let number) = value, let whole = UInt64(exactly: number) { return whole }
     guard case .int(let number) = value, let whole = UInt64(exactly: number) else {
-      throw typeMismatchError(key, value, type)
+      throw typeMismatchError(key: key, value: value, expectedGoType: type)
     }
     return whole
   }
@@ -105,7 +105,7 @@ struct JSONObjectDecoder {
   /// Decodes a 32-bit unsigned integer; 0 if absent.
   func decodeUInt32(_ key: String) throws(JSONDecodingError) -> UInt32 {
     guard let number = UInt32(exactly: try decodeUInt(key, as: "uint32")) else {
-      throw typeMismatchError(key, json.field(key), "uint32")
+      throw typeMismatchError(key: key, value: json.field(key), expectedGoType: "uint32")
     }
     return number
   }
@@ -114,7 +114,7 @@ struct JSONObjectDecoder {
   func decodeFloat(_ key: String) throws(JSONDecodingError) -> Float {
     let value = json.field(key)
     if value.isNull { return 0 }
-    guard let number = value.double else { throw typeMismatchError(key, value, "float32") }
+    guard let number = value.double else { throw typeMismatchError(key: key, value: value, expectedGoType: "float32") }
     return Float(number)
   }
 
@@ -130,12 +130,12 @@ struct JSONObjectDecoder {
   func decodeStrings(_ key: String) throws(JSONDecodingError) -> [String] {
     let value = json.field(key)
     if value.isNull { return [] }
-    guard let elements = value.array else { throw typeMismatchError(key, value, "[]string") }
+    guard let elements = value.array else { throw typeMismatchError(key: key, value: value, expectedGoType: "[]string") }
     var texts: [String] = []
     for (index, element) in elements.enumerated() {
       // Go decodes a null element as an empty string.
       guard let text = element.isNull ? "" : element.string else {
-        throw typeMismatchError(key, at: index, element, "string")
+        throw typeMismatchError(key: key, at: index, value: element, expectedGoType: "string")
       }
       texts.append(text)
     }
@@ -146,11 +146,11 @@ struct JSONObjectDecoder {
   func decodeStringMap(_ key: String) throws(JSONDecodingError) -> Labels {
     let value = json.field(key)
     if value.isNull { return Labels() }
-    guard let fields = value.fields else { throw typeMismatchError(key, value, "map[string]string") }
+    guard let fields = value.fields else { throw typeMismatchError(key: key, value: value, expectedGoType: "map[string]string") }
     var map = Labels()
     for field in fields {
       guard let text = field.value.isNull ? "" : field.value.string else {
-        throw typeMismatchError("\(key).\(field.key)", field.value, "string")
+        throw typeMismatchError(key: "\(key).\(field.key)", value: field.value, expectedGoType: "string")
       }
       map[field.key] = text
     }
@@ -161,36 +161,36 @@ struct JSONObjectDecoder {
   func decodeBase64(_ key: String) throws(JSONDecodingError) -> [UInt8]? {
     let value = json.field(key)
     if value.isNull { return nil }
-    guard let text = value.string else { throw typeMismatchError(key, value, "[]uint8") }
+    guard let text = value.string else { throw typeMismatchError(key: key, value: value, expectedGoType: "[]uint8") }
     do throws(Base64.CorruptInputError) {
       return try Base64.decodeStrictly(text)
     } catch {
       throw .malformed(
         "invalid JSON: json: cannot unmarshal string into Go struct field \(path).\(key) of type []uint8: "
-          + "illegal base64 data at input byte \(error.place)")
+          + "illegal base64 data at input byte \(error.byteOffset)")
     }
   }
 
   /// Returns a nested object; nil if absent.
-  func nestedObject(_ key: String, _ type: String = "struct") throws(JSONDecodingError) -> JSONObjectDecoder? {
+  func nestedObject(_ key: String, goType type: String = "struct") throws(JSONDecodingError) -> JSONObjectDecoder? {
     let value = json.field(key)
     if value.isNull { return nil }
-    guard value.fields != nil else { throw typeMismatchError(key, value, qualifiedTypeName(type)) }
+    guard value.fields != nil else { throw typeMismatchError(key: key, value: value, expectedGoType: qualifiedTypeName(type)) }
     return JSONObjectDecoder(json: value, path: "\(path).\(key)", package: package)
   }
 
   /// Returns an array of objects; empty if absent. A `null` element is read as an empty object. `type` starts with `*`
   /// if the Go slice holds pointers.
-  func nestedObjects(_ key: String, _ type: String = "struct") throws(JSONDecodingError) -> [JSONObjectDecoder] {
+  func nestedObjects(_ key: String, goType type: String = "struct") throws(JSONDecodingError) -> [JSONObjectDecoder] {
     let value = json.field(key)
     if value.isNull { return [] }
     let isPointer = type.hasPrefix("*")
     let name = qualifiedTypeName(isPointer ? String(type.dropFirst()) : type)
-    guard let elements = value.array else { throw typeMismatchError(key, value, "[]\(isPointer ? "*" : "")\(name)") }
+    guard let elements = value.array else { throw typeMismatchError(key: key, value: value, expectedGoType: "[]\(isPointer ? "*" : "")\(name)") }
     var objects: [JSONObjectDecoder] = []
     for (index, element) in elements.enumerated() {
       guard element.isNull || element.fields != nil else {
-        throw typeMismatchError(key, at: index, element, name)
+        throw typeMismatchError(key: key, at: index, value: element, expectedGoType: name)
       }
       objects.append(JSONObjectDecoder(json: element, path: "\(path).\(key).\(index)", package: package))
     }
@@ -201,21 +201,21 @@ struct JSONObjectDecoder {
   private func qualifiedTypeName(_ type: String) -> String { type.includes(".") ? type : "\(package).\(type)" }
 
   /// Returns a field's raw JSON value; `null` if absent.
-  func rawJSON(_ key: String) -> JSON { json.field(key) }
+  func rawJSON(forKey key: String) -> JSON { json.field(key) }
 
   /// Returns the error that Go's JSON decoder gives for a value of the wrong type. For an array element, the message
   /// has the element's index and omits the words "struct field".
   private func typeMismatchError(
-    _ key: String, at index: Int? = nil, _ value: JSON, _ type: String
+    key: String, at index: Int? = nil, value: JSON, expectedGoType type: String
   ) -> JSONDecodingError {
     let place = index.map { "\(path).\(key).\($0)" } ?? "Go struct field \(path).\(key)"
     return .malformed(
-      "invalid JSON: json: cannot unmarshal \(JSONObjectDecoder.goTypeName(of: value, for: type)) into \(place) of type \(type)"
+      "invalid JSON: json: cannot unmarshal \(JSONObjectDecoder.goTypeName(of: value, targetGoType: type)) into \(place) of type \(type)"
     )
   }
 
   /// Returns Go's name for a JSON value's type. Go includes a number's value only if the target type is numeric.
-  private static func goTypeName(of value: JSON, for type: String = "") -> String {
+  private static func goTypeName(of value: JSON, targetGoType type: String = "") -> String {
     let isNumeric = ["int", "uint", "float", "time.Duration"].contains { type.hasPrefix($0) }
     return switch value {
     case .null: "null"

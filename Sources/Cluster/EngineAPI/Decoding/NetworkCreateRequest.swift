@@ -55,17 +55,17 @@ public struct NetworkCreateRequest: Sendable, Equatable {
   public init() {}
 
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
-    let fields = try JSONObjectDecoder(json, "network.CreateRequest")
+    let fields = try JSONObjectDecoder(json, goType: "network.CreateRequest")
     self.init()
     name = try fields.decodeString("Name")
     driver = try fields.decodeString("Driver")
     scope = try fields.decodeString("Scope")
     if version >= APIVersion("1.48") { hasIPv4 = try fields.decodeOptionalBool("EnableIPv4") ?? true }
     hasIPv6 = try fields.decodeOptionalBool("EnableIPv6")
-    if let ipam = try fields.nestedObject("IPAM", "IPAM") {
+    if let ipam = try fields.nestedObject("IPAM", goType: "IPAM") {
       ipamDriver = try ipam.decodeString("Driver")
       ipamOptions = ipam.hasValue("Options") ? try ipam.decodeStringMap("Options") : nil
-      for subnet in try ipam.nestedObjects("Config", "IPAMConfig") { subnets.append(try Subnet(subnet)) }
+      for subnet in try ipam.nestedObjects("Config", goType: "IPAMConfig") { subnets.append(try Subnet(subnet)) }
     }
     _ = try fields.decodeBool("CheckDuplicate")
     isInternal = try fields.decodeBool("Internal")
@@ -73,7 +73,7 @@ public struct NetworkCreateRequest: Sendable, Equatable {
     isIngress = try fields.decodeBool("Ingress")
     isConfigOnly = try fields.decodeBool("ConfigOnly")
     configFrom =
-      try fields.nestedObject("ConfigFrom", "ConfigReference").map { fields throws(JSONDecodingError) in
+      try fields.nestedObject("ConfigFrom", goType: "ConfigReference").map { fields throws(JSONDecodingError) in
         try fields.decodeString("Network")
       } ?? ""
     options = try fields.decodeStringMap("Options")
@@ -87,7 +87,7 @@ public struct NetworkCreateRequest: Sendable, Equatable {
   public var control: ControlRequest {
     var spec = NetworkSpec()
     spec.annotations = Annotations(name: name, labels: labels)
-    spec.driver = Driver(name: driver, options: options.orNil)
+    spec.driver = DriverSpec(name: driver, options: options.orNil)
     spec.ipv6Enabled = hasIPv6 ?? false
     spec.isInternal = isInternal
     spec.isAttachable = isAttachable
@@ -95,7 +95,7 @@ public struct NetworkCreateRequest: Sendable, Equatable {
     spec.configFrom = configFrom
     if let ipamDriver {
       var ipam = IPAMOptions()
-      ipam.driver = Driver(name: ipamDriver.isEmpty ? "default" : ipamDriver, options: ipamOptions.flatMap(\.orNil))
+      ipam.driver = DriverSpec(name: ipamDriver.isEmpty ? "default" : ipamDriver, options: ipamOptions.flatMap(\.orNil))
       ipam.configs = subnets.map { subnet in
         var config = IPAMConfig()
         config.subnet = subnet.subnet

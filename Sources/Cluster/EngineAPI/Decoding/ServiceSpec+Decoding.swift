@@ -10,24 +10,24 @@ extension ServiceSpec {
   ///
   /// Source: moby/moby `daemon/cluster/convert/service.go`, `daemon/server/router/swarm/helpers.go`.
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
-    let fields = try JSONObjectDecoder(json, "swarm.ServiceSpec")
+    let fields = try JSONObjectDecoder(json, goType: "swarm.ServiceSpec")
     self.init()
     annotations = try Annotations(fields)
-    let template = try fields.nestedObject("TaskTemplate", "TaskSpec") ?? .emptyObject("TaskSpec")
+    let template = try fields.nestedObject("TaskTemplate", goType: "TaskSpec") ?? .emptyObject(goType: "TaskSpec")
     task = try TaskSpec(template, version: version)
-    for network in try fields.nestedObjects("Networks", "NetworkAttachmentConfig") {
+    for network in try fields.nestedObjects("Networks", goType: "NetworkAttachmentConfig") {
       networks.append(try NetworkAttachmentConfig(network))
     }
-    update = try fields.nestedObject("UpdateConfig", "UpdateConfig").map { fields throws(JSONDecodingError) in
+    update = try fields.nestedObject("UpdateConfig", goType: "UpdateConfig").map { fields throws(JSONDecodingError) in
       try UpdateConfig(fields)
     }
-    rollback = try fields.nestedObject("RollbackConfig", "UpdateConfig").map { fields throws(JSONDecodingError) in
+    rollback = try fields.nestedObject("RollbackConfig", goType: "UpdateConfig").map { fields throws(JSONDecodingError) in
       try UpdateConfig(fields)
     }
-    endpoint = try fields.nestedObject("EndpointSpec", "EndpointSpec").map { fields throws(JSONDecodingError) in
+    endpoint = try fields.nestedObject("EndpointSpec", goType: "EndpointSpec").map { fields throws(JSONDecodingError) in
       try EndpointSpec(fields)
     }
-    mode = try ServiceMode(fields.nestedObject("Mode", "ServiceMode"), version: version)
+    mode = try ServiceMode(fields.nestedObject("Mode", goType: "ServiceMode"), version: version)
   }
 }
 
@@ -47,12 +47,12 @@ extension ServiceMode {
     var modes: [ServiceMode] = []
     if try fields.nestedObject("Global") != nil { modes.append(.global) }
     if allowsJobs, try fields.nestedObject("GlobalJob") != nil { modes.append(.globalJob) }
-    if allowsJobs, let job = try fields.nestedObject("ReplicatedJob", "ReplicatedJob") {
+    if allowsJobs, let job = try fields.nestedObject("ReplicatedJob", goType: "ReplicatedJob") {
       let maxConcurrent = try job.decodeOptionalUInt("MaxConcurrent") ?? 1
       let total = try job.decodeOptionalUInt("TotalCompletions") ?? maxConcurrent
       modes.append(.replicatedJob(maxConcurrent: maxConcurrent, totalCompletions: total))
     }
-    if let replicated = try fields.nestedObject("Replicated", "ReplicatedService") {
+    if let replicated = try fields.nestedObject("Replicated", goType: "ReplicatedService") {
       modes.append(.replicated(replicas: try replicated.decodeOptionalUInt("Replicas") ?? 1))
     }
     if modes.count > 1 { throw .conversion("must specify only one service mode") }
@@ -92,7 +92,7 @@ extension EndpointSpec {
     case "dnsrr": mode = .dnsrr
     case let word: throw .conversion("invalid resolution mode: \(word.goQuoted)")
     }
-    for port in try fields.nestedObjects("Ports", "PortConfig") { ports.append(try PortConfig(port)) }
+    for port in try fields.nestedObjects("Ports", goType: "PortConfig") { ports.append(try PortConfig(port)) }
   }
 }
 

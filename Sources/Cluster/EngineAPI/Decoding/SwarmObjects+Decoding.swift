@@ -8,7 +8,7 @@ extension NodeSpec {
   ///
   /// Source: moby/moby `daemon/cluster/convert/node.go`.
   init(_ json: JSON) throws(JSONDecodingError) {
-    let fields = try JSONObjectDecoder(json, "swarm.NodeSpec")
+    let fields = try JSONObjectDecoder(json, goType: "swarm.NodeSpec")
     self.init()
     annotations = try Annotations(fields)
     let role = try fields.decodeString("Role", as: "swarm.NodeRole")
@@ -18,7 +18,7 @@ extension NodeSpec {
     default: throw .conversion("invalid Role: \(role.goQuoted)")
     }
     let word = try fields.decodeString("Availability")
-    guard let availability = Availability(word: word) else {
+    guard let availability = Availability(name: word) else {
       throw .conversion("invalid Availability: \(word.goQuoted)")
     }
     self.availability = availability
@@ -27,8 +27,8 @@ extension NodeSpec {
 
 extension Availability {
   /// Parses an availability name, ignoring case.
-  init?(word: String) {
-    switch word.lowercased() {
+  init?(name: String) {
+    switch name.lowercased() {
     case "active": self = .active
     case "pause": self = .pause
     case "drain": self = .drain
@@ -39,16 +39,16 @@ extension Availability {
 
 extension SecretOrConfigSpec {
   /// Decodes a secret or config spec. `type` is the Go type name; configs have the same fields except `Driver`.
-  init(_ json: JSON, _ type: String = "swarm.SecretSpec") throws(JSONDecodingError) {
-    let fields = try JSONObjectDecoder(json, type)
+  init(_ json: JSON, goType type: String = "swarm.SecretSpec") throws(JSONDecodingError) {
+    let fields = try JSONObjectDecoder(json, goType: type)
     self.init()
     annotations = try Annotations(fields)
     data = try fields.decodeBase64("Data")
-    templating = try fields.nestedObject("Templating", "Driver").map { fields throws(JSONDecodingError) in
-      try Driver(fields)
+    templating = try fields.nestedObject("Templating", goType: "Driver").map { fields throws(JSONDecodingError) in
+      try DriverSpec(fields)
     }
     if type == "swarm.SecretSpec" {
-      driver = try fields.nestedObject("Driver", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields)
+      driver = try fields.nestedObject("Driver", goType: "Driver").map { fields throws(JSONDecodingError) in try DriverSpec(fields)
       }
     }
   }
@@ -58,7 +58,7 @@ extension ClusterSettings {
   /// Decodes a cluster spec. The default task log driver is dropped, because the control API has no field for it.
   ///
   /// Source: moby/moby `daemon/cluster/convert/swarm.go`.
-  init(_ json: JSON) throws(JSONDecodingError) { try self.init(JSONObjectDecoder(json, "swarm.Spec")) }
+  init(_ json: JSON) throws(JSONDecodingError) { try self.init(JSONObjectDecoder(json, goType: "swarm.Spec")) }
 
   /// Decodes a cluster spec nested in a larger request. The name is checked first: it must be `default` or empty.
   init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
@@ -66,37 +66,37 @@ extension ClusterSettings {
     let annotations = try Annotations(fields)
     if !["", "default"].contains(annotations.name) { throw .conversion("swarm spec must be named \"default\"") }
     labels = annotations.labels
-    if let orchestration = try fields.nestedObject("Orchestration", "OrchestrationConfig") {
+    if let orchestration = try fields.nestedObject("Orchestration", goType: "OrchestrationConfig") {
       taskHistoryRetentionLimit = try orchestration.decodeOptionalInt("TaskHistoryRetentionLimit")
     }
-    if let raft = try fields.nestedObject("Raft", "RaftConfig") {
+    if let raft = try fields.nestedObject("Raft", goType: "RaftConfig") {
       snapshotInterval = try raft.decodeUInt("SnapshotInterval")
       keepOldSnapshots = try raft.decodeOptionalUInt("KeepOldSnapshots")
       logEntriesForSlowFollowers = try raft.decodeUInt("LogEntriesForSlowFollowers")
       electionTick = UInt64(clamping: try raft.decodeInt("ElectionTick", as: "int"))
       heartbeatTick = UInt64(clamping: try raft.decodeInt("HeartbeatTick", as: "int"))
     }
-    if let dispatcher = try fields.nestedObject("Dispatcher", "DispatcherConfig") {
+    if let dispatcher = try fields.nestedObject("Dispatcher", goType: "DispatcherConfig") {
       heartbeatPeriod = try dispatcher.decodeDuration("HeartbeatPeriod")
     }
-    if let authority = try fields.nestedObject("CAConfig", "CAConfig") {
+    if let authority = try fields.nestedObject("CAConfig", goType: "CAConfig") {
       nodeCertExpiry = try authority.decodeDuration("NodeCertExpiry")
       forceRotate = try authority.decodeUInt("ForceRotate")
       externalCAs = try ClusterSettings.normalizedExternalCAsJSON(of: authority)
-      for external in try authority.nestedObjects("ExternalCAs", "ExternalCA") {
+      for external in try authority.nestedObjects("ExternalCAs", goType: "ExternalCA") {
         externalCACerts.append(try external.decodeString("CACert"))
       }
       signingCACert = try authority.decodeString("SigningCACert")
       signingCAKey = try authority.decodeString("SigningCAKey")
     }
-    if let encryption = try fields.nestedObject("EncryptionConfig", "EncryptionConfig") {
+    if let encryption = try fields.nestedObject("EncryptionConfig", goType: "EncryptionConfig") {
       autoLockManagers = try encryption.decodeBool("AutoLockManagers")
     }
   }
 
   private static func normalizedExternalCAsJSON(of fields: JSONObjectDecoder) throws(JSONDecodingError) -> String {
     var authorities: [JSON] = []
-    for authority in try fields.nestedObjects("ExternalCAs", "ExternalCA") {
+    for authority in try fields.nestedObjects("ExternalCAs", goType: "ExternalCA") {
       let word = try authority.decodeString("Protocol")
       if word.lowercased() != "cfssl" { throw .conversion("invalid protocol: \(word.goQuoted)") }
       let options = try authority.decodeStringMap("Options").map { JSON.Field($0.key, .string($0.value)) }

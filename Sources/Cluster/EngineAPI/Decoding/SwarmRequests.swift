@@ -51,13 +51,13 @@ extension SwarmInitParameters {
   /// Decodes the body of `POST /swarm/init`. If the node is already in a swarm, the client gets that error instead of
   /// any invalid-value error thrown here.
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
-    let fields = try JSONObjectDecoder(json, "swarm.InitRequest")
+    let fields = try JSONObjectDecoder(json, goType: "swarm.InitRequest")
     let listen = try fields.decodeString("ListenAddr")
     let word = try fields.decodeString("Availability")
     advertiseAddress = try fields.decodeString("AdvertiseAddr")
     dataPathAddress = try fields.decodeString("DataPathAddr")
     forceNewCluster = try fields.decodeBool("ForceNewCluster")
-    let spec = try fields.nestedObject("Spec", "Spec") ?? .emptyObject("Spec")
+    let spec = try fields.nestedObject("Spec", goType: "Spec") ?? .emptyObject(goType: "Spec")
     autoLockManagers = try fields.decodeBool("AutoLockManagers")
     defaultAddressPool = version < APIVersion("1.39") ? nil : try fields.decodeOptionalStrings("DefaultAddrPool")
     subnetSize = version < APIVersion("1.39") ? 0 : try fields.decodeUInt32("SubnetSize")
@@ -91,7 +91,7 @@ extension SwarmInitParameters {
 extension SwarmJoinParameters {
   /// Decodes a join request.
   init(_ json: JSON) throws(JSONDecodingError) {
-    let fields = try JSONObjectDecoder(json, "swarm.JoinRequest")
+    let fields = try JSONObjectDecoder(json, goType: "swarm.JoinRequest")
     let listen = try fields.decodeString("ListenAddr")
     let word = try fields.decodeString("Availability")
     advertiseAddress = try fields.decodeString("AdvertiseAddr")
@@ -130,15 +130,15 @@ enum SwarmParameterParser {
     switch address.filter({ $0 == ":" }).count {
     case 0: return "\(address):\(defaultPort)"
     case 1: return address.hasSuffix(":") ? address + defaultPort : address
-    default: return NetworkAddress(address) == nil ? address : "[\(address)]:\(defaultPort)"
+    default: return DualStackIPAddress(address) == nil ? address : "[\(address)]:\(defaultPort)"
     }
   }
 
   /// Parses a node availability; the default is `active`.
-  static func parseAvailability(_ word: String) throws(JSONDecodingError) -> Availability {
-    if word.isEmpty { return .active }
-    guard let availability = Availability(word: word) else {
-      throw .conversion("invalid Availability: \(word.goQuoted)")
+  static func parseAvailability(_ name: String) throws(JSONDecodingError) -> Availability {
+    if name.isEmpty { return .active }
+    guard let availability = Availability(name: name) else {
+      throw .conversion("invalid Availability: \(name.goQuoted)")
     }
     return availability
   }

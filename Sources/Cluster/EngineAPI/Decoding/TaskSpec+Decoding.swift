@@ -6,17 +6,17 @@ extension TaskSpec {
   /// Decodes a task template. Source: moby/moby `daemon/cluster/convert/service.go`.
   init(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) {
     self.init()
-    resources = try fields.nestedObject("Resources", "ResourceRequirements").map { fields throws(JSONDecodingError) in
+    resources = try fields.nestedObject("Resources", goType: "ResourceRequirements").map { fields throws(JSONDecodingError) in
       try ResourceRequirements(fields, version: version)
     }
-    logDriver = try fields.nestedObject("LogDriver", "Driver").map { fields throws(JSONDecodingError) in
-      try Driver(fields)
+    logDriver = try fields.nestedObject("LogDriver", goType: "Driver").map { fields throws(JSONDecodingError) in
+      try DriverSpec(fields)
     }
-    for network in try fields.nestedObjects("Networks", "NetworkAttachmentConfig") {
+    for network in try fields.nestedObjects("Networks", goType: "NetworkAttachmentConfig") {
       networks.append(try NetworkAttachmentConfig(network))
     }
     forceUpdate = try fields.decodeUInt("ForceUpdate")
-    let container = try fields.nestedObject("ContainerSpec", "ContainerSpec")
+    let container = try fields.nestedObject("ContainerSpec", goType: "ContainerSpec")
     switch try fields.decodeString("Runtime", as: "swarm.RuntimeType") {
     case "", "container":
       guard let container else { throw .conversion("mismatched Runtime and *Spec fields") }
@@ -25,10 +25,10 @@ extension TaskSpec {
     case "plugin": throw .unspecific("runtime type \"plugin\" only supported in experimental")
     default: throw .conversion("unsupported runtime")
     }
-    restart = try fields.nestedObject("RestartPolicy", "RestartPolicy").map { fields throws(JSONDecodingError) in
+    restart = try fields.nestedObject("RestartPolicy", goType: "RestartPolicy").map { fields throws(JSONDecodingError) in
       try RestartPolicy(fields)
     }
-    placement = try fields.nestedObject("Placement", "Placement").map { fields throws(JSONDecodingError) in
+    placement = try fields.nestedObject("Placement", goType: "Placement").map { fields throws(JSONDecodingError) in
       try Placement(fields, version: version)
     }
   }
@@ -37,10 +37,10 @@ extension TaskSpec {
 extension ResourceRequirements {
   fileprivate init(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) {
     self.init()
-    limits = try fields.nestedObject("Limits", "Limit").map { fields throws(JSONDecodingError) in try Resources(fields)
+    limits = try fields.nestedObject("Limits", goType: "Limit").map { fields throws(JSONDecodingError) in try Resources(fields)
     }
     if version < APIVersion("1.41") { limits?.pids = 0 }
-    reservations = try fields.nestedObject("Reservations", "Resources").map { fields throws(JSONDecodingError) in
+    reservations = try fields.nestedObject("Reservations", goType: "Resources").map { fields throws(JSONDecodingError) in
       try Resources(fields)
     }
     reservations?.pids = 0
@@ -53,17 +53,17 @@ extension Resources {
     nanoCPUs = try fields.decodeInt("NanoCPUs")
     memoryBytes = try fields.decodeInt("MemoryBytes")
     pids = try fields.decodeInt("Pids")
-    for resource in try fields.nestedObjects("GenericResources", "GenericResource") {
-      if let discrete = try resource.nestedObject("DiscreteResourceSpec", "DiscreteGenericResource") {
+    for resource in try fields.nestedObjects("GenericResources", goType: "GenericResource") {
+      if let discrete = try resource.nestedObject("DiscreteResourceSpec", goType: "DiscreteGenericResource") {
         generic.append(.discrete(kind: try discrete.decodeString("Kind"), value: try discrete.decodeInt("Value")))
-      } else if let named = try resource.nestedObject("NamedResourceSpec", "NamedGenericResource") {
+      } else if let named = try resource.nestedObject("NamedResourceSpec", goType: "NamedGenericResource") {
         generic.append(.named(kind: try named.decodeString("Kind"), value: try named.decodeString("Value")))
       }
     }
   }
 }
 
-extension Driver {
+extension DriverSpec {
   /// Decodes a driver's name and options.
   init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     self.init(name: try fields.decodeString("Name"), options: try fields.decodeStringMap("Options").orNil)
@@ -90,13 +90,13 @@ extension Placement {
   fileprivate init(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) {
     self.init()
     constraints = try fields.decodeStrings("Constraints")
-    for preference in try fields.nestedObjects("Preferences", "PlacementPreference") {
-      if let spread = try preference.nestedObject("Spread", "SpreadOver") {
+    for preference in try fields.nestedObjects("Preferences", goType: "PlacementPreference") {
+      if let spread = try preference.nestedObject("Spread", goType: "SpreadOver") {
         preferences.append(try spread.decodeString("SpreadDescriptor"))
       }
     }
     if version >= APIVersion("1.40") { maxReplicas = try fields.decodeUInt("MaxReplicas") }
-    for platform in try fields.nestedObjects("Platforms", "Platform") {
+    for platform in try fields.nestedObjects("Platforms", goType: "Platform") {
       platforms.append(
         Platform(architecture: try platform.decodeString("Architecture"), os: try platform.decodeString("OS")))
     }

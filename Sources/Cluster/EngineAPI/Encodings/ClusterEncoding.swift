@@ -19,11 +19,11 @@ extension JSONWriter {
     writeIDAndMeta(cluster.id, cluster.meta)
     object("Spec") { $0.writeClusterSpec(cluster.spec) }
     object("TLSInfo") { writer in
-      writer.writeTLSInfo(TrustInfo(root: cluster.rootCA.certificate, issuer: cluster.signingCA))
+      writer.writeTLSInfo(NodeTLSInfo(root: cluster.rootCA.certificate, issuer: cluster.signingCA))
     }
     field("RootRotationInProgress", cluster.nextRootCA != nil)
     if cluster.defaultAddressPool.isEmpty {
-      null("DefaultAddrPool")
+      writeNullField("DefaultAddrPool")
     } else {
       field("DefaultAddrPool", cluster.defaultAddressPool)
     }

@@ -11,13 +11,13 @@ extension JSONWriter {
       writer.writeIDAndMeta(volume.id, volume.meta)
       writer.object("Spec") { $0.writeClusterVolumeSpec(volume.spec) }
     }
-    field("CreatedAt") { $0.date(volume.meta.createdAt, as: .quotedGo) }
+    field("CreatedAt") { $0.writeDate(volume.meta.createdAt, as: .quotedGo) }
     let spec = volume.spec
     field("Driver", spec.driver.name)
-    if spec.annotations.labels.isEmpty { null("Labels") } else { field("Labels", spec.annotations.labels) }
+    if spec.annotations.labels.isEmpty { writeNullField("Labels") } else { field("Labels", spec.annotations.labels) }
     field("Mountpoint", "")
     field("Name", spec.annotations.name)
-    if let options = spec.driver.options, !options.isEmpty { field("Options", options) } else { null("Options") }
+    if let options = spec.driver.options, !options.isEmpty { field("Options", options) } else { writeNullField("Options") }
     field("Scope", "global")
   }
 
@@ -25,7 +25,7 @@ extension JSONWriter {
     writeUnlessEmpty("Group", spec.group)
     writeIfPresent("AccessMode", spec.accessMode) { writer, mode in
       writer.field("Scope", mode.isMultiNode ? "multi" : "single")
-      writer.field("Sharing", mode.sharing.word)
+      writer.field("Sharing", mode.sharing.apiName)
       if mode.form == .mount {
         writer.object("MountVolume") { writer in
           writer.writeUnlessEmpty("FsType", mode.fileSystem)
@@ -46,6 +46,6 @@ extension JSONWriter {
       writer.field("Key", credential.key)
       writer.field("Secret", credential.secret)
     }
-    field("Availability", spec.availability.word)
+    field("Availability", spec.availability.apiName)
   }
 }

@@ -8,7 +8,7 @@ import Workloads
 /// A container as the API presents it, together with the engine's data on its networks and image.
 ///
 /// Source: moby/moby `api/types/container/container.go`, `daemon/inspect.go`, `daemon/container/view.go`.
-struct ContainerView {
+struct ContainerResponseModel {
   let container: Container
   /// The engine that runs the container.
   let engine: Engine
@@ -98,13 +98,13 @@ struct ContainerView {
 
   /// The ID of the container's network namespace, while it has one.
   var sandbox: ContainerID? {
-    container.state.status == .running || container.state.status == .paused ? container.id.derived(1) : nil
+    container.state.status == .running || container.state.status == .paused ? container.id.derivedID(salt: 1) : nil
   }
 }
 
 extension JSONWriter {
   /// Writes a container as `GET /containers/json` lists it, with its writable and total sizes if given.
-  mutating func writeContainerSummary(_ view: ContainerView, sizes: (own: UInt64, all: UInt64)?) {
+  mutating func writeContainerSummary(_ view: ContainerResponseModel, sizes: (own: UInt64, all: UInt64)?) {
     let container = view.container
     object { writer in
       writer.field("Id", container.id.description)
@@ -112,7 +112,7 @@ extension JSONWriter {
       writer.field("Image", view.imageName)
       writer.field("ImageID", "sha256:\(container.image)")
       writer.field("Command", view.command)
-      writer.field("Created") { $0.date(container.created, as: .unixSeconds) }
+      writer.field("Created") { $0.writeDate(container.created, as: .unixSeconds) }
       writer.field("Ports") { $0.writePortSummary(view) }
       if let sizes {
         writer.writeUnlessZero("SizeRw", sizes.own)
@@ -129,7 +129,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writePortSummary(_ view: ContainerView) {
+  private mutating func writePortSummary(_ view: ContainerResponseModel) {
     let container = view.container
     let ports = view.sandbox == nil ? [] : container.config.value.exposedPorts
     let bound = Dictionary(grouping: container.boundPorts, by: \.port)
@@ -155,16 +155,16 @@ extension JSONWriter {
   }
 
   /// Writes a container's endpoints, keyed by network name.
-  mutating func writeEndpoints(_ view: ContainerView, inList: Bool) {
+  mutating func writeEndpoints(_ view: ContainerResponseModel, inList: Bool) {
     for networkEndpoint in view.networkEndpoints {
       field(named: networkEndpoint.name) { writer in
-        writer.object { $0.writeEndpoint(networkEndpoint, view, inList: inList) }
+        writer.object { $0.writeEndpoint(networkEndpoint, of: view, inList: inList) }
       }
     }
   }
 
   private mutating func writeEndpoint(
-    _ networkEndpoint: ContainerView.NetworkEndpoint, _ view: ContainerView, inList: Bool
+    _ networkEndpoint: ContainerResponseModel.NetworkEndpoint, of view: ContainerResponseModel, inList: Bool
   ) {
     let record = networkEndpoint.record
     let endpoint = networkEndpoint.endpoint
@@ -177,22 +177,22 @@ extension JSONWriter {
         writer.writeUnlessEmpty("LinkLocalIPs", settings.linkLocalAddresses)
       }
     } else {
-      null("IPAMConfig")
+      writeNullField("IPAMConfig")
     }
-    writeFieldOrNull("Links", settings?.links)
+    writeFieldOrNull("Links", strings: settings?.links)
     // Older API versions list the short ID among the aliases on a user-defined network.
     let hasOwnNames = view.hasShortAlias && record.map { !$0.isPredefined } ?? false
     let aliases = (settings?.aliases ?? []) + (hasOwnNames ? [id.short] : [])
     if !inList && (settings?.specifiesAliases ?? false || !aliases.isEmpty) {
       field("Aliases", aliases)
     } else {
-      null("Aliases")
+      writeNullField("Aliases")
     }
     field("MacAddress", endpoint.macAddress(in: id, isOverlay: record?.driver == "overlay") ?? "")
     if let settings, settings.specifiesOptions || !settings.driverOptions.isEmpty {
       field("DriverOpts", settings.driverOptions)
     } else {
-      null("DriverOpts")
+      writeNullField("DriverOpts")
     }
     field("GwPriority", settings?.gatewayPriority ?? 0)
     field("NetworkID", networkEndpoint.networkID)
@@ -205,12 +205,12 @@ extension JSONWriter {
     field("IPv6Gateway", hasGateway ? block6?.gateway.ipv6Text ?? "" : "")
     field("GlobalIPv6Address", endpoint.ipv6Address(on: record)?.ipv6Text ?? "")
     field("GlobalIPv6PrefixLen", block6?.subnet.length ?? 0)
-    writeFieldOrNull("DNSNames", inList ? nil : view.dnsNames(on: networkEndpoint))
+    writeFieldOrNull("DNSNames", strings: inList ? nil : view.dnsNames(on: networkEndpoint))
   }
 
   /// Writes a string array field, or `null` if the array is nil or empty.
-  mutating func writeFieldOrNull(_ key: StaticString, _ texts: [String]?) {
-    if let texts, !texts.isEmpty { field(key, texts) } else { null(key) }
+  mutating func writeFieldOrNull(_ key: StaticString, strings texts: [String]?) {
+    if let texts, !texts.isEmpty { field(key, texts) } else { writeNullField(key) }
   }
 
   /// Writes an entry of a container's `Mounts`.

@@ -6,7 +6,7 @@ import Workloads
 
 extension JSONWriter {
   /// Writes a container as `GET /containers/{id}/json` returns it.
-  mutating func writeContainer(_ view: ContainerView, sizes: (own: UInt64, all: UInt64)?) {
+  mutating func writeContainer(_ view: ContainerResponseModel, sizes: (own: UInt64, all: UInt64)?) {
     let container = view.container
     let directory = "/var/lib/docker/containers/\(container.id)"
     object { writer in
@@ -30,10 +30,10 @@ extension JSONWriter {
       writer.field("MountLabel", "")
       writer.field("ProcessLabel", "")
       writer.field("AppArmorProfile", "")
-      writer.writeFieldOrNull("ExecIDs", view.engine.runningExecIDs(in: container.id).map(\.description))
+      writer.writeFieldOrNull("ExecIDs", strings: view.engine.runningExecIDs(in: container.id).map(\.description))
       let links = view.engine.links(of: container).map { "/\($0.target.name):/\(container.name)/\($0.alias)" }
       writer.object("HostConfig") { $0.writeHostConfig(container.host.value, links: links) }
-      writer.object("GraphDriver") { $0.writeGraphDriver(container.id.description, isContainer: true) }
+      writer.object("GraphDriver") { $0.writeGraphDriver(id: container.id.description, isContainer: true) }
       if let sizes {
         writer.field("SizeRw", sizes.own)
         writer.field("SizeRootFs", sizes.all)
@@ -77,7 +77,7 @@ extension JSONWriter {
 
   /// Writes the `GraphDriver` storage paths of a container or image. The paths are made up from the ID; no such files
   /// exist.
-  mutating func writeGraphDriver(_ id: String, isContainer: Bool) {
+  mutating func writeGraphDriver(id: String, isContainer: Bool) {
     let root = "/var/lib/docker/overlay2/\(SHA256.hexDigest("layer \(id)"))"
     object("Data") { writer in
       if isContainer {
@@ -104,13 +104,13 @@ extension JSONWriter {
     field("OpenStdin", config.openStdin)
     field("StdinOnce", config.stdinOnce)
     field("Env", config.env)
-    writeFieldOrNull("Cmd", config.command)
+    writeFieldOrNull("Cmd", strings: config.command)
     if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
     field("Image", config.image)
     writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)
-    writeFieldOrNull("Entrypoint", config.entrypoint)
-    null("OnBuild")
+    writeFieldOrNull("Entrypoint", strings: config.entrypoint)
+    writeNullField("OnBuild")
     field("Labels", container.labels)
     writeUnlessEmpty("StopSignal", config.stopSignal ?? "")
     if let seconds = config.stopTimeoutSeconds { field("StopTimeout", seconds) }
@@ -126,7 +126,7 @@ extension JSONWriter {
 
   /// Writes `Volumes` as an object keyed by path, or `null` if there are none.
   mutating func writeVolumePaths(_ paths: [String]) {
-    if paths.isEmpty { return null("Volumes") }
+    if paths.isEmpty { return writeNullField("Volumes") }
     object("Volumes") { writer in
       for path in paths.sorted() { writer.field(named: path) { $0.object { _ in } } }
     }
@@ -142,7 +142,7 @@ extension JSONWriter {
     writeUnlessZero("Retries", Int64(check.retries))
   }
 
-  private mutating func writeNetworkSettings(_ view: ContainerView) {
+  private mutating func writeNetworkSettings(_ view: ContainerResponseModel) {
     let sandbox = view.sandbox
     let bridge = view.networkEndpoints.first { $0.record.map { $0.isPredefined && $0.driver == "bridge" } ?? false }
     let address = bridge?.endpoint.address
@@ -154,8 +154,8 @@ extension JSONWriter {
     field("HairpinMode", false)
     field("LinkLocalIPv6Address", "")
     field("LinkLocalIPv6PrefixLen", 0)
-    null("SecondaryIPAddresses")
-    null("SecondaryIPv6Addresses")
+    writeNullField("SecondaryIPAddresses")
+    writeNullField("SecondaryIPv6Addresses")
     // These legacy fields describe only the default bridge.
     field("EndpointID", bridge?.endpoint.id(in: id)?.description ?? "")
     field("Gateway", address == nil ? "" : bridge?.record?.gateway?.description ?? "")
@@ -168,7 +168,7 @@ extension JSONWriter {
     object("Networks") { $0.writeEndpoints(view, inList: false) }
   }
 
-  private mutating func writePublishedPorts(_ view: ContainerView) {
+  private mutating func writePublishedPorts(_ view: ContainerResponseModel) {
     if view.sandbox == nil { return }
     let bound = Dictionary(grouping: view.container.boundPorts, by: \.port.description)
     let exposed = view.container.config.value.exposedPorts.map(\.description)
@@ -180,8 +180,8 @@ extension JSONWriter {
         if bindings.isEmpty { return writer.writeRaw("null") }
         writer.array { writer in
           for binding in bindings {
-            writer.object { $0.writePortBinding(binding.address.description, String(binding.hostPort)) }
-            if binding.isOnIPv6 { writer.object { $0.writePortBinding("::", String(binding.hostPort)) } }
+            writer.object { $0.writePortBinding(hostIP: binding.address.description, hostPort: String(binding.hostPort)) }
+            if binding.isOnIPv6 { writer.object { $0.writePortBinding(hostIP: "::", hostPort: String(binding.hostPort)) } }
           }
         }
       }
@@ -189,7 +189,7 @@ extension JSONWriter {
   }
 
   /// Writes the host address and port of a port binding.
-  mutating func writePortBinding(_ address: String, _ port: String) {
+  mutating func writePortBinding(hostIP address: String, hostPort port: String) {
     field("HostIp", address)
     field("HostPort", port)
   }

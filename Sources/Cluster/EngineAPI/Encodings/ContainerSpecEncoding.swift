@@ -57,7 +57,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeFileTarget(_ file: FileTarget) {
+  private mutating func writeFileTarget(_ file: SecretOrConfigFileTarget) {
     field("Name", file.name)
     field("UID", file.uid)
     field("GID", file.gid)

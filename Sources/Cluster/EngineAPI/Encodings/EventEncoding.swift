@@ -6,7 +6,7 @@ import SwarmStore
 /// An event as `GET /events` streams it: one JSON document per line.
 ///
 /// Source: moby/moby `api/types/events/events.go`.
-public struct EventView: Sendable, Equatable {
+public struct EventMessage: Sendable, Equatable {
   /// The type of the affected object: `container`, `service`.
   public var type: String
   /// The event's action, such as `create` or `exec_start: sh`.
@@ -32,7 +32,7 @@ public struct EventView: Sendable, Equatable {
   }
 
   /// The event encoded as one line of JSON, including the newline.
-  public var line: DatedBytes {
+  public var line: DatePlaceholderBuffer {
     var writer = JSONWriter()
     writer.object { writer in
       if type == "container" || type == "image" {
@@ -47,15 +47,15 @@ public struct EventView: Sendable, Equatable {
         writer.field("Attributes", attributes)
       }
       writer.field("scope", scope)
-      writer.field("time") { $0.date(instant, as: .unixSeconds) }
-      writer.field("timeNano") { $0.date(instant, as: .unixNanoseconds) }
+      writer.field("time") { $0.writeDate(instant, as: .unixSeconds) }
+      writer.field("timeNano") { $0.writeDate(instant, as: .unixNanoseconds) }
     }
     writer.endLine()
     return writer.content
   }
 }
 
-extension EventView {
+extension EventMessage {
   /// Converts a cluster store change to an event; nil for tasks, volumes and the cluster, which emit no events.
   ///
   /// Source: moby/moby `daemon/events.go` (`generateClusterEvent`).
@@ -65,11 +65,11 @@ extension EventView {
       guard let node = (new ?? old)?.value else { return nil }
       let name = node.spec.annotations.name
       self.init("node", node.id, node.meta, name.isEmpty ? node.hostname : name, old == nil, new == nil, now)
-      if let old, new != nil { addChangeAttributes(old.value, node) }
+      if let old, new != nil { addChangeAttributes(from: old.value, to: node) }
     case .service(let old, let new):
       guard let service = (new ?? old)?.value else { return nil }
       self.init("service", service.id, service.meta, service.name, old == nil, new == nil, now)
-      if let old, new != nil { addChangeAttributes(old.value, service) }
+      if let old, new != nil { addChangeAttributes(from: old.value, to: service) }
     case .network(let old, let new):
       guard let network = (new ?? old)?.value else { return nil }
       self.init("network", network.id, network.meta, network.spec.annotations.name, old == nil, new == nil, now)
@@ -102,31 +102,31 @@ extension EventView {
       type: type, action: action, id: id.description, attributes: ["name": name], scope: "swarm", at: instant)
   }
 
-  private mutating func addChangeAttributes(_ old: Node, _ new: Node) {
-    addAttributesIfChanged("availability", old.spec.availability.word, new.spec.availability.word)
-    addAttributesIfChanged("role", old.role.word, new.role.word)
-    addAttributesIfChanged("state", old.status.state.word, new.status.state.word)
+  private mutating func addChangeAttributes(from old: Node, to new: Node) {
+    addAttributesIfChanged(name: "availability", oldValue: old.spec.availability.apiName, newValue: new.spec.availability.apiName)
+    addAttributesIfChanged(name: "role", oldValue: old.role.apiName, newValue: new.role.apiName)
+    addAttributesIfChanged(name: "state", oldValue: old.status.state.apiName, newValue: new.status.state.apiName)
   }
 
-  private mutating func addChangeAttributes(_ old: Service, _ new: Service) {
+  private mutating func addChangeAttributes(from old: Service, to new: Service) {
     let before = old.spec.value
     let after = new.spec.value
     if let was = before.task.container?.image, let now = after.task.container?.image {
-      addAttributesIfChanged("image", was, now)
+      addAttributesIfChanged(name: "image", oldValue: was, newValue: now)
     }
     if case .replicated(let was) = before.mode, case .replicated(let now) = after.mode {
-      addAttributesIfChanged("replicas", String(was), String(now))
+      addAttributesIfChanged(name: "replicas", oldValue: String(was), newValue: String(now))
     }
     if let status = new.updateStatus {
       if let was = old.updateStatus {
-        addAttributesIfChanged("updatestate", was.state.word, status.state.word)
+        addAttributesIfChanged(name: "updatestate", oldValue: was.state.apiName, newValue: status.state.apiName)
       } else {
-        attributes["updatestate.new"] = status.state.word
+        attributes["updatestate.new"] = status.state.apiName
       }
     }
   }
 
-  private mutating func addAttributesIfChanged(_ name: String, _ old: String, _ new: String) {
+  private mutating func addAttributesIfChanged(name: String, oldValue old: String, newValue new: String) {
     if old == new { return }
     attributes["\(name).old"] = old
     attributes["\(name).new"] = new
@@ -137,29 +137,29 @@ extension EventsQuery {
   /// Returns whether an event matches the client's filters. Unknown filter names are ignored.
   ///
   /// Source: moby/moby `daemon/events/filter.go`.
-  public func matches(_ event: EventView) -> Bool {
+  public func matches(_ event: EventMessage) -> Bool {
     let name = event.attributes["name"] ?? ""
     for key in ["container", "plugin", "volume", "network", "node", "service", "secret", "config", "daemon"] {
-      if !anyValueMatches(key, { event.id.hasPrefix($0) || name.hasPrefix($0) }) { return false }
+      if !anyValueMatches(inFilter: key, where: { event.id.hasPrefix($0) || name.hasPrefix($0) }) { return false }
     }
     let image = event.type == "image" ? name : event.attributes["image"] ?? ""
     let repository = image.split(separator: ":").first.map(String.init) ?? image
-    return anyValueMatches("type") { $0 == event.type } && anyValueMatches("scope") { $0 == event.scope }
-      && anyValueMatches("event") { matchesAction($0, of: event) }
-      && anyValueMatches("image") { [event.id, image, repository].contains($0) }
-      && filters.parseLabels("label").allSatisfy { key, value in
+    return anyValueMatches(inFilter: "type") { $0 == event.type } && anyValueMatches(inFilter: "scope") { $0 == event.scope }
+      && anyValueMatches(inFilter: "event") { matchesAction($0, of: event) }
+      && anyValueMatches(inFilter: "image") { [event.id, image, repository].contains($0) }
+      && filters.parseLabels(ofFilter: "label").allSatisfy { key, value in
         event.attributes[key].map { value.isEmpty || $0 == value } ?? false
       }
   }
 
   /// Returns whether an event's action matches a value of the `event` filter. An action with extra text, such as
   /// `exec_start: sh`, is matched by prefix.
-  private func matchesAction(_ word: String, of event: EventView) -> Bool {
-    if ["health_status", "exec_create", "exec_start"].contains(word) { return event.action.hasPrefix(word) }
-    return word == event.action
+  private func matchesAction(_ filterValue: String, of event: EventMessage) -> Bool {
+    if ["health_status", "exec_create", "exec_start"].contains(filterValue) { return event.action.hasPrefix(filterValue) }
+    return filterValue == event.action
   }
 
-  private func anyValueMatches(_ key: String, _ test: (String) -> Bool) -> Bool {
+  private func anyValueMatches(inFilter key: String, where test: (String) -> Bool) -> Bool {
     let values = filters[key]
     return values.isEmpty || values.contains(where: test)
   }

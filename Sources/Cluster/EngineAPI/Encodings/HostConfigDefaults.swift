@@ -8,8 +8,8 @@ extension JSONWriter {
   ///
   /// Source: moby/moby `api/types/container/hostconfig.go`.
   mutating func writeHostConfig(_ host: HostConfig, links: [String]) {
-    writeFieldOrNull("Binds", host.binds)
-    field("ContainerIDFile", host.notes.idFile)
+    writeFieldOrNull("Binds", strings: host.binds)
+    field("ContainerIDFile", host.displayOnly.idFile)
     object("LogConfig") { writer in
       writer.field("Type", host.logDriver)
       writer.field("Config", host.logOptions)
@@ -18,7 +18,7 @@ extension JSONWriter {
     if let bindings = host.portBindings {
       object("PortBindings") { $0.writePortBindings(bindings) }
     } else {
-      null("PortBindings")
+      writeNullField("PortBindings")
     }
     object("RestartPolicy") { writer in
       writer.field("Name", host.restartPolicy.name.text)
@@ -26,27 +26,27 @@ extension JSONWriter {
     }
     field("AutoRemove", host.autoRemove)
     field("VolumeDriver", host.volumeDriver)
-    writeFieldOrNull("VolumesFrom", host.volumesFrom)
-    field("ConsoleSize") { $0.array(host.consoleSize) { $0.int(Int64($1)) } }
-    writeUnlessEmpty("Annotations", host.notes.annotations)
-    writeFieldOrNull("CapAdd", host.capAdd)
-    writeFieldOrNull("CapDrop", host.capDrop)
+    writeFieldOrNull("VolumesFrom", strings: host.volumesFrom)
+    field("ConsoleSize") { $0.array(host.consoleSize) { $0.writeInt(Int64($1)) } }
+    writeUnlessEmpty("Annotations", host.displayOnly.annotations)
+    writeFieldOrNull("CapAdd", strings: host.capAdd)
+    writeFieldOrNull("CapDrop", strings: host.capDrop)
     // Simulated machines use cgroup v1.
     field("CgroupnsMode", host.cgroupnsMode.isEmpty ? "host" : host.cgroupnsMode)
-    writeNullableArray("Dns", host.dns)
-    writeNullableArray("DnsOptions", host.dnsOptions)
-    writeNullableArray("DnsSearch", host.dnsSearch)
-    writeFieldOrNull("ExtraHosts", host.extraHosts)
-    writeFieldOrNull("GroupAdd", host.groupAdd)
+    writeNullableArray("Dns", strings: host.dns)
+    writeNullableArray("DnsOptions", strings: host.dnsOptions)
+    writeNullableArray("DnsSearch", strings: host.dnsSearch)
+    writeFieldOrNull("ExtraHosts", strings: host.extraHosts)
+    writeFieldOrNull("GroupAdd", strings: host.groupAdd)
     field("IpcMode", host.ipcMode.isEmpty ? "private" : host.ipcMode)
     field("Cgroup", "")
-    writeFieldOrNull("Links", links)
+    writeFieldOrNull("Links", strings: links)
     field("OomScoreAdj", host.oomScoreAdjustment)
     field("PidMode", host.pidMode)
     field("Privileged", host.isPrivileged)
     field("PublishAllPorts", host.publishesAllPorts)
     field("ReadonlyRootfs", host.isReadOnly)
-    writeFieldOrNull("SecurityOpt", host.securityOptions)
+    writeFieldOrNull("SecurityOpt", strings: host.securityOptions)
     writeUnlessEmpty("Tmpfs", host.tmpfs)
     field("UTSMode", host.utsMode)
     field("UsernsMode", host.usernsMode)
@@ -56,13 +56,13 @@ extension JSONWriter {
     field("Isolation", host.isolation)
     writeResources(host)
     if let mounts = host.mounts, !mounts.isEmpty { writeObjectArray("Mounts", mounts) { $0.writeMountOption($1) } }
-    writeProtectedPaths("MaskedPaths", host.notes.maskedPaths ?? HostConfigDefaults.maskedPaths, host)
-    writeProtectedPaths("ReadonlyPaths", host.notes.readonlyPaths ?? HostConfigDefaults.readonlyPaths, host)
+    writeProtectedPaths("MaskedPaths", paths: host.displayOnly.maskedPaths ?? HostConfigDefaults.maskedPaths, hostConfig: host)
+    writeProtectedPaths("ReadonlyPaths", paths: host.displayOnly.readonlyPaths ?? HostConfigDefaults.readonlyPaths, hostConfig: host)
     if let usesInit = host.usesInit { field("Init", usesInit) }
   }
 
-  private mutating func writeProtectedPaths(_ key: StaticString, _ paths: [String], _ host: HostConfig) {
-    if host.isPrivileged { null(key) } else { field(key, paths) }
+  private mutating func writeProtectedPaths(_ key: StaticString, paths: [String], hostConfig host: HostConfig) {
+    if host.isPrivileged { writeNullField(key) } else { field(key, paths) }
   }
 
   private mutating func writeResources(_ host: HostConfig) {
@@ -71,11 +71,11 @@ extension JSONWriter {
     field("NanoCpus", host.nanoCPUs)
     field("CgroupParent", host.cgroupParent)
     field("BlkioWeight", 0)
-    writeNullableArray("BlkioWeightDevice", host.blockIO.hasWeights ? [] : nil)
-    writeDeviceRates("BlkioDeviceReadBps", host.blockIO.readBytes)
-    writeDeviceRates("BlkioDeviceWriteBps", host.blockIO.writtenBytes)
-    writeDeviceRates("BlkioDeviceReadIOps", host.blockIO.reads)
-    writeDeviceRates("BlkioDeviceWriteIOps", host.blockIO.writes)
+    writeNullableArray("BlkioWeightDevice", strings: host.blockIO.hasWeights ? [] : nil)
+    writeDeviceRates("BlkioDeviceReadBps", rates: host.blockIO.readBytes)
+    writeDeviceRates("BlkioDeviceWriteBps", rates: host.blockIO.writtenBytes)
+    writeDeviceRates("BlkioDeviceReadIOps", rates: host.blockIO.reads)
+    writeDeviceRates("BlkioDeviceWriteIOps", rates: host.blockIO.writes)
     field("CpuPeriod", host.cpuPeriod)
     field("CpuQuota", host.cpuQuota)
     field("CpuRealtimePeriod", 0)
@@ -87,13 +87,13 @@ extension JSONWriter {
       writer.field("PathInContainer", device.containerPath)
       writer.field("CgroupPermissions", device.permissions)
     }
-    writeFieldOrNull("DeviceCgroupRules", host.deviceRules)
+    writeFieldOrNull("DeviceCgroupRules", strings: host.deviceRules)
     writeObjectArrayOrNull("DeviceRequests", host.deviceRequests) { writer, request in
       writer.field("Driver", request.driver)
       writer.field("Count", request.count)
-      writer.writeFieldOrNull("DeviceIDs", request.deviceIDs)
+      writer.writeFieldOrNull("DeviceIDs", strings: request.deviceIDs)
       writer.field("Capabilities") { writer in
-        writer.array(request.capabilities) { writer, all in writer.array(all) { $0.string($1) } }
+        writer.array(request.capabilities) { writer, all in writer.array(all) { $0.writeString($1) } }
       }
       writer.field("Options", request.options)
     }
@@ -102,10 +102,10 @@ extension JSONWriter {
     if let swappiness = host.memorySwappiness {
       field("MemorySwappiness", swappiness)
     } else {
-      null("MemorySwappiness")
+      writeNullField("MemorySwappiness")
     }
     field("OomKillDisable", host.isOOMKillDisabled)
-    if let limit = host.pidsLimit { field("PidsLimit", limit) } else { null("PidsLimit") }
+    if let limit = host.pidsLimit { field("PidsLimit", limit) } else { writeNullField("PidsLimit") }
     writeObjectArrayOrNull("Ulimits", host.limits) { writer, limit in
       writer.field("Name", limit.name)
       writer.field("Hard", limit.hard)
@@ -115,11 +115,11 @@ extension JSONWriter {
   }
 
   /// Writes a string array field as it was given, keeping `null` and an empty array distinct.
-  private mutating func writeNullableArray(_ key: StaticString, _ texts: [String]?) {
-    if let texts { field(key, texts) } else { null(key) }
+  private mutating func writeNullableArray(_ key: StaticString, strings texts: [String]?) {
+    if let texts { field(key, texts) } else { writeNullField(key) }
   }
 
-  private mutating func writeDeviceRates(_ key: StaticString, _ rates: [DeviceRateLimit]?) {
+  private mutating func writeDeviceRates(_ key: StaticString, rates: [DeviceRateLimit]?) {
     writeObjectArrayOrNull(key, rates) { writer, device in
       writer.field("Path", device.path)
       writer.field("Rate", device.rate)
@@ -131,17 +131,17 @@ extension JSONWriter {
     for text in byPort.keys.sorted() {
       field(named: text) { writer in
         writer.array(byPort[text] ?? []) { writer, binding in
-          writer.object { $0.writePortBinding(binding.hostAddress, binding.hostPort) }
+          writer.object { $0.writePortBinding(hostIP: binding.hostAddress, hostPort: binding.hostPort) }
         }
       }
     }
   }
 
   /// Writes the extra options of a tmpfs mount.
-  mutating func writeTmpfsOptions(_ details: MountDetails) {
+  mutating func writeTmpfsOptions(_ details: AdvancedMountOptions) {
     if details.memoryOptions.isEmpty { return }
     field("Options") { writer in
-      writer.array(details.memoryOptions) { $0.array($1.split(separator: "=", maxSplits: 1)) { $0.string(String($1)) } }
+      writer.array(details.memoryOptions) { $0.array($1.split(separator: "=", maxSplits: 1)) { $0.writeString(String($1)) } }
     }
   }
 

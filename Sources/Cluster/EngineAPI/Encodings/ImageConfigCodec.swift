@@ -71,16 +71,16 @@ extension JSONWriter {
     for key in ["AttachStdin", "AttachStdout", "AttachStderr"] as [StaticString] { field(key, false) }
     writeExposedPorts(config.exposedPorts)
     for key in ["Tty", "OpenStdin", "StdinOnce"] as [StaticString] { field(key, false) }
-    writeFieldOrNull("Env", config.env.isEmpty ? nil : config.env)
-    writeFieldOrNull("Cmd", config.command)
+    writeFieldOrNull("Env", strings: config.env.isEmpty ? nil : config.env)
+    writeFieldOrNull("Cmd", strings: config.command)
     if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
     field("Image", "")
     writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)
-    writeFieldOrNull("Entrypoint", config.entrypoint)
-    writeFieldOrNull("OnBuild", config.triggers.isEmpty ? nil : config.triggers)
+    writeFieldOrNull("Entrypoint", strings: config.entrypoint)
+    writeFieldOrNull("OnBuild", strings: config.triggers.isEmpty ? nil : config.triggers)
     if config.labels.isEmpty {
-      null("Labels")
+      writeNullField("Labels")
     } else {
       field("Labels", SortedMap(config.labels.map { ($0.key, $0.value) }))
     }

@@ -6,7 +6,7 @@ import Workloads
 /// An image as the API presents it, with its names and the number of containers that use it.
 ///
 /// Source: moby/moby `api/types/image/summary.go`, `image_inspect.go`.
-struct ImageView {
+struct ImageResponseModel {
   let image: Image
   /// The image's tagged names.
   let tags: [String]
@@ -24,7 +24,7 @@ struct ImageView {
     taggedAt = engine.lastTagged(image.id)
   }
 
-  private init(_ view: ImageView, tags: [String], digests: [String]) {
+  private init(_ view: ImageResponseModel, tags: [String], digests: [String]) {
     image = view.image
     containers = view.containers
     taggedAt = view.taggedAt
@@ -33,8 +33,8 @@ struct ImageView {
   }
 
   /// Returns a copy with only the tags and digests for which the predicate returns true.
-  func filteringNames(_ isKept: (String) -> Bool) -> ImageView {
-    ImageView(self, tags: tags.filter(isKept), digests: digests.filter(isKept))
+  func filteringNames(_ isIncluded: (String) -> Bool) -> ImageResponseModel {
+    ImageResponseModel(self, tags: tags.filter(isIncluded), digests: digests.filter(isIncluded))
   }
 
   /// The image's labels, by key.
@@ -56,16 +56,16 @@ extension Image {
 
 extension JSONWriter {
   /// Writes an image as `GET /images/json` lists it. `sharedSize` is -1 if it was not requested.
-  mutating func writeImageSummary(_ view: ImageView, sharedSize: Int64, _ version: APIVersion) {
+  mutating func writeImageSummary(_ view: ImageResponseModel, sharedSize: Int64, for version: APIVersion) {
     object { writer in
       writer.field("Containers", view.containers)
       if let date = view.image.foreignDate.flatMap({ Timestamp(rfc3339: $0) }) {
         writer.field("Created", date.unixNanoseconds / 1_000_000_000)
       } else {
-        writer.field("Created") { $0.date(view.image.created, as: .unixSeconds) }
+        writer.field("Created") { $0.writeDate(view.image.created, as: .unixSeconds) }
       }
       writer.field("Id", "sha256:\(view.image.id)")
-      if view.labels.isEmpty { writer.null("Labels") } else { writer.field("Labels", view.labels) }
+      if view.labels.isEmpty { writer.writeNullField("Labels") } else { writer.field("Labels", view.labels) }
       writer.field("ParentId", view.image.parentText)
       writer.field("RepoDigests", view.digests)
       writer.field("RepoTags", view.tags)
@@ -77,7 +77,7 @@ extension JSONWriter {
   }
 
   /// Writes an image as `GET /images/{name}/json` returns it.
-  mutating func writeImage(_ view: ImageView, _ version: APIVersion) {
+  mutating func writeImage(_ view: ImageResponseModel, for version: APIVersion) {
     let image = view.image
     object { writer in
       writer.field("Id", "sha256:\(image.id)")
@@ -93,7 +93,7 @@ extension JSONWriter {
       writer.field("Os", "linux")
       writer.field("Size", image.size)
       if version < APIVersion("1.44") { writer.field("VirtualSize", image.size) }
-      writer.object("GraphDriver") { $0.writeGraphDriver(image.id.description, isContainer: false) }
+      writer.object("GraphDriver") { $0.writeGraphDriver(id: image.id.description, isContainer: false) }
       writer.object("RootFS") { writer in
         writer.field("Type", "layers")
         writer.field("Layers", image.layers.map { "sha256:\($0.digest)" })
@@ -103,7 +103,7 @@ extension JSONWriter {
       writer.field("Config") { writer in
         writer.writeSortedObject { writer in
           writer.writeImageConfig(view)
-          if version < APIVersion("1.50") { writer.writeContainerFields() }
+          if version < APIVersion("1.50") { writer.writeEmptyContainerOnlyFields() }
         }
       }
     }
@@ -115,15 +115,15 @@ extension JSONWriter {
     for key in ["AttachStdin", "AttachStdout", "AttachStderr", "Tty", "OpenStdin", "StdinOnce"] as [StaticString] {
       field(key, false)
     }
-    null("Env")
-    null("Cmd")
+    writeNullField("Env")
+    writeNullField("Cmd")
     field("Image", "")
-    null("Volumes")
+    writeNullField("Volumes")
     field("WorkingDir", "")
-    for key in ["Entrypoint", "OnBuild", "Labels"] as [StaticString] { null(key) }
+    for key in ["Entrypoint", "OnBuild", "Labels"] as [StaticString] { writeNullField(key) }
   }
 
-  private mutating func writeContainerFields() {
+  private mutating func writeEmptyContainerOnlyFields() {
     for key in ["AttachStderr", "AttachStdin", "AttachStdout", "OpenStdin", "StdinOnce", "Tty"] as [StaticString] {
       field(key, false)
     }
@@ -131,15 +131,15 @@ extension JSONWriter {
   }
 
   /// Writes the image's default container settings, sorted by key.
-  private mutating func writeImageConfig(_ view: ImageView) {
+  private mutating func writeImageConfig(_ view: ImageResponseModel) {
     let config = view.image.config
-    writeFieldOrNull("Cmd", config.command)
-    writeFieldOrNull("Entrypoint", config.entrypoint)
-    writeFieldOrNull("Env", view.image.isLocallyCreated && config.env.isEmpty ? nil : config.env)
+    writeFieldOrNull("Cmd", strings: config.command)
+    writeFieldOrNull("Entrypoint", strings: config.entrypoint)
+    writeFieldOrNull("Env", strings: view.image.isLocallyCreated && config.env.isEmpty ? nil : config.env)
     writeExposedPorts(config.exposedPorts)
     if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
-    if view.labels.isEmpty { null("Labels") } else { field("Labels", view.labels) }
-    writeFieldOrNull("OnBuild", config.triggers.isEmpty ? nil : config.triggers)
+    if view.labels.isEmpty { writeNullField("Labels") } else { field("Labels", view.labels) }
+    writeFieldOrNull("OnBuild", strings: config.triggers.isEmpty ? nil : config.triggers)
     if let shell = config.shell { field("Shell", shell) }
     writeUnlessEmpty("StopSignal", config.stopSignal ?? "")
     field("User", config.user)

@@ -41,7 +41,7 @@ extension JSONWriter {
   }
   /// Writes a field with an array of objects, or `null` for nil.
   mutating func writeObjectArrayOrNull<T>(_ key: StaticString, _ values: [T]?, _ write: (inout JSONWriter, T) -> Void) {
-    if let values { writeObjectArray(key, values, write) } else { null(key) }
+    if let values { writeObjectArray(key, values, write) } else { writeNullField(key) }
   }
   /// Writes an object field whose contents `write` provides.
   mutating func object(_ key: StaticString, _ write: (inout JSONWriter) -> Void) { field(key) { $0.object(write) } }
@@ -70,7 +70,7 @@ extension JSONWriter {
     field("Labels", annotations.labels)
   }
   /// Writes a driver's name and options.
-  mutating func writeDriver(_ driver: Driver) {
+  mutating func writeDriver(_ driver: DriverSpec) {
     writeUnlessEmpty("Name", driver.name)
     writeUnlessEmpty("Options", driver.options ?? Labels())
   }

@@ -8,7 +8,7 @@ import SwarmModel
 /// swarm network that is not in use on this node.
 ///
 /// Source: moby/moby `api/types/network/network.go`, `daemon/cluster/convert/network.go`.
-public struct NetworkView: Sendable, Equatable {
+public struct NetworkResponseModel: Sendable, Equatable {
   /// One subnet of the network's IPAM configuration.
   public struct Subnet: Sendable, Equatable {
     /// The subnet in CIDR notation: `10.0.1.0/24`.
@@ -99,7 +99,7 @@ public struct NetworkView: Sendable, Equatable {
   /// Other nodes that have the network; left out where there are none.
   public var peers: [Peer] = []
   /// The services on the network, by name; left out where there are none.
-  var services: [NetworkServiceView] = []
+  var services: [NetworkServiceResponseModel] = []
 
   /// Creates an unnamed local network with default settings.
   public init() {}
@@ -133,7 +133,7 @@ public struct NetworkView: Sendable, Equatable {
 
 extension JSONWriter {
   /// Writes a network as `GET /networks/{id}` returns it.
-  mutating func writeNetwork(_ network: NetworkView) {
+  mutating func writeNetwork(_ network: NetworkResponseModel) {
     object { writer in
       writer.field("Name", network.name)
       writer.field("Id", network.id)
@@ -149,8 +149,8 @@ extension JSONWriter {
       writer.object("ConfigFrom") { $0.field("Network", network.configFrom) }
       writer.field("ConfigOnly", network.isConfigOnly)
       writer.writeEndpoints(network.containers)
-      writer.writeFieldOrNull("Options", network.options)
-      writer.writeFieldOrNull("Labels", network.labels)
+      writer.writeFieldOrNull("Options", map: network.options)
+      writer.writeFieldOrNull("Labels", map: network.labels)
       writer.writeUnlessEmpty("Peers", network.peers) { writer, peer in
         writer.field("Name", peer.name)
         writer.field("IP", peer.address)
@@ -159,7 +159,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeServices(_ services: [NetworkServiceView]) {
+  private mutating func writeServices(_ services: [NetworkServiceResponseModel]) {
     for service in services {
       field(named: service.name) { writer in
         writer.object { writer in
@@ -177,10 +177,10 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeIPAM(_ network: NetworkView) {
+  private mutating func writeIPAM(_ network: NetworkResponseModel) {
     field("Driver", network.ipamDriver)
-    writeFieldOrNull("Options", network.ipamOptions)
-    guard let subnets = network.subnets else { return null("Config") }
+    writeFieldOrNull("Options", map: network.ipamOptions)
+    guard let subnets = network.subnets else { return writeNullField("Config") }
     writeObjectArray("Config", subnets) { writer, subnet in
       writer.writeUnlessEmpty("Subnet", subnet.subnet)
       writer.writeUnlessEmpty("IPRange", subnet.range)
@@ -189,8 +189,8 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeEndpoints(_ endpoints: [NetworkView.Endpoint]?) {
-    guard let endpoints else { return null("Containers") }
+  private mutating func writeEndpoints(_ endpoints: [NetworkResponseModel.Endpoint]?) {
+    guard let endpoints else { return writeNullField("Containers") }
     object("Containers") { writer in
       for endpoint in endpoints {
         writer.field(named: endpoint.key) { writer in
@@ -206,8 +206,8 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeFieldOrNull(_ key: StaticString, _ map: Labels?) {
-    if let map { field(key, map) } else { null(key) }
+  private mutating func writeFieldOrNull(_ key: StaticString, map: Labels?) {
+    if let map { field(key, map) } else { writeNullField(key) }
   }
 
   /// Writes the fields of a swarm network as it is embedded in tasks.
@@ -227,7 +227,7 @@ extension JSONWriter {
       }
       writer.field("Scope", "swarm")
     }
-    object("DriverState") { $0.writeDriver(network.driverState ?? Driver()) }
+    object("DriverState") { $0.writeDriver(network.driverState ?? DriverSpec()) }
     writeIfPresent("IPAMOptions", network.ipam) { $0.writeIPAMOptions($1) }
   }
 

@@ -11,12 +11,12 @@ extension JSONWriter {
       writer.writeIDAndMeta(node.id, node.meta)
       writer.object("Spec") { writer in
         writer.writeAnnotations(node.spec.annotations)
-        writer.field("Role", node.spec.desiredRole.word)
-        writer.field("Availability", node.spec.availability.word)
+        writer.field("Role", node.spec.desiredRole.apiName)
+        writer.field("Availability", node.spec.availability.apiName)
       }
       writer.object("Description") { $0.writeNodeDescription(node.description ?? NodeDescription()) }
       writer.object("Status") { writer in
-        writer.field("State", node.status.state.word)
+        writer.field("State", node.status.state.apiName)
         writer.writeUnlessEmpty("Message", node.status.message)
         writer.writeUnlessEmpty("Addr", node.status.addr)
       }
@@ -47,7 +47,7 @@ extension JSONWriter {
   }
 
   /// Writes `TLSInfo`: the trust root and the issuer of the certificate.
-  mutating func writeTLSInfo(_ trust: TrustInfo) {
+  mutating func writeTLSInfo(_ trust: NodeTLSInfo) {
     writeUnlessEmpty("TrustRoot", trust.trustRoot)
     writeUnlessEmpty("CertIssuerSubject", Base64.encode(trust.issuerSubject))
     writeUnlessEmpty("CertIssuerPublicKey", Base64.encode(trust.issuerPublicKey))

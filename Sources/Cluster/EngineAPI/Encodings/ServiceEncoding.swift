@@ -26,7 +26,7 @@ extension JSONWriter {
   }
 
   private mutating func writeUpdateStatus(_ status: UpdateStatus) {
-    if status.state != .unknown { field("State", status.state.word) }
+    if status.state != .unknown { field("State", status.state.apiName) }
     writeIfPresent("StartedAt", status.startedAt)
     writeIfPresent("CompletedAt", status.completedAt)
     writeUnlessEmpty("Message", status.message)
@@ -59,20 +59,20 @@ extension JSONWriter {
   private mutating func writeUpdateConfig(_ config: UpdateConfig) {
     field("Parallelism", config.parallelism)
     writeUnlessZero("Delay", config.delay)
-    field("FailureAction", config.failureAction.word)
+    field("FailureAction", config.failureAction.apiName)
     writeIfPresent("Monitor", config.monitor)
     field("MaxFailureRatio", config.maxFailureRatio)
-    field("Order", config.order.word)
+    field("Order", config.order.apiName)
   }
 
   private mutating func writeEndpointSpec(_ spec: EndpointSpec) {
-    field("Mode", spec.mode.word)
+    field("Mode", spec.mode.apiName)
     writeUnlessEmpty("Ports", spec.ports) { $0.writePort($1) }
   }
 
   /// Writes a service's `Endpoint`. For a service that needs no addresses, the endpoint's spec is written as empty,
   /// regardless of the endpoint spec that the service was created with.
-  private mutating func writeEndpoint(_ endpoint: Endpoint?) {
+  private mutating func writeEndpoint(_ endpoint: ServiceEndpoint?) {
     object("Spec") { writer in
       if let spec = endpoint?.spec { writer.writeEndpointSpec(spec) }
     }
@@ -86,9 +86,9 @@ extension JSONWriter {
   /// Writes the fields of a published port.
   mutating func writePort(_ port: PortConfig) {
     writeUnlessEmpty("Name", port.name)
-    field("Protocol", port.protocol.word)
+    field("Protocol", port.protocol.apiName)
     writeUnlessZero("TargetPort", UInt64(port.targetPort))
     writeUnlessZero("PublishedPort", UInt64(port.publishedPort))
-    field("PublishMode", port.mode.word)
+    field("PublishMode", port.mode.apiName)
   }
 }

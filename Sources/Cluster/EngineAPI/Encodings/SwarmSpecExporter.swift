@@ -14,7 +14,7 @@ package enum SwarmSpecExporter {
   package static func exportObjects(in store: Store) -> [JSON] {
     var objects: [JSON] = []
     func appendObject(
-      _ kind: String, _ id: some CustomStringConvertible, _ name: String, _ fields: JSON, data: [UInt8]? = nil
+      kind: String, id: some CustomStringConvertible, name: String, fields: JSON, data: [UInt8]? = nil
     ) {
       objects.append([
         "kind": .string(kind), "id": .string(id.description), "name": .string(name), "fields": fields,
@@ -23,20 +23,20 @@ package enum SwarmSpecExporter {
     }
     if let cluster = store.cluster?.value {
       let keys = ["Spec", "DefaultAddrPool", "SubnetSize", "DataPathPort"]
-      appendObject("swarm", cluster.id, cluster.spec.annotations.name, selectFields(keys) { $0.writeSwarm(cluster) })
+      appendObject(kind: "swarm", id: cluster.id, name: cluster.spec.annotations.name, fields: selectFields(keys) { $0.writeSwarm(cluster) })
     }
     for node in store.nodes.values {
       appendObject(
-        "node", node.value.id, node.value.description?.hostname ?? "", selectFields { $0.writeNode(NodeReport(node)) })
+        kind: "node", id: node.value.id, name: node.value.description?.hostname ?? "", fields: selectFields { $0.writeNode(NodeReport(node)) })
     }
     for service in store.services.values.map(\.value) {
       let spec = service.spec.value
       let written = selectFields { writer in writer.object { $0.object("Spec") { $0.writeServiceSpec(spec) } } }
-      appendObject("service", service.id, spec.annotations.name, written)
+      appendObject(kind: "service", id: service.id, name: spec.annotations.name, fields: written)
     }
     for network in store.networks.values.map(\.value) {
       let written = selectFields(["Spec", "IPAMOptions"]) { writer in writer.object { $0.writeSwarmNetwork(network) } }
-      appendObject("network", network.id, network.spec.annotations.name, written)
+      appendObject(kind: "network", id: network.id, name: network.spec.annotations.name, fields: written)
     }
     for volume in store.volumes.values.map(\.value) {
       let whole = makeJSONDocument { writer in writer.object { $0.writeVolume(volume) } }
@@ -44,23 +44,23 @@ package enum SwarmSpecExporter {
         "Spec": whole["ClusterVolume"]["Spec"], "Driver": whole["Driver"], "Labels": whole["Labels"],
         "Options": whole["Options"],
       ]
-      appendObject("volume", volume.id, volume.spec.annotations.name, written)
+      appendObject(kind: "volume", id: volume.id, name: volume.spec.annotations.name, fields: written)
     }
     for config in store.configs.values.map(\.value) {
       var withoutData = config
       withoutData.data = []
       appendObject(
-        "config", config.id, config.annotations.name, selectFields { $0.writeConfig(withoutData) }, data: config.data)
+        kind: "config", id: config.id, name: config.annotations.name, fields: selectFields { $0.writeConfig(withoutData) }, data: config.data)
     }
     for secret in store.secrets.values.map(\.value) where !secret.isInternal {
       appendObject(
-        "secret", secret.id, secret.annotations.name, selectFields { $0.writeSecret(secret) }, data: secret.data)
+        kind: "secret", id: secret.id, name: secret.annotations.name, fields: selectFields { $0.writeSecret(secret) }, data: secret.data)
     }
     return objects
   }
 
   /// Returns the selected top-level fields of the document that `write` produces.
-  private static func selectFields(_ keys: [String] = ["Spec"], of write: (inout JSONWriter) -> Void) -> JSON {
+  private static func selectFields(_ keys: [String] = ["Spec"], writtenBy write: (inout JSONWriter) -> Void) -> JSON {
     let whole = makeJSONDocument(write)
     return .object(keys.map { JSON.Field($0, whole[$0]) })
   }

@@ -124,34 +124,34 @@ public struct EngineSwarmInfo: Sendable, Equatable {
   }
 }
 
-extension EngineAnswer {
+extension SimulatedAPIResponse {
   /// Returns the `/_ping` response, without a body for HEAD. `swarm` is `EngineSwarmInfo.pingHeaderValue`.
-  public static func pingResponse(swarm: String, isHead: Bool) -> EngineAnswer {
-    EngineAnswer(
+  public static func pingResponse(swarmHeaderValue swarm: String, isHead: Bool) -> SimulatedAPIResponse {
+    SimulatedAPIResponse(
       status: 200,
       headers: [
         HTTPHeader("Builder-Version", "2"), HTTPHeader("Cache-Control", "no-cache, no-store, must-revalidate"),
         HTTPHeader("Content-Type", "text/plain; charset=utf-8"), HTTPHeader("Pragma", "no-cache"),
         HTTPHeader("Swarm", swarm),
       ],
-      body: isHead ? DatedBytes() : DatedBytes("OK"))
+      body: isHead ? DatePlaceholderBuffer() : DatePlaceholderBuffer("OK"))
   }
 
   /// Returns the `GET /version` response. `architecture` is Go's name for it: `amd64`.
-  public static func versionResponse(architecture: String = "amd64") -> EngineAnswer {
+  public static func versionResponse(architecture: String = "amd64") -> SimulatedAPIResponse {
     .jsonResponse { writer in
       writer.object { writer in
         writer.object("Platform") { $0.field("Name", "Docker Engine - Community") }
         writer.field("Components") { writer in
           writer.array { writer in
-            writer.writeComponent("Engine", EngineBuildInfo.version) { $0.writeEngineDetails(architecture) }
-            writer.writeComponent("containerd", EngineBuildInfo.containerd.version) { writer in
+            writer.writeComponent(name: "Engine", version: EngineBuildInfo.version) { $0.writeEngineDetails(architecture: architecture) }
+            writer.writeComponent(name: "containerd", version: EngineBuildInfo.containerd.version) { writer in
               writer.field("GitCommit", EngineBuildInfo.containerd.commit)
             }
-            writer.writeComponent("runc", EngineBuildInfo.runc.version) {
+            writer.writeComponent(name: "runc", version: EngineBuildInfo.runc.version) {
               $0.field("GitCommit", EngineBuildInfo.runc.commit)
             }
-            writer.writeComponent("docker-init", EngineBuildInfo.dockerInit.version) { writer in
+            writer.writeComponent(name: "docker-init", version: EngineBuildInfo.dockerInit.version) { writer in
               writer.field("GitCommit", EngineBuildInfo.dockerInit.commit)
             }
           }
@@ -171,14 +171,14 @@ extension EngineAnswer {
 
   /// Returns the `GET /info` response. For API versions before 1.50 the JSON keys are sorted, because Docker adds the
   /// legacy fields through a Go map.
-  public static func infoResponse(_ info: EngineInfo, for version: APIVersion = .newest) -> EngineAnswer {
-    .jsonResponse(sortingKeys: version < APIVersion("1.50")) { $0.writeInfo(info, version) }
+  public static func infoResponse(_ info: EngineInfo, for version: APIVersion = .newest) -> SimulatedAPIResponse {
+    .jsonResponse(sortingKeys: version < APIVersion("1.50")) { $0.writeEngineInfo(info, for: version) }
   }
 }
 
 extension JSONWriter {
   fileprivate mutating func writeComponent(
-    _ name: String, _ version: String, _ details: (inout JSONWriter) -> Void
+    name: String, version: String, details: (inout JSONWriter) -> Void
   ) {
     object { writer in
       writer.field("Name", name)
@@ -187,7 +187,7 @@ extension JSONWriter {
     }
   }
 
-  fileprivate mutating func writeEngineDetails(_ architecture: String) {
+  fileprivate mutating func writeEngineDetails(architecture: String) {
     field("ApiVersion", APIVersion.newest.description)
     field("Arch", architecture)
     field("BuildTime", EngineBuildInfo.buildTime)
@@ -199,7 +199,7 @@ extension JSONWriter {
     field("Os", "linux")
   }
 
-  fileprivate mutating func writeInfo(_ info: EngineInfo, _ version: APIVersion) {
+  fileprivate mutating func writeEngineInfo(_ info: EngineInfo, for version: APIVersion) {
     object { writer in
       writer.field("ID", info.hosted?.id ?? info.id)
       writer.field("Containers", info.containersRunning + info.containersPaused + info.containersStopped)
@@ -211,7 +211,7 @@ extension JSONWriter {
       writer.object("Plugins") { writer in
         writer.field("Volume", info.volumeDrivers)
         writer.field("Network", EngineVersion.networkDrivers)
-        writer.null("Authorization")
+        writer.writeNullField("Authorization")
         writer.field("Log", Engine.logDrivers)
       }
       writer.writeKernelFeatures(version, isDebugging: info.daemon.settings.isEnabled("debug"))
@@ -225,11 +225,11 @@ extension JSONWriter {
       writer.field("OSVersion", "13")
       writer.field("OSType", "linux")
       writer.field("Architecture", info.architecture)
-      writer.writeRegistries(info.registry, version)
+      writer.writeRegistryConfig(mirrorAddress: info.registry, for: version)
       writer.field("NCPU", info.cpus)
       writer.field("MemTotal", info.memory)
       if info.genericResources.isEmpty {
-        writer.null("GenericResources")
+        writer.writeNullField("GenericResources")
       } else {
         writer.writeGenericResources(info.genericResources)
       }
@@ -244,7 +244,7 @@ extension JSONWriter {
       writer.field("LiveRestoreEnabled", info.daemon.restoresLive)
       writer.writeComponents(version)
       if info.swarm.warnings.isEmpty {
-        writer.null("Warnings")
+        writer.writeNullField("Warnings")
       } else {
         writer.field("Warnings", info.swarm.warnings)
       }
@@ -258,7 +258,7 @@ extension JSONWriter {
         ["Backing Filesystem", "extfs"], ["Supports d_type", "true"], ["Using metacopy", "false"],
         ["Native Overlay Diff", "true"], ["userxattr", "false"],
       ]
-      writer.array(rows) { writer, row in writer.array(row) { $0.string($1) } }
+      writer.array(rows) { writer, row in writer.array(row) { $0.writeString($1) } }
     }
   }
 
@@ -279,7 +279,7 @@ extension JSONWriter {
     field("NGoroutines", 48)
   }
 
-  private mutating func writeRegistries(_ registry: String, _ version: APIVersion) {
+  private mutating func writeRegistryConfig(mirrorAddress registry: String, for version: APIVersion) {
     let mirrors = registry.isEmpty ? [] : ["http://\(registry)/"]
     field("IndexServerAddress", "https://index.docker.io/v1/")
     object("RegistryConfig") { writer in
@@ -288,10 +288,10 @@ extension JSONWriter {
         writer.writeRegistryIndex("docker.io", mirrors: mirrors, isOfficial: true)
       }
       writer.field("InsecureRegistryCIDRs", ["::1/128", "127.0.0.0/8"])
-      if mirrors.isEmpty { writer.null("Mirrors") } else { writer.field("Mirrors", mirrors) }
+      if mirrors.isEmpty { writer.writeNullField("Mirrors") } else { writer.field("Mirrors", mirrors) }
       if version < APIVersion("1.47") {
-        writer.null("AllowNondistributableArtifactsCIDRs")
-        writer.null("AllowNondistributableArtifactsHostnames")
+        writer.writeNullField("AllowNondistributableArtifactsCIDRs")
+        writer.writeNullField("AllowNondistributableArtifactsHostnames")
       }
     }
   }
@@ -321,7 +321,7 @@ extension JSONWriter {
     field("DefaultRuntime", "runc")
   }
 
-  private mutating func writeComponentCommit(_ key: StaticString, _ id: String, _ version: APIVersion) {
+  private mutating func writeComponentCommit(_ key: StaticString, commitID id: String, for version: APIVersion) {
     object(key) { writer in
       writer.field("ID", id)
       if version < APIVersion("1.49") { writer.writeUnlessEmpty("Expected", id) }
@@ -331,9 +331,9 @@ extension JSONWriter {
   private mutating func writeComponents(_ version: APIVersion) {
     field("Isolation", "")
     field("InitBinary", "docker-init")
-    writeComponentCommit("ContainerdCommit", EngineBuildInfo.containerd.commit, version)
-    writeComponentCommit("RuncCommit", EngineBuildInfo.runc.commit, version)
-    writeComponentCommit("InitCommit", EngineBuildInfo.dockerInit.commit, version)
+    writeComponentCommit("ContainerdCommit", commitID: EngineBuildInfo.containerd.commit, for: version)
+    writeComponentCommit("RuncCommit", commitID: EngineBuildInfo.runc.commit, for: version)
+    writeComponentCommit("InitCommit", commitID: EngineBuildInfo.dockerInit.commit, for: version)
     field("SecurityOptions", [version < APIVersion("1.25") ? "seccomp" : "name=seccomp,profile=builtin"])
     if version >= APIVersion("1.49") { object("FirewallBackend") { $0.field("Driver", "iptables") } }
     field("CDISpecDirs", ["/etc/cdi", "/var/run/cdi"])
@@ -354,7 +354,7 @@ extension JSONWriter {
     field("ControlAvailable", info.isManager)
     field("Error", info.error)
     if info.remoteManagers.isEmpty {
-      null("RemoteManagers")
+      writeNullField("RemoteManagers")
     } else {
       writeObjectArray("RemoteManagers", info.remoteManagers) { writer, peer in
         writer.field("NodeID", peer.node?.description ?? "")

@@ -13,20 +13,20 @@ extension JSONWriter {
       writer.writeUnlessZero("Slot", task.slot)
       if let node = task.nodeID { writer.field("NodeID", node.description) }
       writer.object("Status") { $0.writeTaskStatus(task.status) }
-      writer.field("DesiredState", task.desiredState.word)
+      writer.field("DesiredState", task.desiredState.apiName)
       writer.writeUnlessEmpty("NetworksAttachments", task.networks) { writer, attachment in
         writer.object("Network") { $0.writeSwarmNetwork(attachment.network.value) }
         writer.writeUnlessEmpty("Addresses", attachment.addresses)
       }
       writer.writeGenericResources(task.assignedGenericResources)
       if let iteration = task.jobIteration { writer.writeVersion("JobIteration", iteration) }
-      writer.null("Volumes")
+      writer.writeNullField("Volumes")
     }
   }
 
   private mutating func writeTaskStatus(_ status: TaskStatus) {
     field("Timestamp", status.timestamp)
-    field("State", status.state.word)
+    field("State", status.state.apiName)
     writeUnlessEmpty("Message", status.message)
     writeUnlessEmpty("Err", status.error)
     writeIfPresent("ContainerStatus", status.container) { writer, container in
@@ -48,7 +48,7 @@ extension JSONWriter {
       writer.writeIfPresent("Reservations", resources.reservations) { $0.writeResources($1) }
     }
     writeIfPresent("RestartPolicy", spec.restart) { writer, policy in
-      writer.field("Condition", policy.condition.word)
+      writer.field("Condition", policy.condition.apiName)
       writer.writeIfPresent("Delay", policy.delay)
       writer.field("MaxAttempts", policy.maxAttempts ?? 0)
       writer.writeIfPresent("Window", policy.window)

@@ -22,8 +22,8 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
   /// Compares two versions component by component.
   public static func < (a: APIVersion, b: APIVersion) -> Bool {
     for place in 0..<max(a.parts.count, b.parts.count) {
-      let left = a.component(place)
-      let right = b.component(place)
+      let left = a.component(at: place)
+      let right = b.component(at: place)
       if left != right { return left < right }
     }
     return false
@@ -32,7 +32,7 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
   /// Returns whether all components are equal; a missing component counts as 0.
   public static func == (a: APIVersion, b: APIVersion) -> Bool { !(a < b) && !(b < a) }
 
-  private func component(_ place: Int) -> Int { place < parts.count ? parts[place] : 0 }
+  private func component(at index: Int) -> Int { index < parts.count ? parts[index] : 0 }
 
   /// Throws if this API version is not supported.
   func checkSupported() throws(APIError) {

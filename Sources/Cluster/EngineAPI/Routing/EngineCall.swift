@@ -9,7 +9,7 @@ import SwarmModel
 /// It executes all other calls itself.
 public enum EngineCall: Sendable {
   /// The router has already produced the response.
-  case answered(EngineAnswer)
+  case answered(SimulatedAPIResponse)
   /// `/_ping`. The response reports the node's swarm status.
   case ping
   /// A `GET /version` request.
@@ -91,7 +91,7 @@ public enum NetworkCall: Sendable {
 /// A request for the logs of a service or task, which are collected from all nodes.
 public struct SwarmLogsCall: Sendable, Equatable {
   /// The service or task whose logs are requested.
-  public enum Subject: Sendable, Equatable {
+  public enum LogSource: Sendable, Equatable {
     /// A service, by ID, name or ID prefix.
     case service(String)
     /// A task, by ID, name or ID prefix.
@@ -99,7 +99,7 @@ public struct SwarmLogsCall: Sendable, Equatable {
   }
 
   /// The service or task whose logs are requested.
-  public var subject: Subject
+  public var subject: LogSource
   /// Which lines to return, and their format.
   public var options: LogOptions
   /// The error from parsing `since` or `until`, if any.
@@ -236,5 +236,5 @@ public enum EngineSystemCall: Sendable {
   case pruneBuilds(FilterArguments)
   /// Uploads an archive of files from a path on the user's real machine, so that simulated containers can bind-mount
   /// them.
-  case showFiles(String, archive: [UInt8])
+  case uploadHostFiles(String, archive: [UInt8])
 }

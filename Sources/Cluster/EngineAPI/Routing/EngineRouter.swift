@@ -30,28 +30,28 @@ public enum EngineRouter {
   public static func route(_ request: EngineRequest) -> RoutedRequest {
     let target = RequestTarget(request.target)
     let version = target.version ?? .newest
-    return RoutedRequest(version: version, call: decodeCall(request, target, version))
+    return RoutedRequest(version: version, call: decodeCall(request, target: target, version: version))
   }
 
-  private static func decodeCall(_ request: EngineRequest, _ target: RequestTarget, _ version: APIVersion) -> EngineCall
+  private static func decodeCall(_ request: EngineRequest, target: RequestTarget, version: APIVersion) -> EngineCall
   {
     if request.method == "OPTIONS" { return .answered(.emptyResponse()) }
     if let clean = target.cleanTarget {
-      var answer = EngineAnswer.pageNotFound
+      var answer = SimulatedAPIResponse.pageNotFound
       answer.status = 301
       answer.headers = [HTTPHeader("Location", clean)]
-      answer.body = DatedBytes()
+      answer.body = DatePlaceholderBuffer()
       return .answered(answer)
     }
     let segments = target.path.split(separator: "/", omittingEmptySubsequences: false).dropFirst()
     for route in table[String(segments.first ?? "")] ?? [] where route.method == request.method {
       guard let names = route.matchPath(Array(segments)) else { continue }
       do throws(APIError) { try version.checkSupported() } catch {
-        return .answered(.unsupportedVersionResponse(version, error))
+        return .answered(.unsupportedVersionResponse(for: version, error: error))
       }
       do throws(RouteError) {
         return try route.makeCall(
-          RouteInput(names: names, query: target.query, request: request, version: version))
+          MatchedRequest(names: names, query: target.query, request: request, version: version))
       } catch {
         switch error {
         case .refused(let error): return .answered(.errorResponse(error))

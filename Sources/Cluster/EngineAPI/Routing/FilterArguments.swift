@@ -50,7 +50,7 @@ public struct FilterArguments: Sendable, Equatable {
   }
 
   /// Parses a filter's values as labels: `key` requires the label to exist, `key=value` requires that value.
-  public func parseLabels(_ name: String) -> Labels {
+  public func parseLabels(ofFilter name: String) -> Labels {
     Labels(
       self[name].map { text in
         let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
@@ -59,7 +59,7 @@ public struct FilterArguments: Sendable, Equatable {
   }
 
   /// Parses a Boolean filter such as `dangling=true`; nil if the filter is not used.
-  func parseBool(_ name: String) throws(APIError) -> Bool? {
+  func parseBool(ofFilter name: String) throws(APIError) -> Bool? {
     guard contains(name) else { return nil }
     let values = self[name]
     if values.count == 1 {

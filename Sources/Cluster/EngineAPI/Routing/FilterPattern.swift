@@ -14,28 +14,28 @@ struct FilterPattern: Sendable {
 
 extension FilterArguments {
   /// Returns true if the filter is unused, or one of its values equals `text` or matches it as a regular expression.
-  func matches(_ name: String, _ text: String) -> Bool {
+  func matches(filter name: String, text: String) -> Bool {
     let values = self[name]
     return values.isEmpty || values.contains { $0 == text || FilterPattern($0).isFound(in: text) }
   }
 
   /// Returns true if the filter is unused, or one of its values equals `text`.
-  func matchesExactly(_ name: String, _ text: String) -> Bool {
+  func matchesExactly(filter name: String, text: String) -> Bool {
     let values = self[name]
     return values.isEmpty || values.contains(text)
   }
 
   /// Returns whether `labels` match every value of a label filter (`key` or `key=value`).
-  func matchesLabels(_ name: String = "label", _ labels: SortedMap<String, String>) -> Bool {
-    self[name].allSatisfy { FilterArguments.matchesLabelCondition($0, labels) }
+  func matchesLabels(filter name: String = "label", labels: SortedMap<String, String>) -> Bool {
+    self[name].allSatisfy { FilterArguments.matchesLabelCondition($0, labels: labels) }
   }
 
   /// Returns whether `labels` match none of the values of the `label!` filter.
   func passesNegatedLabelFilter(_ labels: SortedMap<String, String>) -> Bool {
-    !self["label!"].contains { FilterArguments.matchesLabelCondition($0, labels) }
+    !self["label!"].contains { FilterArguments.matchesLabelCondition($0, labels: labels) }
   }
 
-  private static func matchesLabelCondition(_ text: String, _ labels: SortedMap<String, String>) -> Bool {
+  private static func matchesLabelCondition(_ text: String, labels: SortedMap<String, String>) -> Bool {
     let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     guard let value = labels[String(parts[0])] else { return false }
     return parts.count == 1 || value == parts[1]

@@ -22,7 +22,7 @@ public struct NetworkListFilter: Sendable, Equatable {
     if filters["dangling"].count > 1 {
       throw APIError(.invalidParameter, "got more than one value for filter key \"dangling\"")
     }
-    do { isDangling = try filters.parseBool("dangling") } catch {
+    do { isDangling = try filters.parseBool(ofFilter: "dangling") } catch {
       throw APIError(
         .invalidParameter,
         "invalid value for filter 'dangling', must be \"true\" (or \"1\"), or \"false\" (or \"0\")")
@@ -40,22 +40,22 @@ public struct NetworkListFilter: Sendable, Equatable {
   /// Returns whether a network matches the filter.
   ///
   /// Listed networks carry no endpoints, so every network except the built-in ones counts as dangling.
-  public func matches(_ network: NetworkView) -> Bool {
+  public func matches(_ network: NetworkResponseModel) -> Bool {
     let isBuiltin = ["bridge", "host", "none", "default"].contains(network.name)
     if let isDangling, isDangling == isBuiltin { return false }
-    return anyValueMatches("driver") { $0 == network.driver } && anyValueMatches("scope") { $0 == network.scope }
-      && anyValueMatches("name") { network.name.includes($0) } && anyValueMatches("id") { network.id.includes($0) }
-      && anyValueMatches("type") { ($0 == "builtin") == isBuiltin }
-      && filters["label"].allSatisfy { NetworkListFilter.hasLabel($0, network.labels ?? Labels()) }
+    return anyValueMatches(inFilter: "driver") { $0 == network.driver } && anyValueMatches(inFilter: "scope") { $0 == network.scope }
+      && anyValueMatches(inFilter: "name") { network.name.includes($0) } && anyValueMatches(inFilter: "id") { network.id.includes($0) }
+      && anyValueMatches(inFilter: "type") { ($0 == "builtin") == isBuiltin }
+      && filters["label"].allSatisfy { NetworkListFilter.matchesLabelCondition($0, labels: network.labels ?? Labels()) }
   }
 
-  private func anyValueMatches(_ name: String, _ test: (String) -> Bool) -> Bool {
+  private func anyValueMatches(inFilter name: String, where test: (String) -> Bool) -> Bool {
     let values = filters[name]
     return values.isEmpty || values.contains(where: test)
   }
 
   /// Returns whether `labels` match a label filter: `key` requires the label to exist, `key=value` requires that value.
-  private static func hasLabel(_ text: String, _ labels: Labels) -> Bool {
+  private static func matchesLabelCondition(_ text: String, labels: Labels) -> Bool {
     let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     guard let value = labels[String(parts[0])] else { return false }
     return parts.count == 1 || value == parts[1]

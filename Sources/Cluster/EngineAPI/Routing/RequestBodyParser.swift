@@ -4,7 +4,7 @@ import SimBase
 /// Parses a request's body as JSON. Source: moby/moby `daemon/server/httputils/httputils.go` (`ReadJSON`).
 enum RequestBodyParser {
   /// Parses the body. Returns `null`, in which every field is absent, if the body is empty and optional.
-  static func parseJSON(of request: EngineRequest, isNeeded: Bool = false) throws(APIError) -> JSON {
+  static func parseJSON(of request: EngineRequest, isRequired isNeeded: Bool = false) throws(APIError) -> JSON {
     let contentType = request.header("Content-Type") ?? ""
     if !(contentType.isEmpty && request.body.isEmpty) { try checkContentType(contentType) }
     if request.body.isEmpty && !isNeeded { return .null }

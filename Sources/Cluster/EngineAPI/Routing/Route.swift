@@ -14,11 +14,11 @@ struct Route: Sendable {
   let method: String
   let pattern: String
   private let pieces: [PatternPart]
-  let makeCall: @Sendable (RouteInput) throws(RouteError) -> EngineCall
+  let makeCall: @Sendable (MatchedRequest) throws(RouteError) -> EngineCall
 
   init(
     _ method: String, _ pattern: String,
-    _ makeCall: @escaping @Sendable (RouteInput) throws(RouteError) -> EngineCall
+    _ makeCall: @escaping @Sendable (MatchedRequest) throws(RouteError) -> EngineCall
   ) {
     self.method = method
     self.pattern = pattern
@@ -73,7 +73,7 @@ enum RouteError: Error {
 }
 
 /// A matched request, with helpers that decode its parameters and body.
-struct RouteInput {
+struct MatchedRequest {
   /// The values of the placeholders in the path pattern.
   let names: [String]
   let query: URLQuery
@@ -84,8 +84,8 @@ struct RouteInput {
   var name: String { names[0] }
 
   /// Parses the body as JSON.
-  func parseJSONBody(isNeeded: Bool = false) throws(RouteError) -> JSON {
-    do { return try RequestBodyParser.parseJSON(of: request, isNeeded: isNeeded) } catch { throw .refused(error) }
+  func parseJSONBody(isRequired isNeeded: Bool = false) throws(RouteError) -> JSON {
+    do { return try RequestBodyParser.parseJSON(of: request, isRequired: isNeeded) } catch { throw .refused(error) }
   }
 
   /// Decodes the JSON body. An invalid field value is reported only by managers; other nodes reply that they are not
@@ -128,8 +128,8 @@ struct RouteInput {
   }
 
   /// Parses the `version` parameter: the version of the swarm object that an update is based on.
-  func parseObjectVersion(of kind: String) throws(RouteError) -> UInt64 {
-    try withRouteError { () throws(APIError) in try query.parseObjectVersion(of: kind) }
+  func parseObjectVersion(objectType kind: String) throws(RouteError) -> UInt64 {
+    try withRouteError { () throws(APIError) in try query.parseObjectVersion(objectType: kind) }
   }
 
   /// Parses a required terminal height or width parameter.
@@ -137,14 +137,14 @@ struct RouteInput {
     let text = query[name]
     switch GoNumberParser.parseUInt(text) {
     case .success(let number) where number <= UInt64(UInt32.max): return UInt32(number)
-    case .success: throw .refused(RouteInput.invalidResizeError(name, text, "value out of range"))
+    case .success: throw .refused(MatchedRequest.invalidResizeError(parameter: name, value: text, reason: "value out of range"))
     case .failure:
       let isNegative = text.hasPrefix("-") && (try? GoNumberParser.parseInt(text).get()) != nil
-      throw .refused(RouteInput.invalidResizeError(name, text, isNegative ? "value out of range" : "invalid syntax"))
+      throw .refused(MatchedRequest.invalidResizeError(parameter: name, value: text, reason: isNegative ? "value out of range" : "invalid syntax"))
     }
   }
 
-  private static func invalidResizeError(_ name: String, _ text: String, _ reason: String) -> APIError {
+  private static func invalidResizeError(parameter name: String, value text: String, reason: String) -> APIError {
     APIError(.invalidParameter, "invalid resize \(name == "h" ? "height" : "width") \(text.goQuoted): \(reason)")
   }
 }

@@ -28,7 +28,7 @@ extension EngineRouter {
     Route("GET", "/containers/{*}/stats") { input throws(RouteError) in
       .container(
         .stats(
-          input.name, isStream: input.query.boolValue("stream", absent: true),
+          input.name, isStream: input.query.boolValue("stream", default: true),
           isOneShot: input.query.boolValue("one-shot")))
     },
     Route("GET", "/containers/{*}/export") { input throws(RouteError) in .container(.export(input.name)) },
@@ -44,7 +44,7 @@ extension EngineRouter {
 
   private static let containerLifecycle = [
     Route("POST", "/containers/create") { input throws(RouteError) in
-      let config = try input.parseJSONBody(isNeeded: true)
+      let config = try input.parseJSONBody(isRequired: true)
       try input.withRouteError { () throws(APIError) in
         do throws(JSONDecodingError) { try ContainerCreateRequest.checkHasConfig(config) } catch {
           throw APIError(error)
@@ -110,7 +110,7 @@ extension EngineRouter {
     },
     Route("POST", "/exec/{*}/start") { input throws(RouteError) in
       let (detach, tty) = try input.decodeBody { json throws(JSONDecodingError) in
-        let fields = try JSONObjectDecoder(json, "container.ExecStartOptions")
+        let fields = try JSONObjectDecoder(json, goType: "container.ExecStartOptions")
         return (try fields.decodeBool("Detach"), try fields.decodeBool("Tty"))
       }
       let upgrades = input.request.header("Upgrade") != nil
@@ -125,7 +125,7 @@ extension EngineRouter {
   ]
 }
 
-extension RouteInput {
+extension MatchedRequest {
   /// The requested stop signal; nil for the container's own.
   fileprivate var signal: String? { query["signal"].isEmpty ? nil : query["signal"] }
 
@@ -135,7 +135,7 @@ extension RouteInput {
     if text.isEmpty { return nil }
     switch GoNumberParser.parseInt(text) {
     case .success(let number): return Int(number)
-    case .failure(let failure): throw .refused(APIError(.system, failure.goErrorMessage(of: "Atoi", text)))
+    case .failure(let failure): throw .refused(APIError(.system, failure.goErrorMessage(functionName: "Atoi", input: text)))
     }
   }
 

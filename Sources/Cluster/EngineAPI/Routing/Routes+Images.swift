@@ -14,7 +14,7 @@ extension EngineRouter {
       let filters = try input.parseFilters()
       try input.withRouteError { () throws(APIError) in
         try filters.validateNames("dangling", "label", "before", "since", "reference", "until")
-        _ = try filters.parseBool("dangling")
+        _ = try filters.parseBool(ofFilter: "dangling")
       }
       let query = input.query
       return .image(.list(all: query.boolValue("all"), sharedSize: query.boolValue("shared-size"), filters))
@@ -64,10 +64,10 @@ extension EngineRouter {
       return .answered(.emptyResponse())
     },
     Route("POST", "/session") { input throws(RouteError) in
-      throw .refused(input.buildKitUnsupportedError(APIError(.invalidParameter, "no upgrade proto in request")))
+      throw .refused(input.buildKitUnsupportedError(fallback: APIError(.invalidParameter, "no upgrade proto in request")))
     },
     Route("POST", "/grpc") { input throws(RouteError) in
-      throw .refused(input.buildKitUnsupportedError(APIError(.system, "no upgrade proto in request")))
+      throw .refused(input.buildKitUnsupportedError(fallback: APIError(.system, "no upgrade proto in request")))
     },
   ]
 
@@ -80,7 +80,7 @@ extension EngineRouter {
       }
       try input.withRouteError { () throws(APIError) in
         try filters.validateNames("dangling", "name", "driver", "label")
-        _ = try filters.parseBool("dangling")
+        _ = try filters.parseBool(ofFilter: "dangling")
       }
       return .volume(.list(filters, knowsSwarm: input.supportsClusterVolumes))
     },
@@ -98,10 +98,10 @@ extension EngineRouter {
     },
     Route("PUT", "/volumes/{*}") { input throws(RouteError) in
       let request = try input.decodeBody { json throws(JSONDecodingError) in
-        try JSONObjectDecoder(json, "volume.UpdateOptions").nestedObject("Spec", "ClusterVolumeSpec")?.decodeString(
+        try JSONObjectDecoder(json, goType: "volume.UpdateOptions").nestedObject("Spec", goType: "ClusterVolumeSpec")?.decodeString(
           "Availability")
       }
-      return .volume(.update(input.name, version: input.query["version"], request.flatMap(Availability.init(word:))))
+      return .volume(.update(input.name, version: input.query["version"], request.flatMap(Availability.init(name:))))
     },
     Route("DELETE", "/volumes/{*}") { input throws(RouteError) in
       .volume(
@@ -110,14 +110,14 @@ extension EngineRouter {
   ]
 }
 
-extension RouteInput {
+extension MatchedRequest {
   /// The Dockerfile instructions in the `changes` parameters, one per line.
   fileprivate var changes: [String] {
     query.allValues("changes").flatMap { $0.split(separator: "\n").map(String.init) }
   }
 
   /// Returns the error for a BuildKit route called from inside a lab, where BuildKit's protocol is not supported.
-  fileprivate func buildKitUnsupportedError(_ plain: APIError) -> APIError {
+  fileprivate func buildKitUnsupportedError(fallback plain: APIError) -> APIError {
     request.header("Upgrade") == nil
       ? plain : APIError(.notImplemented, "building with BuildKit is not supported by this engine")
   }

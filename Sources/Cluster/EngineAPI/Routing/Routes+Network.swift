@@ -17,14 +17,14 @@ extension EngineRouter {
     Route("POST", "/networks/prune") { input throws(RouteError) in .network(.prune(try input.parseFilters())) },
     Route("POST", "/networks/{*}/connect") { input throws(RouteError) in
       let (container, settings) = try input.decodeBody { json throws(JSONDecodingError) in
-        let fields = try JSONObjectDecoder(json, "network.ConnectOptions")
-        return (try fields.decodeString("Container"), fields.rawJSON("EndpointConfig"))
+        let fields = try JSONObjectDecoder(json, goType: "network.ConnectOptions")
+        return (try fields.decodeString("Container"), fields.rawJSON(forKey: "EndpointConfig"))
       }
       return .network(.connect(input.name, container: container, settings: settings))
     },
     Route("POST", "/networks/{*}/disconnect") { input throws(RouteError) in
       let (container, force) = try input.decodeBody { json throws(JSONDecodingError) in
-        let fields = try JSONObjectDecoder(json, "network.DisconnectOptions")
+        let fields = try JSONObjectDecoder(json, goType: "network.DisconnectOptions")
         return (try fields.decodeString("Container"), try fields.decodeBool("Force"))
       }
       return .network(.disconnect(input.name, container: container, force: force))
@@ -37,7 +37,7 @@ extension EngineRouter {
   ]
 }
 
-extension RouteInput {
+extension MatchedRequest {
   fileprivate func makeNetworkListCall() throws(RouteError) -> EngineCall {
     let filters = try parseFilters()
     return .network(.list(try withRouteError { () throws(APIError) in try NetworkListFilter(filters) }))

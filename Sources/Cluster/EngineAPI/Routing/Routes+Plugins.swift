@@ -11,7 +11,7 @@ extension EngineRouter {
       let filters = try input.parseFilters()
       try input.withRouteError { () throws(APIError) in
         try filters.validateNames("capability", "enabled")
-        _ = try filters.parseBool("enabled")
+        _ = try filters.parseBool(ofFilter: "enabled")
       }
       return .answered(.jsonResponse { $0.array { _ in } })
     },
@@ -34,7 +34,7 @@ extension EngineRouter {
     Route("POST", "/plugins/{*}/enable") { input throws(RouteError) in
       let timeout = input.query["timeout"]
       if case .failure(let failure) = GoNumberParser.parseInt(timeout) {
-        throw .refused(APIError(.system, failure.goErrorMessage(of: "Atoi", timeout)))
+        throw .refused(APIError(.system, failure.goErrorMessage(functionName: "Atoi", input: timeout)))
       }
       throw .refused(input.noSuchPlugin)
     },
@@ -52,7 +52,7 @@ extension EngineRouter {
   ]
 }
 
-extension RouteInput {
+extension MatchedRequest {
   fileprivate var noSuchPlugin: APIError { APIError(.notFound, "plugin \(name.goQuoted) not found") }
 
   /// Throws if the `remote` parameter is not a valid image reference.

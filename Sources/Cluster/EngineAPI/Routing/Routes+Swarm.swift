@@ -26,7 +26,7 @@ extension EngineRouter {
     Route("POST", "/swarm/leave") { input throws(RouteError) in .swarm(.leave(force: input.query.boolValue("force"))) },
     Route("POST", "/swarm/unlock") { input throws(RouteError) in
       let key = try input.decodeBody { json throws(JSONDecodingError) in
-        try JSONObjectDecoder(json, "swarm.UnlockRequest").decodeString("UnlockKey")
+        try JSONObjectDecoder(json, goType: "swarm.UnlockRequest").decodeString("UnlockKey")
       }
       return .swarm(.unlock(key: key))
     },
@@ -34,7 +34,7 @@ extension EngineRouter {
     Route("GET", "/swarm/unlockkey") { input throws(RouteError) in .control(.getUnlockKey, .object) },
     Route("POST", "/swarm/update") { input throws(RouteError) in
       let later = try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try ClusterSettings(json) }
-      let version = try input.parseObjectVersion(of: "swarm")
+      let version = try input.parseObjectVersion(objectType: "swarm")
       var rotation = KeyRotationOptions()
       rotation.workerToken = try input.parseRotationFlag("rotateWorkerToken")
       rotation.managerToken = try input.parseRotationFlag("rotateManagerToken")
@@ -55,7 +55,7 @@ extension EngineRouter {
     Route("GET", "/nodes/{}") { input throws(RouteError) in .control(.getNode(input.name), .object) },
     Route("POST", "/nodes/{}/update") { input throws(RouteError) in
       let later = try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try NodeSpec(json) }
-      let version = try input.parseObjectVersion(of: "node")
+      let version = try input.parseObjectVersion(objectType: "node")
       switch later {
       case .success(let spec): return .control(.updateNode(input.name, version: version, spec), .empty)
       case .failure(let error): return .managerRefusal(error)
@@ -89,7 +89,7 @@ extension EngineRouter {
     },
     Route("POST", "/services/{}/update") { input throws(RouteError) in
       let later = try input.decodeServiceSubmission()
-      let version = try input.parseObjectVersion(of: "service")
+      let version = try input.parseObjectVersion(objectType: "service")
       switch later {
       case .success(let submission):
         var update = ServiceUpdate(version: version, submission)
@@ -131,7 +131,7 @@ extension EngineRouter {
     Route("POST", "/secrets/{}/update") { input throws(RouteError) in
       let draft = try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }
       let version = try input.withRouteError { () throws(APIError) in
-        try input.query.parseSecretOrConfigVersion(of: "secret")
+        try input.query.parseSecretOrConfigVersion(objectType: "secret")
       }
       return .control(.updateSecret(input.name, version: version, draft), .empty)
     },
@@ -149,17 +149,17 @@ extension EngineRouter {
     },
     Route("POST", "/configs/create") { input throws(RouteError) in
       let draft = try input.decodeBody { json throws(JSONDecodingError) in
-        try SecretOrConfigSpec(json, "swarm.ConfigSpec")
+        try SecretOrConfigSpec(json, goType: "swarm.ConfigSpec")
       }
       return .control(.createConfig(draft), .created)
     },
     Route("GET", "/configs/{}") { input throws(RouteError) in .control(.getConfig(input.name), .object) },
     Route("POST", "/configs/{}/update") { input throws(RouteError) in
       let draft = try input.decodeBody { json throws(JSONDecodingError) in
-        try SecretOrConfigSpec(json, "swarm.ConfigSpec")
+        try SecretOrConfigSpec(json, goType: "swarm.ConfigSpec")
       }
       let version = try input.withRouteError { () throws(APIError) in
-        try input.query.parseSecretOrConfigVersion(of: "config")
+        try input.query.parseSecretOrConfigVersion(objectType: "config")
       }
       return .control(.updateConfig(input.name, version: version, draft), .empty)
     },
@@ -167,7 +167,7 @@ extension EngineRouter {
   ]
 }
 
-extension RouteInput {
+extension MatchedRequest {
   /// Decodes a service spec and adds the client's registry credentials to it.
   fileprivate func decodeServiceSubmission() throws(RouteError) -> Result<ServiceSubmission, APIError> {
     try decodeBodyDeferringErrors { json throws(JSONDecodingError) in
@@ -180,8 +180,8 @@ extension RouteInput {
     }
   }
 
-  fileprivate func makeSwarmLogsCall(_ subject: SwarmLogsCall.Subject) throws(RouteError) -> EngineCall {
-    let options = LogOptions(streamsOf: query)
+  fileprivate func makeSwarmLogsCall(_ subject: SwarmLogsCall.LogSource) throws(RouteError) -> EngineCall {
+    let options = LogOptions(ignoringTimesIn: query)
     if !options.stdout && !options.stderr {
       throw .refused(APIError(.system, "Bad parameters: you must choose at least one stream"))
     }
@@ -203,7 +203,7 @@ extension RouteInput {
 
 extension URLQuery {
   /// Parses the version of a secret or config. The error message omits the invalid value.
-  fileprivate func parseSecretOrConfigVersion(of kind: String) throws(APIError) -> UInt64 {
+  fileprivate func parseSecretOrConfigVersion(objectType kind: String) throws(APIError) -> UInt64 {
     if case .success(let number) = GoNumberParser.parseUInt(self["version"]) { return number }
     throw APIError(.invalidParameter, "invalid \(kind) version")
   }
@@ -215,8 +215,8 @@ extension NodeFilter {
     self.init()
     namePrefixes = filters["name"]
     idPrefixes = filters["id"]
-    engineLabels = filters.parseLabels("label")
-    nodeLabels = filters.parseLabels("node.label")
+    engineLabels = filters.parseLabels(ofFilter: "label")
+    nodeLabels = filters.parseLabels(ofFilter: "node.label")
     for word in filters["role"] where !word.isEmpty {
       switch word.lowercased() {
       case "worker": roles.append(.worker)
@@ -240,7 +240,7 @@ extension ServiceFilter {
     self.init()
     namePrefixes = filters["name"]
     idPrefixes = filters["id"]
-    labels = filters.parseLabels("label")
+    labels = filters.parseLabels(ofFilter: "label")
     modes = filters["mode"]
     if !filters["runtime"].isEmpty { runtimes = filters["runtime"] }
   }
@@ -252,13 +252,13 @@ extension TaskFilter {
     self.init()
     namePrefixes = filters["name"]
     idPrefixes = filters["id"]
-    labels = filters.parseLabels("label")
+    labels = filters.parseLabels(ofFilter: "label")
     services = filters["service"]
     nodes = filters["node"]
     isUpToDate = !filters["_up-to-date"].isEmpty
     if filters.contains("runtime") { runtimes = filters["runtime"] }
     for word in filters["desired-state"] where !word.isEmpty {
-      guard let state = TaskState.allCases.first(where: { $0.word == word.lowercased() }) else {
+      guard let state = TaskState.allCases.first(where: { $0.apiName == word.lowercased() }) else {
         throw APIError(.system, "Invalid desired-state filter: '\(word)'")
       }
       desiredStates.append(state)
@@ -272,6 +272,6 @@ extension SecretOrConfigFilter {
     names = filters["names"]
     namePrefixes = filters["name"]
     idPrefixes = filters["id"]
-    labels = filters.parseLabels("label")
+    labels = filters.parseLabels(ofFilter: "label")
   }
 }

@@ -22,7 +22,7 @@ extension EngineRouter {
       try input.withRouteError { () throws(APIError) in
         let json = try RequestBodyParser.parseFirstJSONDocument(of: input.request)
         do throws(JSONDecodingError) {
-          let fields = try JSONObjectDecoder(json, "registry.AuthConfig")
+          let fields = try JSONObjectDecoder(json, goType: "registry.AuthConfig")
           return .system(
             .login(
               user: try fields.decodeString("username"), password: try fields.decodeString("password"),
@@ -36,7 +36,7 @@ extension EngineRouter {
     },
     // Not a Docker route: the lab server uploads the laptop's files here, for containers on the laptop's engine.
     Route("PUT", "/lab/files") { input throws(RouteError) in
-      .system(.showFiles(input.query["path"], archive: input.request.body))
+      .system(.uploadHostFiles(input.query["path"], archive: input.request.body))
     },
     Route("POST", "/build/prune") { input throws(RouteError) in
       let filters = try input.parseFilters()

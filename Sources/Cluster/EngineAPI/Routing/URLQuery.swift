@@ -35,7 +35,7 @@ public struct URLQuery: Sendable, Equatable {
   }
 
   /// Parses a Boolean parameter, and returns the given default if the parameter is not present.
-  public func boolValue(_ name: String, absent: Bool) -> Bool { contains(name) ? boolValue(name) : absent }
+  public func boolValue(_ name: String, default absent: Bool) -> Bool { contains(name) ? boolValue(name) : absent }
 
   /// Parses a Boolean parameter as Go's `ParseBool` does; false if absent or empty, nil if invalid.
   func strictBoolValue(_ name: String) -> Bool? {
@@ -52,17 +52,17 @@ public struct URLQuery: Sendable, Equatable {
   }
 
   /// Parses the object version that an update is based on. `kind` names the object in the error: `service`.
-  func parseObjectVersion(of kind: String) throws(APIError) -> UInt64 {
-    try URLQuery.parseObjectVersion(self["version"], of: kind)
+  func parseObjectVersion(objectType kind: String) throws(APIError) -> UInt64 {
+    try URLQuery.parseObjectVersion(self["version"], objectType: kind)
   }
 
   /// Parses an object version number. `kind` names the object in the error.
-  static func parseObjectVersion(_ text: String, of kind: String) throws(APIError) -> UInt64 {
+  static func parseObjectVersion(_ text: String, objectType kind: String) throws(APIError) -> UInt64 {
     switch GoNumberParser.parseUInt(text) {
     case .success(let number): return number
     case .failure(let error):
       throw APIError(
-        .invalidParameter, "invalid \(kind) version '\(text)': \(error.goErrorMessage(of: "ParseUint", text))")
+        .invalidParameter, "invalid \(kind) version '\(text)': \(error.goErrorMessage(functionName: "ParseUint", input: text))")
     }
   }
 }
@@ -75,7 +75,7 @@ enum GoNumberParser {
     case range
 
     /// Returns Go's error message for this failure, such as `strconv.ParseUint: parsing "": invalid syntax`.
-    func goErrorMessage(of function: String, _ text: String) -> String {
+    func goErrorMessage(functionName function: String, input text: String) -> String {
       let reason = self == .syntax ? "invalid syntax" : "value out of range"
       return "strconv.\(function): parsing \(text.goQuoted): \(reason)"
     }

@@ -27,14 +27,14 @@ struct ControlAPIOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = event else { return }
-    context.respond(EngineAnswer(completion.controlResult, as: shape))
+    guard case .completion(let completion) = operationEvent else { return }
+    context.respond(SimulatedAPIResponse(completion.controlResult, as: shape))
   }
 }
 
-extension SwarmNode.Completion {
+extension SwarmNode.SwarmRequestResult {
   /// The control API's reply, or the error that prevented the request from being sent.
   var controlResult: Result<ControlReply, APIError> {
     switch self {

@@ -13,17 +13,17 @@ protocol EngineOperation: Sendable {
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode)
   /// Advances the operation in response to an event from the node, the client or its own deadline.
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode)
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode)
   /// Releases the operation's resources on the node, such as followed logs or an exec's input, after the client
   /// disconnects.
-  mutating func abandon(at now: Instant, on node: inout SwarmNode)
+  mutating func releaseResources(at now: Instant, on node: inout SwarmNode)
   /// The time at which the operation next receives `.due`; nil for never.
   var nextDeadline: Instant? { get }
 }
 
 extension EngineOperation {
   /// Does nothing when the client disconnects, because most operations hold no resources.
-  mutating func abandon(at now: Instant, on node: inout SwarmNode) {}
+  mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {}
   /// Nil unless an operation overrides it, because most operations wait only for events and have no deadline.
   var nextDeadline: Instant? { nil }
 }
@@ -31,7 +31,7 @@ extension EngineOperation {
 /// An input that resumes an API request in progress: a reply, an engine or store event, client input, or a deadline.
 enum OperationEvent: Sendable {
   /// The result of the operation's control API, membership or logs request.
-  case completion(SwarmNode.Completion)
+  case completion(SwarmNode.SwarmRequestResult)
   /// An event from the node's engine.
   case notice(EngineNotice)
   /// A change in the manager's cluster store.
@@ -62,14 +62,14 @@ struct OperationContext {
   }
 
   /// Sends a complete response and finishes the operation.
-  mutating func respond(_ answer: EngineAnswer) {
+  mutating func respond(_ answer: SimulatedAPIResponse) {
     out.post(.answer(id, EngineResponse(status: answer.status, headers: answer.headers), answer.body))
     isFinished = true
   }
 
   /// Sends the headers of a streaming response.
   mutating func beginStream(status: Int = 200, headers: [HTTPHeader]) {
-    let head = EngineAnswer(status: status, headers: headers)
+    let head = SimulatedAPIResponse(status: status, headers: headers)
     out.post(.head(id, EngineResponse(status: head.status, headers: head.headers)))
   }
 
@@ -79,7 +79,7 @@ struct OperationContext {
   }
 
   /// Sends more of a streaming response's body.
-  mutating func sendBody(_ bytes: DatedBytes) {
+  mutating func sendBody(_ bytes: DatePlaceholderBuffer) {
     if !bytes.isEmpty { out.post(.bytes(id, bytes)) }
   }
 

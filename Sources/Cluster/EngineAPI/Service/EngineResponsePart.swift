@@ -6,11 +6,11 @@ import Workloads
 /// A part of an engine's response to a request, as it leaves the simulation.
 public enum EngineResponsePart: Sendable {
   /// A complete response.
-  case answer(RequestID, EngineResponse, DatedBytes)
+  case answer(RequestID, EngineResponse, DatePlaceholderBuffer)
   /// The status and headers of a streaming response.
   case head(RequestID, EngineResponse)
   /// More of the body of a streaming response.
-  case bytes(RequestID, DatedBytes)
+  case bytes(RequestID, DatePlaceholderBuffer)
   /// The end of a streaming response.
   case end(RequestID)
   /// The connection was lost: the node has crashed or does not exist.

@@ -4,7 +4,7 @@ import SwarmNode
 
 /// The outcome of dispatching an API call: an immediate response, or an operation that responds later.
 enum APICallOutcome {
-  case answer(EngineAnswer)
+  case answer(SimulatedAPIResponse)
   case operation(any EngineOperation)
 
   static func errorResponse(_ error: APIError) -> APICallOutcome { .answer(.errorResponse(error)) }
@@ -13,11 +13,11 @@ enum APICallOutcome {
 extension EngineService {
   /// Dispatches a routed call to its handler.
   static func dispatchCall(
-    _ routed: RoutedRequest, _ request: EngineRequest, on node: inout SwarmNode, at now: Instant
+    _ routed: RoutedRequest, request: EngineRequest, on node: inout SwarmNode, at now: Instant
   ) -> APICallOutcome {
     switch routed.call {
     case .answered(let answer): .answer(answer)
-    case .ping: .answer(.pingResponse(swarm: EngineSwarmInfo(node).pingHeaderValue, isHead: request.method == "HEAD"))
+    case .ping: .answer(.pingResponse(swarmHeaderValue: EngineSwarmInfo(node).pingHeaderValue, isHead: request.method == "HEAD"))
     case .version: .answer(.versionResponse())
     case .info: .operation(SystemInfoOperation(version: routed.version))
     case .control(let request, let shape): .operation(ControlAPIOperation(request, shape))

@@ -30,7 +30,7 @@ public struct EngineService: Sendable {
   }
 
   /// Returns whether requests are queued and the engine has now started.
-  public func canServeQueuedRequests(_ node: SwarmNode) -> Bool { !queuedRequests.isEmpty && !node.isStarting }
+  public func canServeQueuedRequests(on node: SwarmNode) -> Bool { !queuedRequests.isEmpty && !node.isStarting }
 
   /// Routes a new request and responds or starts an operation. The request is queued while the engine is starting.
   /// A caller that has routed the request already passes the result as `routed`.
@@ -44,7 +44,7 @@ public struct EngineService: Sendable {
     }
     let routed = routed ?? EngineRouter.route(request)
     var context = OperationContext(id: id, now: now)
-    switch EngineService.dispatchCall(routed, request, on: &node, at: now) {
+    switch EngineService.dispatchCall(routed, request: request, on: &node, at: now) {
     case .answer(let answer): context.respond(answer)
     case .operation(var operation):
       operation.begin(&context, on: &node)
@@ -59,7 +59,7 @@ public struct EngineService: Sendable {
     into out: inout Outbox<EngineResponsePart>
   ) {
     if queuedRequests.contains(id) { queuedRequests[existing: id].bytes += bytes }
-    deliverEvent(id, .input(bytes), on: &node, at: now, into: &out)
+    deliverEvent(toOperation: id, event: .input(bytes), on: &node, at: now, into: &out)
   }
 
   /// Notifies an operation that its client has closed its input.
@@ -68,16 +68,16 @@ public struct EngineService: Sendable {
     into out: inout Outbox<EngineResponsePart>
   ) {
     if queuedRequests.contains(id) { queuedRequests[existing: id].hasEnded = true }
-    deliverEvent(id, .inputEnded, on: &node, at: now, into: &out)
+    deliverEvent(toOperation: id, event: .inputEnded, on: &node, at: now, into: &out)
   }
 
   /// Handles a client disconnect. Work already started continues, but its result is discarded.
-  public mutating func handleDisconnect(
-    _ id: RequestID, on node: inout SwarmNode, at now: Instant
+  public mutating func handleClientDisconnect(
+    of id: RequestID, on node: inout SwarmNode, at now: Instant
   ) {
     queuedRequests[id] = nil
     guard var operation = operations.removeValue(id) else { return }
-    operation.abandon(at: now, on: &node)
+    operation.releaseResources(at: now, on: &node)
     node.cancelRequest(id, at: now)
   }
 
@@ -86,11 +86,11 @@ public struct EngineService: Sendable {
     on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineResponsePart>
   ) {
-    if canServeQueuedRequests(node) { serveQueuedRequests(on: &node, at: now, into: &out) }
+    if canServeQueuedRequests(on: node) { serveQueuedRequests(on: &node, at: now, into: &out) }
     if operations.isEmpty { return }
     for (id, operation) in operations {
       if let due = operation.nextDeadline, due <= now {
-        deliverEvent(id, .due, on: &node, at: now, into: &out)
+        deliverEvent(toOperation: id, event: .due, on: &node, at: now, into: &out)
       }
     }
   }
@@ -100,9 +100,9 @@ public struct EngineService: Sendable {
     on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineResponsePart>
   ) {
-    if canServeQueuedRequests(node) { serveQueuedRequests(on: &node, at: now, into: &out) }
+    if canServeQueuedRequests(on: node) { serveQueuedRequests(on: &node, at: now, into: &out) }
     for (id, completion) in node.drainCompletions() {
-      deliverEvent(id, .completion(completion), on: &node, at: now, into: &out)
+      deliverEvent(toOperation: id, event: .completion(completion), on: &node, at: now, into: &out)
     }
     let notices = node.drainEngineNotices()
     let changes = node.drainStoreEvents()
@@ -113,10 +113,10 @@ public struct EngineService: Sendable {
     }
     if operations.isEmpty { return }
     for notice in notices {
-      for id in operations.keys { deliverEvent(id, .notice(notice), on: &node, at: now, into: &out) }
+      for id in operations.keys { deliverEvent(toOperation: id, event: .notice(notice), on: &node, at: now, into: &out) }
     }
     for change in changes {
-      for id in operations.keys { deliverEvent(id, .store(change), on: &node, at: now, into: &out) }
+      for id in operations.keys { deliverEvent(toOperation: id, event: .store(change), on: &node, at: now, into: &out) }
     }
   }
 
@@ -134,7 +134,7 @@ public struct EngineService: Sendable {
   }
 
   private mutating func deliverEvent(
-    _ id: RequestID, _ event: OperationEvent, on node: inout SwarmNode, at now: Instant,
+    toOperation id: RequestID, event: OperationEvent, on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineResponsePart>
   ) {
     if !operations.contains(id) { return }

@@ -22,7 +22,7 @@ struct NodeInterfaces {
     if let ip = interfaces[text] { return ip }
     if IPv4Address(text) != nil { return text }
     let bare = text.hasPrefix("[") && text.hasSuffix("]") ? String(text.dropFirst().dropLast()) : text
-    guard let address = NetworkAddress(bare), !address.isDotted else { return nil }
+    guard let address = DualStackIPAddress(bare), !address.isDotted else { return nil }
     return address.bits == 0 ? NetAddress.anyIP : "[\(bare)]"
   }
 

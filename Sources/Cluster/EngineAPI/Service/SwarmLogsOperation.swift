@@ -36,9 +36,9 @@ struct SwarmLogsOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = event else { return }
+    guard case .completion(let completion) = operationEvent else { return }
     if case .logs(let reply) = completion {
       forwardLogs(reply, &context)
       return
@@ -50,16 +50,16 @@ struct SwarmLogsOperation: EngineOperation {
     switch completion.controlResult {
     case .failure(let error): context.respond(.errorResponse(error))
     case .success(.service(let service)):
-      subscribeToLogs(service.value.spec.value.task, &context, on: &node) { $0.services = [service.value.id] }
+      subscribeToLogs(taskSpec: service.value.spec.value.task, &context, on: &node) { $0.services = [service.value.id] }
     case .success(.task(let task)):
-      subscribeToLogs(task.value.spec, &context, on: &node) { $0.tasks = [task.value.id] }
+      subscribeToLogs(taskSpec: task.value.spec, &context, on: &node) { $0.tasks = [task.value.id] }
     case .success: preconditionFailure("a service or a task was asked for")
     }
   }
 
   private mutating func subscribeToLogs(
-    _ spec: TaskSpec, _ context: inout OperationContext, on node: inout SwarmNode,
-    _ choose: (inout LogSelector) -> Void
+    taskSpec spec: TaskSpec, _ context: inout OperationContext, on node: inout SwarmNode,
+    configureSelector choose: (inout LogSelector) -> Void
   ) {
     do throws(APIError) { try call.options.checkTail() } catch { return context.respond(.errorResponse(error)) }
     var selector = LogSelector()
@@ -71,7 +71,7 @@ struct SwarmLogsOperation: EngineOperation {
     selector.since = call.options.since
     isRaw = spec.container?.tty ?? false
     isStreaming = true
-    context.beginStream(headers: [OutputFraming(isRaw: isRaw).contentType(for: version)])
+    context.beginStream(headers: [OutputFrameEncoder(isRaw: isRaw).contentType(for: version)])
     node.subscribeToLogs(selector, for: context.id, at: context.now)
   }
 
@@ -87,8 +87,8 @@ struct SwarmLogsOperation: EngineOperation {
     }
   }
 
-  private func encodeLogFrame(_ line: TaskLogLine) -> DatedBytes {
-    var content = DatedBytes()
+  private func encodeLogFrame(_ line: TaskLogLine) -> DatePlaceholderBuffer {
+    var content = DatePlaceholderBuffer()
     if call.options.timestamps {
       content.append(line.instant, as: .plain)
       content.append(UInt8(ascii: " "))
@@ -102,7 +102,7 @@ struct SwarmLogsOperation: EngineOperation {
     }
     content.append(line.text.utf8)
     if isRaw { return content }
-    return StreamFrameEncoder.encodeFrame(content, stream: line.isError ? 2 : 1, dates: call.options.timestamps ? 1 : 0)
+    return StreamFrameEncoder.encodeFrame(content, stream: line.isError ? 2 : 1, timestampCount: call.options.timestamps ? 1 : 0)
   }
 }
 
@@ -121,14 +121,14 @@ enum StreamFrameEncoder {
   private static let dateWidth = 30
 
   /// Wraps content in a frame. The number of timestamps in the content is needed to compute the frame's length.
-  static func encodeFrame(_ content: DatedBytes, stream: UInt8, dates: Int) -> DatedBytes {
+  static func encodeFrame(_ content: DatePlaceholderBuffer, stream: UInt8, timestampCount dates: Int) -> DatePlaceholderBuffer {
     let length = UInt32(content.bytes.count + dates * dateWidth)
-    var frame = DatedBytes([stream, 0, 0, 0])
+    var frame = DatePlaceholderBuffer([stream, 0, 0, 0])
     for shift in [24, 16, 8, 0] { frame.append(UInt8(truncatingIfNeeded: length >> UInt32(shift))) }
     frame.append(content)
     return frame
   }
 
   /// Encodes a frame on the system error stream, which the client reports as an error.
-  static func encodeSystemError(_ text: String) -> DatedBytes { encodeFrame(DatedBytes(text), stream: 3, dates: 0) }
+  static func encodeSystemError(_ text: String) -> DatePlaceholderBuffer { encodeFrame(DatePlaceholderBuffer(text), stream: 3, timestampCount: 0) }
 }

@@ -28,13 +28,13 @@ struct SwarmMembershipOperation: EngineOperation {
       case .initialize(let parameters):
         let wants = try? parameters.get()
         if node.localState != .inactive && wants?.forceNewCluster != true { throw .alreadyInSwarm }
-        let request = try SwarmInitRequest(try parameters.get(), node)
-        if node.engine.config.daemon.restoresLive { throw .restoresLive }
+        let request = try SwarmInitRequest(try parameters.get(), on: node)
+        if node.engine.config.daemon.restoresLive { throw .liveRestoreIncompatible }
         node.initSwarm(request, for: context.id, at: context.now)
       case .join(let parameters):
         if node.localState != .inactive { throw .alreadyInSwarm }
-        let request = try SwarmJoinRequest(try parameters.get(), node)
-        if node.engine.config.daemon.restoresLive { throw .restoresLive }
+        let request = try SwarmJoinRequest(try parameters.get(), on: node)
+        if node.engine.config.daemon.restoresLive { throw .liveRestoreIncompatible }
         node.joinSwarm(request, for: context.id, at: context.now)
       case .leave(let force): node.leaveSwarm(force: force, for: context.id, at: context.now)
       case .unlock(let key): node.unlockSwarm(key, for: context.id, at: context.now)
@@ -45,9 +45,9 @@ struct SwarmMembershipOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = event else { return }
+    guard case .completion(let completion) = operationEvent else { return }
     switch (phase, completion) {
     case (_, .swarm(.failure(let error))): context.respond(.errorResponse(error))
     case (.begun, .swarm(.success(let id))):
@@ -66,21 +66,21 @@ struct SwarmMembershipOperation: EngineOperation {
   }
 }
 
-extension EngineAnswer {
+extension SimulatedAPIResponse {
   /// Returns a response whose body is a node's ID as a JSON string.
-  static func nodeIDResponse(_ id: NodeID) -> EngineAnswer { .jsonResponse { $0.string(id.description) } }
+  static func nodeIDResponse(_ id: NodeID) -> SimulatedAPIResponse { .jsonResponse { $0.writeString(id.description) } }
 }
 
 extension SwarmInitRequest {
   /// Creates the node's init request from the API parameters, resolving addresses against the machine's interfaces.
   ///
   /// Source: moby/moby `daemon/cluster/listen_addr.go`.
-  init(_ parameters: SwarmInitParameters, _ node: SwarmNode) throws(APIError) {
+  init(_ parameters: SwarmInitParameters, on node: SwarmNode) throws(APIError) {
     self.init()
     let listen = try NodeInterfaces(node).resolveListenAddress(parameters.listenAddress)
     listenPort = listen.port
     if node.hosted != nil { listenIP = listen.ip }
-    if !NodeInterfaces(node).canBind(listen) { throw .listenError(on: listen, "cannot assign requested address") }
+    if !NodeInterfaces(node).canBind(listen) { throw .listenError(on: listen, reason: "cannot assign requested address") }
     advertiseAddr = try NodeInterfaces(node).resolveAdvertiseAddress(parameters.advertiseAddress, port: listen.port)
     try NodeInterfaces(node).validateDataPathAddress(parameters.dataPathAddress)
     try parameters.validatePoolsAndPort()
@@ -94,7 +94,7 @@ extension SwarmInitRequest {
 
 extension SwarmJoinRequest {
   /// Creates the node's join request from the API parameters, resolving addresses against the machine's interfaces.
-  init(_ parameters: SwarmJoinParameters, _ node: SwarmNode) throws(APIError) {
+  init(_ parameters: SwarmJoinParameters, on node: SwarmNode) throws(APIError) {
     let listen = try NodeInterfaces(node).resolveListenAddress(parameters.listenAddress)
     // If the address cannot be resolved, the leader uses the source address of the join request.
     let given = parameters.advertiseAddress

@@ -19,9 +19,9 @@ struct SystemInfoOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = event else { return }
+    guard case .completion(let completion) = operationEvent else { return }
     switch completion.controlResult {
     case .success(.summary(let summary)):
       context.respond(.infoResponse(EngineInfo(node, summary: .success(summary), at: context.now), for: version))

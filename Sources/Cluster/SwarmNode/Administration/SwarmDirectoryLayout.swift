@@ -32,7 +32,7 @@ enum SwarmDirectoryLayout {
     var header = header
     var records = records
     a.field(&header)
-    a.list(&records, []) { $0.field(&$1) }
+    a.list(&records, blank: []) { $0.field(&$1) }
     return a.exactBytes
   }
 
@@ -43,7 +43,7 @@ enum SwarmDirectoryLayout {
     var records = [[UInt8]]()
     a.field(&found)
     if found != header { return nil }
-    a.list(&records, []) { $0.field(&$1) }
+    a.list(&records, blank: []) { $0.field(&$1) }
     return a.isValid && a.isAtEnd ? records : nil
   }
 }
@@ -54,9 +54,9 @@ extension SwarmNode {
   /// The disk file that lists the paths that were written or removed.
   private static let editsFile: String = "folder-edits"
 
-  var editedPaths: [String] { disk.records(Self.editsFile).map { String(decoding: $0, as: UTF8.self) } }
+  var editedPaths: [String] { disk.records(inFile: Self.editsFile).map { String(decoding: $0, as: UTF8.self) } }
 
-  public var hasFolderEdits: Bool { disk.recordCount(Self.editsFile) > 0 }
+  public var hasFolderEdits: Bool { disk.recordCount(inFile: Self.editsFile) > 0 }
 
   /// The machine's files as a shell sees them, including the swarm directory.
   public var filesForShell: FileTree { addingSwarmFolder(to: engine.filesForShell) }
@@ -89,9 +89,9 @@ extension SwarmNode {
     var files = machineFiles
     let edited = editedPaths
     for path in SwarmDirectoryLayout.files where !edited.contains(path) {
-      guard let bytes = swarmFileContents(of: path, identity) else { continue }
+      guard let bytes = swarmFileContents(of: path, identity: identity) else { continue }
       try? files.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: .zero)
-      try? files.write(path, bytes, mode: 0o600, at: .zero)
+      try? files.write(path, contents: bytes, mode: 0o600, at: .zero)
     }
     return files
   }
@@ -110,14 +110,14 @@ extension SwarmNode {
       fresh.replace(name, with: records)
       fresh.sync(name)
     }
-    var identity = fresh.records(Self.identityFile).first.flatMap { NodeIdentity(archived: $0) }
+    var identity = fresh.records(inFile: Self.identityFile).first.flatMap { NodeIdentity(archived: $0) }
     for path in [SwarmDirectoryLayout.settings, SwarmDirectoryLayout.managers] where edited.contains(path) {
       if !files.exists(path) {
         if path == SwarmDirectoryLayout.settings { identity = nil }
         continue
       }
       guard let document = try? JSON.parse(files.read(path)) else { throw Self.damagedFileError(in: path) }
-      identity?.loadAddresses(document)
+      identity?.loadAddresses(from: document)
     }
     let isSameNode = identity != nil && identity?.node == storedIdentity?.node
     disk = fresh
@@ -149,10 +149,10 @@ extension SwarmNode {
         "failed to start cluster component: \(path) is damaged: put it back from a lab's backup, or empty the folder")
   }
 
-  func swarmFileContents(of path: String, _ identity: NodeIdentity) -> [UInt8]? {
+  func swarmFileContents(of path: String, identity: NodeIdentity) -> [UInt8]? {
     if let name = SwarmDirectoryLayout.recordFiles[path] {
-      return disk.recordCount(name) > 0 || name == Self.tasksFile
-        ? SwarmDirectoryLayout.encodeRecordFile(of: disk.records(name)) : nil
+      return disk.recordCount(inFile: name) > 0 || name == Self.tasksFile
+        ? SwarmDirectoryLayout.encodeRecordFile(of: disk.records(inFile: name)) : nil
     }
     if path == SwarmDirectoryLayout.rootCertificate { return Array(identity.trust.trustRoot.utf8) }
     let document: JSON =
@@ -166,7 +166,7 @@ extension SwarmNode {
 
 extension NodeIdentity {
   /// Reads the addresses from a `docker-state.json` or `state.json` document.
-  fileprivate mutating func loadAddresses(_ document: JSON) {
+  fileprivate mutating func loadAddresses(from document: JSON) {
     listenAddr = document["ListenAddr"].string ?? listenAddr
     advertiseAddr = document["AdvertiseAddr"].string ?? advertiseAddr
     guard let managers = document.array else { return }

@@ -9,12 +9,12 @@ extension SwarmNode {
   /// Reads `daemon.json` and the data root before `boot`. Returns false, and logs why, if the daemon cannot start.
   public mutating func loadDaemonConfiguration(with flags: DaemonFlags, at now: Instant) -> Bool {
     do throws(DaemonFlags.ConfigurationError) {
-      let configured = try flags.mergingConfigFile(by: engine.machineFiles)
+      let configured = try flags.mergingConfigFile(from: engine.machineFiles)
       // A user who moves the data root intends to keep the state, so the edits are discarded.
       if configured.settings["data-root"] != nil { discardEditedSwarmFiles() }
       try loadEditedSwarmFiles(at: now)
-      if configured.restoresLive, kept.isInSwarm {
-        throw .init(text: "failed to start cluster component: \(APIError.restoresLive.message)")
+      if configured.restoresLive, persistedState.isInSwarm {
+        throw .init(text: "failed to start cluster component: \(APIError.liveRestoreIncompatible.message)")
       }
       engine.config.daemon = configured
       return true
@@ -28,8 +28,8 @@ extension SwarmNode {
   public mutating func reloadDaemonConfiguration(with flags: DaemonFlags, at now: Instant) {
     do throws(DaemonFlags.ConfigurationError) {
       // If this is merged into one expression with the next line, Swift 6.3 releases the flags twice.
-      let fresh = try flags.mergingConfigFile(by: engine.machineFiles)
-      handleHostEvent(.reloaded(engine.config.daemon.reloading(fresh)), at: now)
+      let fresh = try flags.mergingConfigFile(from: engine.machineFiles)
+      handleHostEvent(.reloaded(engine.config.daemon.withReloadableSettings(from: fresh)), at: now)
     } catch {
       journal.appendEntry(.error("msg=\"Error reloading configuration\" error=\(error.text.goQuoted)"), at: now)
     }

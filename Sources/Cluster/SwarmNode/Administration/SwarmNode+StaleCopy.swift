@@ -20,12 +20,12 @@ extension SwarmNode {
     let certificate = SwarmDirectoryLayout.rootCertificate
     let isRestore =
       edited.contains(certificate)
-      && (try? engine.machineFiles.read(certificate)) == swarmFileContents(of: certificate, identity)
+      && (try? engine.machineFiles.read(certificate)) == swarmFileContents(of: certificate, identity: identity)
     guard isFromCopy, !isRestore else { return nil }
     discardEditedSwarmFiles()
     var path = "/var/backups/swarm"
     while engine.machineFiles.exists(path) { path += ".old" }
-    engine.machineFiles.replaceSubtree(dataRoot.subtree(at: "/swarm"), at: path, at: now)
+    engine.machineFiles.replaceSubtree(with: dataRoot.subtree(at: "/swarm"), atPath: path, at: now)
     return path
   }
 }

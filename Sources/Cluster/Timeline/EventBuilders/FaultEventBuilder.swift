@@ -9,24 +9,24 @@ import World
 struct FaultEventBuilder {
   let world: World
 
-  func events(since before: [ActiveFault]) -> [TimelineEvent] {
+  func makeEvents(previousFaults before: [ActiveFault]) -> [TimelineEvent] {
     let now = world.faults.active
     let ended = before.filter { !now.contains($0) }.map { active in
-      TimelineEvent(.repair, endMessage(of: active.fault), about: hostnames(active.fault.hosts))
+      TimelineEvent(.repair, endMessage(of: active.fault), about: hostnames(of: active.fault.hosts))
     }
     let begun = now.filter { !before.contains($0) }.map { active in
       let off = active.fault.downedHost.map { [$0] } ?? []
       return TimelineEvent(
-        .failure, startMessage(of: active.fault), about: hostnames(active.fault.hosts),
-        keys: [.init(.fault, active.id)] + hostnames(off).map { .init(.off, $0) })
+        .failure, startMessage(of: active.fault), about: hostnames(of: active.fault.hosts),
+        keys: [.init(.fault, active.id)] + hostnames(of: off).map { .init(.off, $0) })
     }
     return ended + begun
   }
 
-  private func hostnames(_ hosts: [HostID]) -> [String] { hosts.map(world.name) }
+  private func hostnames(of hosts: [HostID]) -> [String] { hosts.map(world.name) }
 
   private func startMessage(of fault: Fault) -> String {
-    let nodes = hostnames(fault.hosts).englishList
+    let nodes = hostnames(of: fault.hosts).englishList
     return switch fault {
     case .kill: "\(nodes) is killed, and its containers with it."
     case .powerCut: "\(nodes) loses power, without a word to anybody."
@@ -48,7 +48,7 @@ struct FaultEventBuilder {
     case .cut: "\(nodes) is disconnected from the network. Its containers keep running."
     case .block: "Nothing passes between \(nodes) any more."
     case .partition(let some, let others):
-      "The network splits: \(hostnames(some).englishList) on one side, \(hostnames(others).englishList) on the other."
+      "The network splits: \(hostnames(of: some).englishList) on one side, \(hostnames(of: others).englishList) on the other."
     case .blockPort(_, let port, let transport):
       "Port \(port)\(transport.map { "/" + $0.name } ?? "") of \(nodes) is blocked."
     case .slow(_, let delay): "The network link of \(nodes) gains \(delay) of latency in each direction."
@@ -58,7 +58,7 @@ struct FaultEventBuilder {
   }
 
   private func endMessage(of fault: Fault) -> String {
-    let nodes = hostnames(fault.hosts).englishList
+    let nodes = hostnames(of: fault.hosts).englishList
     return switch fault {
     case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host):
       world.isPresent(host) ? "\(nodes) starts again." : "\(nodes) is taken out of the lab."
@@ -75,8 +75,8 @@ struct FaultEventBuilder {
 
 extension World {
   /// Returns the timeline keys of the most severe active faults that may make a machine unreachable on these ports.
-  func unreachabilityCauses(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort]) -> [TimelineEvent.Key] {
-    func severity(_ fault: Fault) -> Int {
+  func unreachabilityCauses(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort]) -> [TimelineEvent.CauseKey] {
+    func severity(of fault: Fault) -> Int {
       switch fault {
       case .kill, .powerCut, .stop, .wipe, .freeze, .cut: 3
       case .block, .blockOneWay, .partition: 2
@@ -86,9 +86,9 @@ extension World {
       }
     }
     let own = faults.active.filter { $0.fault.hosts.contains(host) }
-    let worst = own.reduce(1) { max($0, severity($1.fault)) }
+    let worst = own.reduce(1) { max($0, severity(of: $1.fault)) }
     let isAway = !self[host].isUp || self[host].localState == .inactive
-    if isAway, !faults.keepsDown(host) { return [.init(.off, name(of: host))] }
-    return own.filter { severity($0.fault) == worst }.map { .init(.fault, $0.id) }
+    if isAway, !faults.hasFaultKeepingDown(host) { return [.init(.off, name(of: host))] }
+    return own.filter { severity(of: $0.fault) == worst }.map { .init(.fault, $0.id) }
   }
 }

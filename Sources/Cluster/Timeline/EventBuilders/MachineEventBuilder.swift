@@ -14,9 +14,9 @@ struct MachineEventBuilder {
 
   private var name: String { world.name(of: host) }
 
-  func events(from old: NodeFingerprint, to new: NodeFingerprint) -> [TimelineEvent] {
+  func makeEvents(from old: NodeFingerprint, to new: NodeFingerprint) -> [TimelineEvent] {
     var result: [TimelineEvent] = []
-    if old.isUp, !new.isUp, !world.faults.keepsDown(host) {
+    if old.isUp, !new.isUp, !world.faults.hasFaultKeepingDown(host) {
       result.append(TimelineEvent(.failure, "\(name) is switched off.", keys: [.init(.off, name)]))
     }
     if old.state == .active, new.state == .inactive, new.isUp {
@@ -25,17 +25,17 @@ struct MachineEventBuilder {
     if old.state != .locked, new.state == .locked {
       result.append(TimelineEvent(.news, "\(name) is locked, and waits for docker swarm unlock."))
     }
-    if let raft = new.raft, let election = electionEvent(from: old.raft, to: raft) { result.append(election) }
+    if let raft = new.raft, let election = makeElectionEvent(from: old.raft, to: raft) { result.append(election) }
     return result.addingSubjects([name])
   }
 
-  private func electionEvent(from old: RaftStatus?, to new: RaftStatus) -> TimelineEvent? {
+  private func makeElectionEvent(from old: RaftStatus?, to new: RaftStatus) -> TimelineEvent? {
     if old?.role == new.role && old?.leader == new.leader { return nil }
     guard let store = world[host].store, let cluster = world[host].clusterID else { return nil }
     let members = world[host].raftMembers
     let majority = "\(members.count / 2 + 1) of \(members.count)"
-    func failures(_ others: [NodeID]) -> [TimelineEvent.Key] {
-      (others.compactMap { roster.host(of: $0, in: store, world) } + [host]).flatMap {
+    func failureCauses(of nodeIDs: [NodeID]) -> [TimelineEvent.CauseKey] {
+      (nodeIDs.compactMap { roster.host(of: $0, in: store, world: world) } + [host]).flatMap {
         world.unreachabilityCauses(of: $0)
       }
     }
@@ -49,17 +49,17 @@ struct MachineEventBuilder {
     case .candidate where members.count > 1:
       return TimelineEvent(
         .news, "\(name) has no leader and asks for votes. It needs \(majority).", keys: [.init(.candidacy, name)],
-        because: failures(members.filter { !$0.isReachable || $0.node == roster.leaders[host] }.map(\.node)))
+        because: failureCauses(of: members.filter { !$0.isReachable || $0.node == roster.leaders[host] }.map(\.node)))
     case .follower where old?.role == .leader && old?.term == new.term:
       return TimelineEvent(
         .election, "\(name) steps down: a leader must hear from \(majority) managers, itself included.",
-        because: failures(members.map(\.node)))
+        because: failureCauses(of: members.map(\.node)))
     case .follower where old?.role == .leader:
       return TimelineEvent(.election, "\(name) steps down: another manager has begun term \(new.term).")
     case .follower:
       return members.first { $0.id == new.leader }.map {
         TimelineEvent(
-          .detail, "\(name) follows \(roster.name(of: $0.node, in: store, world)) in term \(new.term).",
+          .detail, "\(name) follows \(roster.displayName(of: $0.node, in: store, world: world)) in term \(new.term).",
           because: [.init(.leader, cluster)])
       }
     case .candidate: return nil

@@ -8,90 +8,90 @@ import World
 
 /// Generates timeline events for tasks: why each was created, where it was placed and how it ended.
 extension StoreEventBuilder {
-  private typealias ReplacementReason = (words: String, causes: [TimelineEvent.Key])
+  private typealias ReplacementReason = (words: String, causes: [TimelineEvent.CauseKey])
 
-  func taskEvents(tasks changes: [(old: SwarmTask?, new: SwarmTask?)]) -> [TimelineEvent] {
+  func makeTaskEvents(for changes: [(old: SwarmTask?, new: SwarmTask?)]) -> [TimelineEvent] {
     let changes = changes.compactMap { was, task in task.map { (was: was, task: $0) } }
       .filter { $0.task.serviceID != nil }.sorted { $0.task.slot < $1.task.slot }
     let made = changes.filter { $0.was == nil }.map(\.task)
-    let holders = previousTasks(ofSlotsLike: made)
+    let holders = previousSlotOccupants(forNewTasks: made)
     let steps = changes.flatMap { was, task in
-      (was.map { self.changeEvents(of: task, from: $0) } ?? []).addingSubjects(["\(task.id)"])
+      (was.map { self.makeChangeEvents(for: task, from: $0) } ?? []).addingSubjects(["\(task.id)"])
     }
-    return steps + made.flatMap { [creationEvent(of: $0, after: holders[taskLabel($0)])].addingSubjects(["\($0.id)"]) }
+    return steps + made.flatMap { [makeCreationEvent(for: $0, replacing: holders[shortName(of: $0)])].addingSubjects(["\($0.id)"]) }
   }
 
-  private func taskLabel(_ task: SwarmTask) -> String { task.label(on: task.nodeID.map(nodeName)) }
+  private func shortName(of task: SwarmTask) -> String { task.shortName(onNode: task.nodeID.map(nodeName)) }
 
   /// For the services of the given new tasks, returns the task that previously occupied each slot, keyed by its short
   /// name.
-  private func previousTasks(ofSlotsLike made: [SwarmTask]) -> SortedMap<String, SwarmTask> {
+  private func previousSlotOccupants(forNewTasks newTasks: [SwarmTask]) -> SortedMap<String, SwarmTask> {
     var holders = SortedMap<String, SwarmTask>()
-    for service in Set(made.compactMap(\.serviceID)).sorted() {
+    for service in Set(newTasks.compactMap(\.serviceID)).sorted() {
       let wanted = old.tasks(of: service).map(\.value).filter { $0.desiredState <= .complete }
-      for task in wanted.sorted(by: { $0.meta.createdAt < $1.meta.createdAt }) { holders[taskLabel(task)] = task }
+      for task in wanted.sorted(by: { $0.meta.createdAt < $1.meta.createdAt }) { holders[shortName(of: task)] = task }
     }
     return holders
   }
 
-  private func creationEvent(of task: SwarmTask, after holder: SwarmTask?) -> TimelineEvent {
-    guard let holder else {
+  private func makeCreationEvent(for task: SwarmTask, replacing previousTask: SwarmTask?) -> TimelineEvent {
+    guard let previousTask else {
       let words = task.serviceSpec.value.mode.isGlobal ? "wants one on each node" : "needs one more"
       return TimelineEvent(
-        .detail, "The orchestrator makes the task \(taskLabel(task)): the service \(words).",
+        .detail, "The orchestrator makes the task \(shortName(of: task)): the service \(words).",
         because: task.serviceID.map { [.init(.size, $0)] } ?? [])
     }
-    let reason = reason(toReplace: new.tasks[holder.id]?.value ?? holder)
+    let reason = replacementReason(for: new.tasks[previousTask.id]?.value ?? previousTask)
     return TimelineEvent(
-      .news, "The orchestrator makes a new \(taskLabel(task)), because \(reason.words).", because: reason.causes)
+      .news, "The orchestrator makes a new \(shortName(of: task)), because \(reason.words).", because: reason.causes)
   }
 
-  private func reason(toReplace task: SwarmTask) -> ReplacementReason {
+  private func replacementReason(for task: SwarmTask) -> ReplacementReason {
     if task.status.state.isTerminal { return ("the last one has ended", [.init(.end, task.id)]) }
     guard let id = task.serviceID else { return ("it is not needed", []) }
     guard let service = new.services[id]?.value else { return ("its service is gone", [.init(.size, id)]) }
     if let member = task.nodeID {
       let node = new.nodes[member]?.value
-      let name = nodeName(member)
+      let name = nodeName(of: member)
       if node?.spec.availability == .drain { return ("\(name) is drained", [.init(.availability, name)]) }
-      if node?.isInvalid ?? true { return ("\(name) is \(node == nil ? "gone" : "Down")", [.init(.down, name)]) }
+      if node?.isDownOrDrained ?? true { return ("\(name) is \(node == nil ? "gone" : "Down")", [.init(.down, name)]) }
     }
     if task.desiredState == .remove { return ("the service has more tasks than it wants", [.init(.size, id)]) }
     if task.specVersion != service.specVersion { return ("the service has changed", [.init(.spec, id)]) }
     return ("the service does not need it there", [])
   }
 
-  private func changeEvents(of task: SwarmTask, from was: SwarmTask) -> [TimelineEvent] {
+  private func makeChangeEvents(for task: SwarmTask, from oldTask: SwarmTask) -> [TimelineEvent] {
     let node = task.nodeID.map(nodeName) ?? ""
     var result: [TimelineEvent] = []
-    if was.nodeID == nil, task.nodeID != nil {
+    if oldTask.nodeID == nil, task.nodeID != nil {
       let preferences = task.spec.placement?.preferences ?? []
       let rule = preferences.isEmpty ? "" : "spreads over \(preferences.englishList), and then "
       result.append(
         TimelineEvent(
           .detail,
-          "The scheduler places \(taskLabel(task)) on \(node). Among the nodes that fit, it \(rule)prefers those with the "
+          "The scheduler places \(shortName(of: task)) on \(node). Among the nodes that fit, it \(rule)prefers those with the "
             + "fewest tasks of the service."))
     }
-    if task.isStuck, task.status.error != was.status.error {
-      result.append(TimelineEvent(.news, "\(taskLabel(task)) stays pending: \(task.status.error)."))
+    if task.isStuck, task.status.error != oldTask.status.error {
+      result.append(TimelineEvent(.news, "\(shortName(of: task)) stays pending: \(task.status.error)."))
     }
-    if task.status.state != was.status.state, let step = stateEvent(of: task, from: was, on: node) {
+    if task.status.state != oldTask.status.state, let step = makeStateChangeEvent(for: task, from: oldTask, on: node) {
       result.append(step)
     }
-    if was.desiredState <= .complete, task.desiredState > .complete, !task.status.state.isTerminal {
-      let reason = reason(toReplace: task)
-      let text = "\(taskLabel(task))\(node.isEmpty ? "" : " on \(node)") is to stop, because \(reason.words)."
+    if oldTask.desiredState <= .complete, task.desiredState > .complete, !task.status.state.isTerminal {
+      let reason = replacementReason(for: task)
+      let text = "\(shortName(of: task))\(node.isEmpty ? "" : " on \(node)") is to stop, because \(reason.words)."
       result.append(TimelineEvent(.detail, text, about: node.isEmpty ? [] : [node], because: reason.causes))
     }
     return result
   }
 
-  private func stateEvent(of task: SwarmTask, from was: SwarmTask, on node: String) -> TimelineEvent? {
-    let label = taskLabel(task)
-    let end = [TimelineEvent.Key(.end, task.id)]
-    let outage = host(of: task).flatMap { roster.outages[$0] }.map { $0 >= was.status.timestamp } ?? false
-    let restart = outage && was.status.state >= .starting ? [TimelineEvent.Key(.off, node)] : []
+  private func makeStateChangeEvent(for task: SwarmTask, from oldTask: SwarmTask, on node: String) -> TimelineEvent? {
+    let label = shortName(of: task)
+    let end = [TimelineEvent.CauseKey(.end, task.id)]
+    let outage = host(of: task).flatMap { roster.outages[$0] }.map { $0 >= oldTask.status.timestamp } ?? false
+    let restart = outage && oldTask.status.state >= .starting ? [TimelineEvent.CauseKey(.off, node)] : []
     switch task.status.state {
     case .preparing:
       return TimelineEvent(.detail, "\(node) fetches \(task.spec.image) and makes a container for \(label).")
@@ -115,7 +115,7 @@ extension StoreEventBuilder {
     }
   }
 
-  private func host(of task: SwarmTask) -> HostID? { task.nodeID.flatMap { roster.host(of: $0, in: new, world) } }
+  private func host(of task: SwarmTask) -> HostID? { task.nodeID.flatMap { roster.host(of: $0, in: new, world: world) } }
 
   private func lastLogLineSuffix(of task: SwarmTask) -> String {
     guard let host = host(of: task),

@@ -15,37 +15,37 @@ struct StoreEventBuilder {
   let roster: MembershipCache
 
   /// Returns the timeline events for nodes, then for services, then for tasks, so that causes precede their effects.
-  func events() -> [TimelineEvent] {
-    new.nodes.differences(from: old.nodes).flatMap { nodeEvents($0.old, $0.new) }
-      + new.services.differences(from: old.services).flatMap { serviceEvents($0.old, $0.new) }
-      + taskEvents(tasks: new.tasks.differences(from: old.tasks))
+  func makeEvents() -> [TimelineEvent] {
+    new.nodes.differences(from: old.nodes).flatMap { makeNodeEvents(from: $0.old, to: $0.new) }
+      + new.services.differences(from: old.services).flatMap { makeServiceEvents(from: $0.old, to: $0.new) }
+      + makeTaskEvents(for: new.tasks.differences(from: old.tasks))
   }
 
-  func nodeName(_ member: NodeID) -> String {
-    roster.name(of: member, in: new.nodes.contains(member) ? new : old, world)
+  func nodeName(of nodeID: NodeID) -> String {
+    roster.displayName(of: nodeID, in: new.nodes.contains(nodeID) ? new : old, world: world)
   }
 
   // MARK: Nodes
 
-  private func nodeEvents(_ was: Node?, _ node: Node?) -> [TimelineEvent] {
+  private func makeNodeEvents(from oldNode: Node?, to node: Node?) -> [TimelineEvent] {
     // A node without a description has no name to show yet.
-    guard let known = node ?? was, known.description != nil else { return [] }
-    let name = nodeName(known.id)
+    guard let known = node ?? oldNode, known.description != nil else { return [] }
+    let name = nodeName(of: known.id)
     guard let node else {
       return [TimelineEvent(.news, "\(name) is removed from the swarm.", about: [name], keys: [.init(.down, name)])]
     }
-    guard let was, was.description != nil else {
-      return [TimelineEvent(.news, "\(name) joins the swarm as a \(node.role.word).", about: [name])]
+    guard let oldNode, oldNode.description != nil else {
+      return [TimelineEvent(.news, "\(name) joins the swarm as a \(node.role.apiName).", about: [name])]
     }
-    var result = was.status.state == node.status.state ? [] : [statusEvent(of: node, name, was: was.status.state)]
-    if was.role != node.role {
-      result.append(TimelineEvent(.news, "\(name) becomes a \(node.role.word).", keys: [.init(.labels, name)]))
+    var result = oldNode.status.state == node.status.state ? [] : [makeStatusEvent(for: node, name: name, previousState: oldNode.status.state)]
+    if oldNode.role != node.role {
+      result.append(TimelineEvent(.news, "\(name) becomes a \(node.role.apiName).", keys: [.init(.labels, name)]))
     }
-    if was.spec.availability != node.spec.availability {
-      let text = "\(name) is set to \(node.spec.availability.word): \(node.spec.availability.meaning)."
+    if oldNode.spec.availability != node.spec.availability {
+      let text = "\(name) is set to \(node.spec.availability.apiName): \(node.spec.availability.meaning)."
       result.append(TimelineEvent(.deploy, text, keys: [.init(.availability, name)]))
     }
-    if was.spec.annotations.labels != node.spec.annotations.labels {
+    if oldNode.spec.annotations.labels != node.spec.annotations.labels {
       let labels = node.spec.annotations.labels.map { "\($0.key)=\($0.value)" }
       let text = labels.isEmpty ? "\(name) has no labels any more." : "\(name) is labelled \(labels.englishList)."
       result.append(TimelineEvent(.news, text, keys: [.init(.labels, name)]))
@@ -53,15 +53,15 @@ struct StoreEventBuilder {
     return result.addingSubjects([name])
   }
 
-  private func statusEvent(of node: Node, _ name: String, was: NodeState) -> TimelineEvent {
-    let election = new.cluster.map { [TimelineEvent.Key(.leader, $0.value.id)] } ?? []
+  private func makeStatusEvent(for node: Node, name: String, previousState: NodeState) -> TimelineEvent {
+    let election = new.cluster.map { [TimelineEvent.CauseKey(.leader, $0.value.id)] } ?? []
     switch node.status.state {
     case .down:
-      let failures = roster.host(of: node.id, in: new, world).map { world.unreachabilityCauses(of: $0) }
+      let failures = roster.host(of: node.id, in: new, world: world).map { world.unreachabilityCauses(of: $0) }
       return TimelineEvent(
         .failure, "The leader marks \(name) Down: no heartbeat has come in time.", keys: [.init(.down, name)],
-        because: (failures ?? []) + (was == .unknown ? election : []))
-    case .ready where was == .down: return TimelineEvent(.repair, "\(name) reports to the leader, and is Ready again.")
+        because: (failures ?? []) + (previousState == .unknown ? election : []))
+    case .ready where previousState == .down: return TimelineEvent(.repair, "\(name) reports to the leader, and is Ready again.")
     case .ready: return TimelineEvent(.detail, "\(name) reports to the leader, and is Ready.")
     case .unknown:
       return TimelineEvent(.detail, "The new leader calls \(name) Unknown until it reports.", because: election)
@@ -71,26 +71,26 @@ struct StoreEventBuilder {
 
   // MARK: Services
 
-  private func serviceEvents(_ was: Service?, _ service: Service?) -> [TimelineEvent] {
-    guard let id = (service ?? was)?.id, let name = (service ?? was)?.name else { return [] }
-    let size = TimelineEvent.Key(.size, id)
-    let spec = TimelineEvent.Key(.spec, id)
+  private func makeServiceEvents(from oldService: Service?, to service: Service?) -> [TimelineEvent] {
+    guard let id = (service ?? oldService)?.id, let name = (service ?? oldService)?.name else { return [] }
+    let size = TimelineEvent.CauseKey(.size, id)
+    let spec = TimelineEvent.CauseKey(.spec, id)
     guard let service else {
       return [TimelineEvent(.deploy, "Service \(name) is removed.", about: ["\(id)"], keys: [size])]
     }
     let after = service.spec.value
-    guard let was else {
+    guard let oldService else {
       let count = after.replicas.map { $0 == 1 ? "1 task" : "\($0) tasks" } ?? "on each node a task"
       let text = "Service \(name) is created: \(count) of \(after.task.image)."
       return [TimelineEvent(.deploy, text, about: ["\(id)"], keys: [size, spec])]
     }
-    let before = was.spec.value
+    let before = oldService.spec.value
     var result: [TimelineEvent] = []
     if let from = before.replicas, let to = after.replicas, from != to {
       result.append(TimelineEvent(.deploy, "Service \(name) is scaled from \(from) to \(to).", keys: [size]))
     }
-    let status = service.updateStatus?.state == was.updateStatus?.state ? nil : service.updateStatus
-    let changes = after.changes(from: before)
+    let status = service.updateStatus?.state == oldService.updateStatus?.state ? nil : service.updateStatus
+    let changes = after.describeChanges(from: before)
     if !changes.isEmpty {
       let verb = status?.state == .rollbackStarted ? "is rolled back" : "is changed"
       result.append(
@@ -99,17 +99,17 @@ struct StoreEventBuilder {
           because: status?.failedTaskKeys ?? [])
       )
     }
-    if let status, let news = updateEvent(status, of: service) { result.append(news) }
+    if let status, let news = makeUpdateEvent(for: status, of: service) { result.append(news) }
     return result.addingSubjects(["\(id)"])
   }
 
-  private func updateEvent(_ status: UpdateStatus, of service: Service) -> TimelineEvent? {
-    let what = "The \(status.state.word.hasPrefix("rollback") ? "rollback" : "update") of \(service.name)"
+  private func makeUpdateEvent(for status: UpdateStatus, of service: Service) -> TimelineEvent? {
+    let what = "The \(status.state.apiName.hasPrefix("rollback") ? "rollback" : "update") of \(service.name)"
     switch status.state {
     case .updating:
       let config = service.spec.value.update ?? UpdateConfig()
       let pace = config.parallelism == 0 ? "all tasks at once" : "\(config.parallelism) at a time"
-      return TimelineEvent(.news, "\(what) begins: \(pace), \(config.order.word).")
+      return TimelineEvent(.news, "\(what) begins: \(pace), \(config.order.apiName).")
     case .paused, .rollbackPaused:
       return TimelineEvent(
         .failure, "\(what) is paused, because a new task has failed.", because: status.failedTaskKeys)
@@ -132,14 +132,14 @@ extension Availability {
 extension UpdateStatus {
   /// The timeline key of the task failure that stopped this update, if any. The task's ID is parsed from the end of
   /// Docker's status message.
-  fileprivate var failedTaskKeys: [TimelineEvent.Key] {
+  fileprivate var failedTaskKeys: [TimelineEvent.CauseKey] {
     message.split(separator: " ").suffix(1).compactMap { TaskID(String($0)) }.map { .init(.end, $0) }
   }
 }
 
 extension ServiceSpec {
   /// Describes the changes from an older spec that affect the service's tasks.
-  fileprivate func changes(from old: ServiceSpec) -> [String] {
+  fileprivate func describeChanges(from old: ServiceSpec) -> [String] {
     let was = old.task.container
     let now = task.container
     let parts: [(isChanged: Bool, words: String)] = [

@@ -13,18 +13,18 @@ struct MachineRowBuilder {
   let world: World
   let roster: MembershipCache
 
-  func row(of host: HostID) -> JSON {
+  func makeRow(for host: HostID) -> JSON {
     let node = world.node(host)
     let running = node.isUp ? node.engine.containers.filter(\.state.isRunning) : []
     return [
       "number": .of(host.index), "address": .of(world.plan.nodes[host.index].ip), "up": .bool(node.isUp),
-      "frozen": .bool(world.isFrozen(host)), "swarm": .of(node.localState.word),
+      "frozen": .bool(world.isFrozen(host)), "swarm": .of(node.localState.apiName),
       "member": .of(node.nodeID?.description),
-      "raft": raftStatusJSON(of: node), "containers": .array(running.map(row)),
+      "raft": raftStatusJSON(of: node), "containers": .array(running.map(makeRow)),
     ]
   }
 
-  private func row(of container: Container) -> JSON {
+  private func makeRow(for container: Container) -> JSON {
     [
       "name": .of(container.name), "task": .of(container.task?.value.taskID),
       "health": .of(container.health?.status.text),
@@ -34,7 +34,7 @@ struct MachineRowBuilder {
   private func raftStatusJSON(of node: SwarmNode) -> JSON {
     guard let status = node.raftStatus, let store = node.store else { return .null }
     let members = node.raftMembers
-    func name(_ member: NodeID) -> String { roster.name(of: member, in: store, world) }
+    func nodeName(of nodeID: NodeID) -> String { roster.displayName(of: nodeID, in: store, world: world) }
     let role =
       switch status.role {
       case .follower: "follower"
@@ -43,9 +43,9 @@ struct MachineRowBuilder {
       }
     return [
       "role": .of(role), "term": .of(status.term), "applied": .of(status.applied),
-      "leader": .of(members.first { $0.id == status.leader }.map { name($0.node) }),
-      "managers": .of(members.map { name($0.node) }.sorted()),
-      "unreachable": .of(members.filter { !$0.isReachable }.map { name($0.node) }.sorted()),
+      "leader": .of(members.first { $0.id == status.leader }.map { nodeName(of: $0.node) }),
+      "managers": .of(members.map { nodeName(of: $0.node) }.sorted()),
+      "unreachable": .of(members.filter { !$0.isReachable }.map { nodeName(of: $0.node) }.sorted()),
     ]
   }
 

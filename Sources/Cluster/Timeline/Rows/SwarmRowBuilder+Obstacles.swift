@@ -17,35 +17,35 @@ package struct PlacementObstacle {
 /// give its reason.
 extension SwarmRowBuilder {
   /// Adds a row with the placement obstacles for each service that has an unschedulable task.
-  func addObstacles(to rows: inout SortedMap<String, JSON>) {
+  func addPlacementObstacleRows(to rows: inout SortedMap<String, JSON>) {
     var stuck = SortedMap<ServiceID, SwarmTask>()
     for (_, task) in store.tasks where task.value.isStuck {
       if let service = task.value.serviceID { stuck[service] = task.value }
     }
     if stuck.isEmpty { return }
-    for (service, found) in zip(stuck.keys, placementObstacles(to: Array(stuck.values))) {
+    for (service, found) in zip(stuck.keys, placementObstacles(for: Array(stuck.values))) {
       rows[service.description] = ["reasons": .of(found.map(\.message))]
     }
   }
 
   /// Returns, for each task, the reasons why nodes cannot run it.
-  package func placementObstacles(to tasks: [SwarmTask]) -> [[PlacementObstacle]] {
+  package func placementObstacles(for tasks: [SwarmTask]) -> [[PlacementObstacle]] {
     // A separate scheduler instance applies the same filters as the leader's scheduler.
     var scheduler = Scheduler()
     var rng = SeededRNG(seed: 0, label: "obstacles")
-    scheduler.start(store, at: world.now, rng: &rng)
+    scheduler.start(with: store, at: world.now, rng: &rng)
     return tasks.map { task in
       var groups = SortedMap<String, (verb: String, obstacle: PlacementObstacle)>()
-      for (id, failed) in scheduler.filterResults(on: task) where task.nodeID ?? id == id {
+      for (id, failed) in scheduler.filterResults(for: task) where task.nodeID ?? id == id {
         guard let failed, let node = store.nodes[id]?.value else { continue }
-        let (one, many, object) = failurePhrase(of: node, failed, for: task)
+        let (one, many, object) = failurePhrase(of: node, filter: failed, for: task)
         let isFirst = !groups.contains(object)
         groups[object, default: (one, PlacementObstacle(filter: failed))].obstacle.nodes.append(node)
         if !isFirst { groups[existing: object].verb = many }
       }
       return groups.map { object, group in
         var obstacle = group.obstacle
-        let names = obstacle.nodes.map { nodeName($0.id) }.sorted()
+        let names = obstacle.nodes.map { nodeName(of: $0.id) }.sorted()
         obstacle.message =
           "\(names.count) node\(names.count == 1 ? "" : "s") \(group.verb) \(object): \(names.englishList)."
         return obstacle
@@ -54,12 +54,12 @@ extension SwarmRowBuilder {
   }
 
   /// Describes why a node fails a filter: the singular verb, the plural verb, and the rest of the sentence.
-  private func failurePhrase(of node: Node, _ filter: PlacementFilter, for task: SwarmTask) -> (String, String, String)
+  private func failurePhrase(of node: Node, filter: PlacementFilter, for task: SwarmTask) -> (String, String, String)
   {
     switch filter {
     case .ready where node.status.state == .ready:
       return ("is", "are", node.spec.availability == .drain ? "drained" : "paused")
-    case .ready: return ("is", "are", node.status.state.word)
+    case .ready: return ("is", "are", node.status.state.apiName)
     case .resource: return ("lacks", "lack", missingResources(on: node, for: task).englishList)
     case .constraint:
       let unmet = task.spec.placement?.constraints.first { (try? Constraint($0))?.allows(node) == false }
@@ -73,7 +73,7 @@ extension SwarmRowBuilder {
   }
 
   /// Returns a node's unreserved CPU and memory, ignoring the reservations of one service.
-  package func unreservedResources(on node: Node, besides service: ServiceID? = nil) -> Resources {
+  package func unreservedResources(on node: Node, excludingService service: ServiceID? = nil) -> Resources {
     var free = node.description?.resources ?? Resources()
     for task in store.tasks(on: node.id).map(\.value) where !task.status.state.isTerminal {
       guard task.serviceID != service, let reserved = task.spec.resources?.reservations else { continue }

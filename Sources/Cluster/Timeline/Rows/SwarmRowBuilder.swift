@@ -15,41 +15,41 @@ package struct SwarmRowBuilder {
   let roster: MembershipCache
 
   /// Calls `set` with the row of each object that differs from another store, or with nil for a removed object.
-  func forEachChangedRow(since other: Store, _ set: (DashboardSnapshot.Kind, String, JSON?) -> Void) {
-    func compare<Key, Object: StoreObject>(
-      _ kind: DashboardSnapshot.Kind, _ table: (Store) -> SortedMap<Key, Shared<Object>>, _ row: (Object) -> JSON?
+  func forEachChangedRow(since other: Store, _ set: (DashboardSnapshot.RowKind, String, JSON?) -> Void) {
+    func reportChangedRows<Key, Object: StoreObject>(
+      kind: DashboardSnapshot.RowKind, table: (Store) -> SortedMap<Key, Shared<Object>>, makeRow row: (Object) -> JSON?
     ) {
       for (old, new) in table(store).differences(from: table(other)) {
         if let id = (new ?? old)?.id { set(kind, "\(id)", new.flatMap(row)) }
       }
     }
-    compare(.members, \.nodes, makeRow)
-    compare(.services, \.services, makeRow)
-    compare(.tasks, \.tasks, makeRow)
-    compare(.networks, \.networks, makeRow)
+    reportChangedRows(kind: .members, table: \.nodes, makeRow: makeRow)
+    reportChangedRows(kind: .services, table: \.services, makeRow: makeRow)
+    reportChangedRows(kind: .tasks, table: \.tasks, makeRow: makeRow)
+    reportChangedRows(kind: .networks, table: \.networks, makeRow: makeRow)
   }
 
   /// Adds a dashboard row for each object whose state in this manager's own store differs from the swarm's committed
   /// state.
-  func addDivergentRows(of host: HostID, to beliefs: inout SortedMap<String, JSON>) {
+  func addDivergentRows(of host: HostID, to divergentRows: inout SortedMap<String, JSON>) {
     guard let own = world[host].store else { return }
     let manager = world.name(of: host)
     SwarmRowBuilder(store: own, world: world, roster: roster).forEachChangedRow(since: store) { kind, id, row in
-      beliefs["\(manager)/\(id)"] = [
+      divergentRows["\(manager)/\(id)"] = [
         "manager": .of(manager), "kind": .of(kind.rawValue), "of": .of(id), "row": row ?? .null,
       ]
     }
   }
 
-  package func host(of member: NodeID) -> HostID? { roster.host(of: member, in: store, world) }
+  package func host(of member: NodeID) -> HostID? { roster.host(of: member, in: store, world: world) }
 
-  package func nodeName(_ member: NodeID) -> String { roster.name(of: member, in: store, world) }
+  package func nodeName(of nodeID: NodeID) -> String { roster.displayName(of: nodeID, in: store, world: world) }
 
   private func makeRow(_ node: Node) -> JSON? {
     [
-      "node": .of(nodeName(node.id)), "hostname": .of(node.hostname), "role": .of(node.role.word),
-      "status": .of(node.status.state.word),
-      "availability": .of(node.spec.availability.word), "labels": .of(node.spec.annotations.labels),
+      "node": .of(nodeName(of: node.id)), "hostname": .of(node.hostname), "role": .of(node.role.apiName),
+      "status": .of(node.status.state.apiName),
+      "availability": .of(node.spec.availability.apiName), "labels": .of(node.spec.annotations.labels),
       "resources": resourcesJSON(node.description?.resources), "created": .of(node.meta.createdAt),
     ]
   }
@@ -58,16 +58,16 @@ package struct SwarmRowBuilder {
     let spec = service.spec.value
     let ports = service.endpoint?.ports.map { port -> JSON in
       [
-        "published": .of(port.publishedPort), "target": .of(port.targetPort), "protocol": .of(port.protocol.word),
-        "mode": .of(port.mode.word),
+        "published": .of(port.publishedPort), "target": .of(port.targetPort), "protocol": .of(port.protocol.apiName),
+        "mode": .of(port.mode.apiName),
       ]
     }
     let update = service.updateStatus.map { status -> JSON in
-      ["state": .of(status.state.word), "message": .of(status.message)]
+      ["state": .of(status.state.apiName), "message": .of(status.message)]
     }
     let ingress = spec.publishesByMesh ? store.ingressNetwork?.value.id.description : nil
     return [
-      "name": .of(service.name), "image": .of(spec.task.image), "mode": .of(spec.mode.word),
+      "name": .of(service.name), "image": .of(spec.task.image), "mode": .of(spec.mode.apiName),
       "replicas": spec.replicas.map { .of($0) } ?? .null, "template": .of(spec.task.fingerprint),
       "update": update ?? .null,
       "ports": .array(ports ?? []), "networks": .of(spec.joinedNetworks.map(\.target) + [ingress].compactMap { $0 }),
@@ -79,8 +79,8 @@ package struct SwarmRowBuilder {
     guard let service = task.serviceID else { return nil }
     let node = task.nodeID.map(nodeName)
     return [
-      "name": .of(task.label(on: node)), "service": .of(service.description), "node": .of(node),
-      "state": .of(task.status.state.word), "desired": .of(task.desiredState.word), "error": .of(task.status.error),
+      "name": .of(task.shortName(onNode: node)), "service": .of(service.description), "node": .of(node),
+      "state": .of(task.status.state.apiName), "desired": .of(task.desiredState.apiName), "error": .of(task.status.error),
       "image": .of(task.spec.image), "template": .of(task.spec.fingerprint),
       "reserved": resourcesJSON(task.spec.resources?.reservations), "created": .of(task.meta.createdAt),
     ]
@@ -123,7 +123,7 @@ extension TaskSpec {
 
 extension SwarmTask {
   /// Returns the task's short name: `web.2`, or `agent.worker1` for a global service.
-  package func label(on node: String?) -> String {
+  package func shortName(onNode node: String?) -> String {
     "\(serviceSpec.value.name).\(serviceSpec.value.mode.isGlobal ? node ?? "" : String(slot))"
   }
 }

@@ -40,9 +40,9 @@ extension World {
       case "--runtime-to-permanent": saveFirewallRules(rules, at: tool.permanentPath, on: host)
       case "--get-default-zone": return NodeCommandReply(output: "public\n")
       case "--list-ports", "--list-services", "--list-sources", "--list-all":
-        return NodeCommandReply(output: Self.formatFirewalldRules(String(name.dropFirst(7)), of: rules))
+        return NodeCommandReply(output: Self.formatFirewalldRules(ofKind: String(name.dropFirst(7)), in: rules))
       default:
-        let rule = try Self.parseFirewalldRule(name, value, in: zone, command)
+        let rule = try Self.parseFirewalldRule(option: name, value: value, zone: zone, command: command)
         let isThere = rules.contains(rule)
         if name.hasPrefix("--query") {
           return NodeCommandReply(output: isThere ? "yes\n" : "no\n", code: isThere ? 0 : 1)
@@ -60,12 +60,12 @@ extension World {
     if isPermanent {
       saveFirewallRules(rules, at: tool.permanentPath, on: host)
     } else {
-      activateFirewallRules(rules, of: tool, on: host, opening: added)
+      activateFirewallRules(rules, of: tool, on: host, newRules: added)
     }
     return reply
   }
 
-  private static func parseFirewalldRule(_ option: String, _ value: String, in zone: String, _ command: NodeCommand)
+  private static func parseFirewalldRule(option: String, value: String, zone: String, command: NodeCommand)
     throws(NodeCommandError) -> FirewallRule
   {
     let words = option.split(separator: "-")
@@ -87,7 +87,7 @@ extension World {
     return rule
   }
 
-  private static func formatFirewalldRules(_ kind: String, of rules: [FirewallRule]) -> String {
+  private static func formatFirewalldRules(ofKind kind: String, in rules: [FirewallRule]) -> String {
     let lists = [
       ("sources", rules.filter { $0.source != "any" }.map(\.source)),
       ("services", rules.filter(\.isService).map(\.target).sorted()),

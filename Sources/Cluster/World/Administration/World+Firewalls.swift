@@ -31,20 +31,20 @@ extension World {
   mutating func reloadFirewall(_ tool: FirewallTool, on host: HostID) {
     let before = readFirewallRules(at: tool.activePath, on: host)
     let permanent = readFirewallRules(at: tool.permanentPath, on: host)
-    activateFirewallRules(permanent, of: tool, on: host, opening: permanent.filter { !before.contains($0) })
+    activateFirewallRules(permanent, of: tool, on: host, newRules: permanent.filter { !before.contains($0) })
   }
 
   /// Puts `rules` in force. New rules that allow a port also end `block-port` and `reject-port` faults on that port.
   mutating func activateFirewallRules(
-    _ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, opening new: [FirewallRule]
+    _ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, newRules: [FirewallRule]
   ) {
     saveFirewallRules(rules, at: tool.activePath, on: host)
-    changeFleet { $0.installFirewalls(of: host) }
-    let opened = new.filter { $0.action == "allow" }.flatMap { $0.filterRules ?? [] }
+    changeRunningMachines { $0.installFirewalls(of: host) }
+    let opened = newRules.filter { $0.action == "allow" }.flatMap { $0.filterRules ?? [] }
     for active in faults.active {
       guard let port = active.fault.closedPort, active.fault.hosts == [host] else { continue }
-      let closed = [TransportProtocol.tcp, .udp].filter { active.fault.closes(port, of: host, over: $0) }
-      let left = closed.filter { transport in !opened.contains { $0.covers(port, datagrams: transport == .udp) } }
+      let closed = [TransportProtocol.tcp, .udp].filter { active.fault.closesPort(port, of: host, over: $0) }
+      let left = closed.filter { transport in !opened.contains { $0.matches(port: port, isUDP: transport == .udp) } }
       if left == closed { continue }
       applyFault(.healFault(active.id))
       for transport in left { applyFault(.blockPort(host, port, over: transport)) }
@@ -60,16 +60,16 @@ extension World {
     network.setFirewalls(firewalls, of: host, at: now)
   }
 
-  func isFirewalldEnabled(_ host: HostID) -> Bool { self[host].engine.machineFiles.exists(Self.firewalldLink) }
+  func isFirewalldEnabled(on host: HostID) -> Bool { self[host].engine.machineFiles.exists(Self.firewalldLink) }
 
-  mutating func setFirewalldEnabled(_ starts: Bool, on host: HostID) {
-    writeNodeFile(starts ? "" : nil, to: Self.firewalldLink, on: host)
+  mutating func setFirewalldEnabled(_ isEnabled: Bool, on host: HostID) {
+    writeNodeFile(isEnabled ? "" : nil, to: Self.firewalldLink, on: host)
   }
 
   /// Drops firewalld's runtime rules at boot, and starts firewalld if it is enabled.
   mutating func bootFirewalld(of host: HostID) {
     setFirewall(.firewalld, isOn: false, on: host)
-    if isFirewalldEnabled(host) { setFirewall(.firewalld, isOn: true, on: host) }
+    if isFirewalldEnabled(on: host) { setFirewall(.firewalld, isOn: true, on: host) }
   }
 
   /// Writes a file on the node, or removes the file if `text` is nil.
@@ -79,7 +79,7 @@ extension World {
       try? files.remove(path, recursive: true)
       guard let text else { return }
       try? files.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: now)
-      try? files.write(path, Array(text.utf8), at: now)
+      try? files.write(path, contents: Array(text.utf8), at: now)
     }
   }
 }

@@ -11,8 +11,8 @@ struct JournalLine {
   let message: String
   let isError: Bool
 
-  func formatted(on hostname: String) -> String {
-    let date = Epoch.fixed.date(instant).rfc1123("UTC").split(separator: " ")
+  func formatted(hostname: String) -> String {
+    let date = Epoch.fixed.date(instant).rfc1123Text(zone: "UTC").split(separator: " ")
     return "\(date[2]) \(date[1]) \(date[4]) \(hostname) \(speaker): \(message)\n"
   }
 }
@@ -20,10 +20,10 @@ struct JournalLine {
 extension EngineJournal.Entry {
   /// The journal lines that systemd and dockerd write for this entry. Source: systemd 252; a real 28.5.2 engine.
   var lines: [JournalLine] {
-    func systemd(_ text: String, isError: Bool = false) -> JournalLine {
+    func makeSystemdLine(_ text: String, isError: Bool = false) -> JournalLine {
       JournalLine(instant: instant, speaker: "systemd[1]", message: text, isError: isError)
     }
-    func dockerd(_ level: String, _ text: String) -> JournalLine {
+    func makeDockerdLine(level: String, text: String) -> JournalLine {
       let message = "time=\"\(Epoch.fixed.date(instant).rfc3339Nano)\" level=\(level) \(text)"
       return JournalLine(instant: instant, speaker: "dockerd", message: message, isError: level == "error")
     }
@@ -31,19 +31,19 @@ extension EngineJournal.Entry {
     switch event {
     case .started:
       let steps = ["Starting up", "Daemon has completed initialization", "API listen on /run/docker.sock"]
-      return [systemd("Starting \(unit)...")] + steps.map { dockerd("info", "msg=\"\($0)\"") } + [
-        systemd("Started \(unit).")
+      return [makeSystemdLine("Starting \(unit)...")] + steps.map { makeDockerdLine(level: "info", text: "msg=\"\($0)\"") } + [
+        makeSystemdLine("Started \(unit).")
       ]
-    case .stopped: return [dockerd("info", "msg=\"Daemon shutdown complete\""), systemd("Stopped \(unit).")]
-    case .killed: return [systemd("docker.service: Main process exited, code=killed, status=9/KILL", isError: true)]
-    case .reloaded: return [dockerd("info", "msg=\"Reloaded configuration\""), systemd("Reloaded \(unit).")]
-    case .error(let text): return [dockerd("error", text)]
+    case .stopped: return [makeDockerdLine(level: "info", text: "msg=\"Daemon shutdown complete\""), makeSystemdLine("Stopped \(unit).")]
+    case .killed: return [makeSystemdLine("docker.service: Main process exited, code=killed, status=9/KILL", isError: true)]
+    case .reloaded: return [makeDockerdLine(level: "info", text: "msg=\"Reloaded configuration\""), makeSystemdLine("Reloaded \(unit).")]
+    case .error(let text): return [makeDockerdLine(level: "error", text: text)]
     case .failed(let reason):
       return [
-        systemd("Starting \(unit)..."),
+        makeSystemdLine("Starting \(unit)..."),
         JournalLine(instant: instant, speaker: "dockerd", message: reason, isError: true),
-        systemd("docker.service: Main process exited, code=exited, status=1/FAILURE"),
-        systemd("Failed to start \(unit).", isError: true),
+        makeSystemdLine("docker.service: Main process exited, code=exited, status=1/FAILURE"),
+        makeSystemdLine("Failed to start \(unit).", isError: true),
       ]
     }
   }
@@ -82,11 +82,11 @@ private struct JournalQuery {
   }
 
   /// Splits `-xeu` into three options, and `-n5` or `--lines=5` into an option and its value.
-  private static func splitOptions(_ word: String) -> [String] {
-    if word.hasPrefix("--") { return word.split(separator: "=", maxSplits: 1).map(String.init) }
-    guard word.first == "-", word.dropFirst().first?.isLetter == true else { return [word] }
-    let flags = word.dropFirst().prefix { !"unSpo".contains($0) }
-    let rest = word.dropFirst(flags.count + 1)
+  private static func splitOptions(_ argument: String) -> [String] {
+    if argument.hasPrefix("--") { return argument.split(separator: "=", maxSplits: 1).map(String.init) }
+    guard argument.first == "-", argument.dropFirst().first?.isLetter == true else { return [argument] }
+    let flags = argument.dropFirst().prefix { !"unSpo".contains($0) }
+    let rest = argument.dropFirst(flags.count + 1)
     return (flags + rest.prefix(1)).map { "-\($0)" } + (rest.count > 1 ? [String(rest.dropFirst())] : [])
   }
 
@@ -112,7 +112,7 @@ extension World {
       .filter { $0.isError || !query.wantsErrors }
     if seen == nil { lines = lines.suffix(query.follows && query.count == .max ? 10 : query.count) }
     if query.isReversed { lines.reverse() }
-    let text = lines.map { query.isBare ? $0.message + "\n" : $0.formatted(on: self[command.host].hostname) }.joined()
+    let text = lines.map { query.isBare ? $0.message + "\n" : $0.formatted(hostname: self[command.host].hostname) }.joined()
     if query.follows { return NodeCommandReply(output: text, code: nil) }
     return NodeCommandReply(output: text.isEmpty ? "-- No entries --\n" : text)
   }

@@ -40,13 +40,13 @@ extension World {
   /// How long a reboot takes, including the shutdown.
   private static let rebootTime: Duration = .seconds(20)
 
-  mutating func continueNodeCommand(_ id: Int) {
-    guard var command = nodeCommands.removeValue(id), self[laptop].engine.awaitsNodeCommand(id) else { return }
+  mutating func resumeNodeCommand(id: Int) {
+    guard var command = nodeCommands.removeValue(id), self[laptop].engine.isNodeCommandPending(id: id) else { return }
     let reply: NodeCommandReply
     do { reply = try runNodeCommand(&command) } catch {
       reply = NodeCommandReply(error: error.message + "\n", code: error.code)
     }
-    changeEngine(of: laptop) { $0.answerNodeCommand(id, with: reply, at: $1, into: &$2) }
+    changeEngine(of: laptop) { $0.answerNodeCommand(id: id, with: reply, at: $1, into: &$2) }
     if reply.code != nil { return }
     nodeCommands[id] = command
     queue.schedule(.nodeCommand(id), at: now + .milliseconds(250), causedBy: 0)
@@ -61,15 +61,15 @@ extension World {
     case "netstat", "ss":
       return NodeCommandReply(
         output: ListeningSocketInfo.formatListing(
-          listeningSockets(of: command.host), [command.name] + command.arguments))
+          of: listeningSockets(of: command.host), commandLine: [command.name] + command.arguments))
     case "exportfs": return try runExportfs(command)
     case "ip", "ifconfig": applyFault(command.arguments.last == "up" ? .heal(command.host) : .cut(command.host))
-    default: try shutDown(by: command)
+    default: try runShutdownCommand(command)
     }
     return NodeCommandReply()
   }
 
-  private mutating func shutDown(by command: NodeCommand) throws(NodeCommandError) {
+  private mutating func runShutdownCommand(_ command: NodeCommand) throws(NodeCommandError) {
     let words = command.arguments
     let isLater = command.name == "shutdown" && !words.contains { ["now", "0", "+0"].contains($0) }
     if isLater || !words.allSatisfy(["now", "0", "+0", "-r", "-h", "-P", "-p", "--reboot", "--poweroff"].contains) {

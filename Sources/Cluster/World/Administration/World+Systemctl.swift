@@ -44,7 +44,7 @@ extension World {
       guard let unit = SystemdUnit(name) else {
         throw command.failure("Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", code: 5)
       }
-      let one = try runUnitAction(verb, on: unit, isNow: options.contains("--now"), &command)
+      let one = try runUnitAction(verb, on: unit, hasNowFlag: options.contains("--now"), command: &command)
       if one.code == nil { return one }
       (reply.output, reply.code) = (reply.output + one.output, one.code == 0 ? reply.code : one.code)
     }
@@ -52,7 +52,7 @@ extension World {
     return reply
   }
 
-  private mutating func runUnitAction(_ verb: String, on unit: SystemdUnit, isNow: Bool, _ command: inout NodeCommand)
+  private mutating func runUnitAction(_ verb: String, on unit: SystemdUnit, hasNowFlag isNow: Bool, command: inout NodeCommand)
     throws(NodeCommandError) -> NodeCommandReply
   {
     let host = command.host
@@ -62,7 +62,7 @@ extension World {
       return NodeCommandReply(
         output: (verb == "status" ? "Active: " : "") + state + "\n", code: state == "active" ? 0 : 3)
     case ("status", .docker): return dockerStatus(on: host)
-    case ("is-enabled", .firewall(.firewalld)) where !isFirewalldEnabled(host):
+    case ("is-enabled", .firewall(.firewalld)) where !isFirewalldEnabled(on: host):
       return NodeCommandReply(output: "disabled\n", code: 1)
     case ("is-enabled", _): return NodeCommandReply(output: "enabled\n")
     case ("enable", .firewall(.firewalld)), ("disable", .firewall(.firewalld)):
@@ -76,8 +76,8 @@ extension World {
     case ("reload", .docker):
       if !self[host].isUp { throw command.failure("docker.service is not active, cannot reload.") }
       reloadDaemon(of: host)
-    case ("start", .docker), ("stop", .docker), ("restart", .docker): return try controlEngine(verb, &command)
-    case ("enable", .docker) where isNow: return try controlEngine("start", &command)
+    case ("start", .docker), ("stop", .docker), ("restart", .docker): return try runDockerUnitAction(verb, command: &command)
+    case ("enable", .docker) where isNow: return try runDockerUnitAction("start", command: &command)
     case ("enable", _), ("start", _), ("restart", .nfs), ("reload", .nfs): break
     default:
       throw command.unsupportedError(
@@ -87,7 +87,7 @@ extension World {
   }
 
   /// Starts, stops or restarts the node's engine. A stop waits until the engine is down.
-  private mutating func controlEngine(_ verb: String, _ command: inout NodeCommand) throws(NodeCommandError)
+  private mutating func runDockerUnitAction(_ verb: String, command: inout NodeCommand) throws(NodeCommandError)
     -> NodeCommandReply
   {
     let host = command.host
@@ -98,7 +98,7 @@ extension World {
     command.progress = 0
     if nodeSlots[host].isStopping { return NodeCommandReply(code: nil) }
     if verb == "stop" || self[host].isUp { return NodeCommandReply() }
-    changeFleet { $0.startMachine(host) }
+    changeRunningMachines { $0.startMachine(host) }
     if self[host].isUp { return NodeCommandReply() }
     throw command.failure(
       "Job for docker.service failed because the control process exited with error code.\n"
@@ -129,7 +129,7 @@ extension World {
       case "failed": ("×", "Result: exit-code")
       default: ("○", "dead")
       }
-    let since = Epoch.fixed.date(self[host].journal.lastChange?.instant ?? .zero).dateAndTime(" ")
+    let since = Epoch.fixed.date(self[host].journal.lastChange?.instant ?? .zero).dateAndTime(separator: " ")
     let head = """
       \(mark) docker.service - Docker Application Container Engine
            Loaded: loaded (/lib/systemd/system/docker.service; enabled; preset: enabled)
@@ -140,6 +140,6 @@ extension World {
       """
     let lines = self[host].journal.entries.suffix(10).flatMap { $0.lines }.suffix(10)
     return NodeCommandReply(
-      output: head + lines.map { $0.formatted(on: self[host].hostname) }.joined(), code: state == "active" ? 0 : 3)
+      output: head + lines.map { $0.formatted(hostname: self[host].hostname) }.joined(), code: state == "active" ? 0 : 3)
   }
 }

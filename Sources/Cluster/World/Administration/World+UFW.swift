@@ -31,32 +31,32 @@ extension World {
       }
       output = "Default \(direction) policy changed to '\(words[1])'\n(be sure to update your rules accordingly)"
     default:
-      let done = try Self.editUFWRules(&rules, as: words, command)
+      let done = try Self.editUFWRules(&rules, arguments: words, command: command)
       output = isOn || !done.hasPrefix("Rule") ? done : "Rules updated"
     }
-    let named = (try? Self.parseUFWRule(words[...], command)).map { [$0] } ?? []
-    activateFirewallRules(rules, of: .ufw, on: host, opening: named + rules.filter { !before.contains($0) })
+    let named = (try? Self.parseUFWRule(words[...], command: command)).map { [$0] } ?? []
+    activateFirewallRules(rules, of: .ufw, on: host, newRules: named + rules.filter { !before.contains($0) })
     return NodeCommandReply(output: output + "\n")
   }
 
-  private static func editUFWRules(_ all: inout [FirewallRule], as words: [String], _ command: NodeCommand)
+  private static func editUFWRules(_ all: inout [FirewallRule], arguments: [String], command: NodeCommand)
     throws(NodeCommandError) -> String
   {
     let policy = all.filter { $0.target == "default" }
-    let number = words.dropFirst().first.flatMap { Int($0) }
+    let number = arguments.dropFirst().first.flatMap { Int($0) }
     all.removeAll { $0.target == "default" }
     defer { all += policy }
-    if words.first == "delete" || words.first == "insert", let number {
+    if arguments.first == "delete" || arguments.first == "insert", let number {
       guard number > 0, number <= all.count else {
         throw command.failure("ERROR: Could not find rule '\(number)'")
       }
-      if words[0] == "delete" { all.remove(at: number - 1) }
-      if words[0] == "insert" { all.insert(try parseUFWRule(words.dropFirst(2), command), at: number - 1) }
-      return words[0] == "delete" ? "Rule deleted" : "Rule inserted"
+      if arguments[0] == "delete" { all.remove(at: number - 1) }
+      if arguments[0] == "insert" { all.insert(try parseUFWRule(arguments.dropFirst(2), command: command), at: number - 1) }
+      return arguments[0] == "delete" ? "Rule deleted" : "Rule inserted"
     }
-    let isPrefixed = words.first == "delete" || words.first == "prepend"
-    let rule = try parseUFWRule(words.dropFirst(isPrefixed ? 1 : 0), command)
-    if words.first == "delete" {
+    let isPrefixed = arguments.first == "delete" || arguments.first == "prepend"
+    let rule = try parseUFWRule(arguments.dropFirst(isPrefixed ? 1 : 0), command: command)
+    if arguments.first == "delete" {
       guard let index = all.firstIndex(of: rule) else { return "Could not delete non-existent rule" }
       all.remove(at: index)
       return "Rule deleted"
@@ -71,12 +71,12 @@ extension World {
   }
 
   /// Parses a rule such as `allow 2377/tcp` or `allow from 10.0.0.0/24 to any port 2377 proto tcp`.
-  private static func parseUFWRule(_ given: ArraySlice<String>, _ command: NodeCommand) throws(NodeCommandError)
+  private static func parseUFWRule(_ arguments: ArraySlice<String>, command: NodeCommand) throws(NodeCommandError)
     -> FirewallRule
   {
     let refusal = command.unsupportedError(
       "this form", use: "write `ufw allow|deny|reject [from ADDRESS to any port] PORT`")
-    var words = given.prefix { $0 != "comment" }
+    var words = arguments.prefix { $0 != "comment" }
     guard let action = words.popFirst(), ["allow", "deny", "reject"].contains(action), !words.isEmpty else {
       throw refusal
     }
@@ -109,13 +109,13 @@ extension World {
   private static func formatUFWStatus(of rules: [FirewallRule], style: String?) -> String {
     let policy = rules.last { $0.target == "default" }?.action ?? "deny"
     let head = "Status: active\n" + (style == "verbose" ? "Default: \(policy) (incoming), allow (outgoing)\n" : "")
-    func named(_ word: String) -> String { word == "any" ? "Anywhere" : word }
+    func displayName(of address: String) -> String { address == "any" ? "Anywhere" : address }
     let rows = rules.filter { $0.target != "default" }.map {
-      [named($0.target), $0.action.uppercased(), named($0.source)]
+      [displayName(of: $0.target), $0.action.uppercased(), displayName(of: $0.source)]
     }
     let lines = ([["To", "Action", "From"], ["--", "------", "----"]] + rows).enumerated().map { index, row in
       let number =
-        if style != "numbered" { "" } else if index < 2 { "     " } else { "[\(String(index - 1).rightAligned(2))] " }
+        if style != "numbered" { "" } else if index < 2 { "     " } else { "[\(String(index - 1).rightAligned(toWidth: 2))] " }
       return number + row[0].padded(to: 26) + " " + row[1].padded(to: 12) + row[2] + "\n"
     }
     return head + (rows.isEmpty ? "" : "\n" + lines.joined())

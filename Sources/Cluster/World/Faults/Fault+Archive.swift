@@ -69,12 +69,12 @@ extension Fault: Archivable {
     default: break
     }
     a.field(&kind)
-    a.list(&some, HostID(0)) { $0.field(&$1.number) }
-    a.list(&others, HostID(0)) { $0.field(&$1.number) }
+    a.list(&some, blank: HostID(0)) { $0.field(&$1.number) }
+    a.list(&others, blank: HostID(0)) { $0.field(&$1.number) }
     a.field(&amount)
     if kind == .task || kind == .registry { a.field(&texts) }
     if !a.isReading { return }
-    guard let fault = Fault(kind, some, others, amount, texts) else { return a.markBroken() }
+    guard let fault = Fault(kind, some, others, amount, texts) else { return a.markCorrupt() }
     self = fault
   }
 

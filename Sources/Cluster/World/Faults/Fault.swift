@@ -87,8 +87,8 @@ public enum Fault: Sendable, Equatable {
   public var isRemedy: Bool { verb?.isRemedy ?? false }
 
   /// Returns whether this is a remedy that ends the given active fault.
-  public func ends(_ lasting: ActiveFault) -> Bool {
-    switch (self, lasting.fault) {
+  public func healsFault(_ activeFault: ActiveFault) -> Bool {
+    switch (self, activeFault.fault) {
     case (.restart(let host), let fault): fault.downedHost == host
     case (.thaw(let host), let fault): fault == .freeze(host)
     case (.heal(let host), let fault): fault == .cut(host)
@@ -96,13 +96,13 @@ public enum Fault: Sendable, Equatable {
     case (.unblockPort(let host, let port, let transport), .blockPort(let other, let blocked, let over)),
       (.unblockPort(let host, let port, let transport), .rejectPort(let other, let blocked, let over)):
       host == other && port == blocked && (transport == nil || transport == over)
-    case (.healFault(let id), _): lasting.id == id
+    case (.healFault(let id), _): activeFault.id == id
     default: false
     }
   }
 
   /// Returns whether this fault blocks all traffic between the two nodes.
-  public func separates(_ a: HostID, _ b: HostID) -> Bool {
+  public func blocksTraffic(between a: HostID, and b: HostID) -> Bool {
     switch self {
     case .block(let one, let other): (one, other) == (a, b) || (one, other) == (b, a)
     case .partition(let some, let others):
@@ -119,7 +119,7 @@ public enum Fault: Sendable, Equatable {
   }
 
   /// Returns whether this fault closes the node's port for the given protocol.
-  func closes(_ port: UInt16, of host: HostID, over transport: TransportProtocol) -> Bool {
+  func closesPort(_ port: UInt16, of host: HostID, over transport: TransportProtocol) -> Bool {
     switch self {
     case .blockPort(host, port, let blocked), .rejectPort(host, port, let blocked):
       blocked == nil || blocked == transport

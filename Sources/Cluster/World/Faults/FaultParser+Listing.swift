@@ -10,7 +10,7 @@ extension FaultParser {
     world.faults.active.map { active in
       [
         active.id.description, commandText(for: active.fault, in: world), "\((world.now - active.since).seconds) s",
-        active.until.map { "\(($0 - world.now).seconds) s" } ?? "", world.effect(of: active).text,
+        active.until.map { "\(($0 - world.now).seconds) s" } ?? "", world.describeEffect(of: active).text,
       ]
     }
   }
@@ -19,7 +19,7 @@ extension FaultParser {
   public static let listingHeader = ["ID", "FAULT", "FOR", "LEFT", "EFFECT"]
 
   /// Formats table rows as aligned columns. `rows` must include the header row.
-  public static func text(ofListing rows: [[String]]) -> String {
+  public static func formatTable(rows: [[String]]) -> String {
     let widths = listingHeader.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
     return rows.map { row in
       let cells = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.count) }
@@ -28,23 +28,23 @@ extension FaultParser {
   }
 
   /// Returns the fault as the command that a user would type, such as `slow worker1 200ms`.
-  public static func commandText(for fault: Fault, in world: any FaultContext) -> String {
-    func names(_ hosts: [HostID]) -> String { hosts.map { world.hostname(of: $0) }.joined(separator: " ") }
+  public static func commandText(for fault: Fault, in world: any FaultTargetCluster) -> String {
+    func formatHostnames(_ hosts: [HostID]) -> String { hosts.map { world.hostname(of: $0) }.joined(separator: " ") }
     let arguments: String
     switch fault {
     case .kill, .powerCut, .stop, .restart, .freeze, .thaw, .wipe, .cut, .heal, .block, .blockOneWay, .unblock,
       .fullDisk:
-      arguments = names(fault.hosts)
-    case .partition(let some, let others): arguments = "\(names(some)) | \(names(others))"
+      arguments = formatHostnames(fault.hosts)
+    case .partition(let some, let others): arguments = "\(formatHostnames(some)) | \(formatHostnames(others))"
     case .blockPort(let host, let port, let transport), .rejectPort(let host, let port, let transport),
       .unblockPort(let host, let port, let transport):
-      arguments = "\(names([host])) \(port)\(transport.map { "/" + $0.name } ?? "")"
-    case .narrowMTU(let host, let size): arguments = "\(names([host])) \(size)"
-    case .slow(let host, let amount), .skew(let host, let amount): arguments = "\(names([host])) \(amount)"
-    case .lossy(let host, let percent): arguments = "\(names([host])) \(percent)%"
+      arguments = "\(formatHostnames([host])) \(port)\(transport.map { "/" + $0.name } ?? "")"
+    case .narrowMTU(let host, let size): arguments = "\(formatHostnames([host])) \(size)"
+    case .slow(let host, let amount), .skew(let host, let amount): arguments = "\(formatHostnames([host])) \(amount)"
+    case .lossy(let host, let percent): arguments = "\(formatHostnames([host])) \(percent)%"
     case .task(_, _, _, let name), .registry(let name, _): arguments = name
     case .healFault(let id): arguments = id.description
-    case .firewall(let host, let tool): return "\(tool.rawValue) on \(names([host]))"
+    case .firewall(let host, let tool): return "\(tool.rawValue) on \(formatHostnames([host]))"
     }
     return "\(fault.verb?.word ?? "") \(arguments)"
   }

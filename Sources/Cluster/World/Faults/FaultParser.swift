@@ -32,18 +32,18 @@ public enum FaultParser {
   }
 
   /// Parses a fault command and resolves its targets in the cluster. The faults are returned in node order.
-  public static func parse(_ words: [String], in world: any FaultContext) throws(ParseError) -> [TimedFault] {
-    var (words, duration) = try extractDuration(from: words)
-    guard let word = words.first else { throw ParseError(reason: "which fault? \(list)", isUsage: true) }
-    words.removeFirst()
-    guard let verb = FaultVerb(word: word) else {
+  public static func parseCommand(_ arguments: [String], in world: any FaultTargetCluster) throws(ParseError) -> [TimedFault] {
+    var (arguments, duration) = try extractDuration(from: arguments)
+    guard let word = arguments.first else { throw ParseError(reason: "which fault? \(list)", isUsage: true) }
+    arguments.removeFirst()
+    guard let verb = FaultVerb(name: word) else {
       throw ParseError(reason: "there is no fault '\(word)': \(list)", isUsage: true)
     }
-    if duration != nil && !verb.lasts {
+    if duration != nil && !verb.isPersistent {
       throw ParseError(reason: "chaos \(word) is a one-time event, so it takes no --for", isUsage: true)
     }
     var targets = FaultTargetResolver(world, forRemedy: verb.isRemedy)
-    return try parseFaults(verb, typedAs: word, words, &targets, in: world).map { fault in
+    return try parseFaults(verb, typedAs: word, arguments: arguments, resolver: &targets, in: world).map { fault in
       let selectors = fault.hosts.count == 1 ? fault.hosts.flatMap { targets.selectors[$0] ?? [] } : []
       return TimedFault(fault: fault, duration: duration, selectors: selectors)
     }
@@ -51,104 +51,104 @@ public enum FaultParser {
 
   /// Parses the arguments of a fault verb. `typedVerb` is the verb or alias that the user typed, for error messages.
   private static func parseFaults(
-    _ verb: FaultVerb, typedAs word: String, _ words: [String], _ targets: inout FaultTargetResolver,
-    in world: any FaultContext
+    _ verb: FaultVerb, typedAs typedVerb: String, arguments: [String], resolver targets: inout FaultTargetResolver,
+    in world: any FaultTargetCluster
   ) throws(ParseError) -> [Fault] {
     switch verb {
-    case .kill: return try resolveNodes(words, word, &targets).map(Fault.kill)
-    case .powerCut: return try resolveNodes(words, word, &targets).map(Fault.powerCut)
-    case .stop: return try resolveNodes(words, word, &targets).map(Fault.stop)
-    case .fillDisk: return try resolveNodes(words, word, &targets).map(Fault.fullDisk)
+    case .kill: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.kill)
+    case .powerCut: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.powerCut)
+    case .stop: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.stop)
+    case .fillDisk: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.fullDisk)
     case .mtu:
-      guard words.count >= 2, let size = words.last.flatMap({ Int($0) }), (68..<1500).contains(size) else {
-        throw usageError(verb)
+      guard arguments.count >= 2, let size = arguments.last.flatMap({ Int($0) }), (68..<1500).contains(size) else {
+        throw usageError(for: verb)
       }
-      return try resolveNodes(words.dropLast(), word, &targets).map { .narrowMTU($0, size) }
+      return try resolveNodes(arguments.dropLast(), verb: typedVerb, resolver: &targets).map { .narrowMTU($0, size) }
     case .skew:
-      let text = words.last ?? ""
-      guard words.count >= 2, let duration = Duration(parsing: String(text.drop { "+-".contains($0) })),
+      let text = arguments.last ?? ""
+      guard arguments.count >= 2, let duration = Duration(parsing: String(text.drop { "+-".contains($0) })),
         duration > .zero,
         duration <= InputLimits.virtualTime
-      else { throw usageError(verb) }
-      return try resolveNodes(words.dropLast(), word, &targets).map {
+      else { throw usageError(for: verb) }
+      return try resolveNodes(arguments.dropLast(), verb: typedVerb, resolver: &targets).map {
         .skew($0, text.hasPrefix("-") ? .zero - duration : duration)
       }
-    case .restart: return try resolveNodes(words, word, &targets).map(Fault.restart)
-    case .freeze: return try resolveNodes(words, word, &targets).map(Fault.freeze)
-    case .thaw: return try resolveNodes(words, word, &targets).map(Fault.thaw)
-    case .wipe: return try resolveNodes(words, word, &targets).map(Fault.wipe)
+    case .restart: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.restart)
+    case .freeze: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.freeze)
+    case .thaw: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.thaw)
+    case .wipe: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.wipe)
     case .slow:
-      guard words.count >= 2, let delay = words.last.flatMap({ Duration(parsing: $0) }), delay > .zero else {
-        throw usageError(verb)
+      guard arguments.count >= 2, let delay = arguments.last.flatMap({ Duration(parsing: $0) }), delay > .zero else {
+        throw usageError(for: verb)
       }
-      return try resolveNodes(words.dropLast(), word, &targets).map { .slow($0, delay) }
+      return try resolveNodes(arguments.dropLast(), verb: typedVerb, resolver: &targets).map { .slow($0, delay) }
     case .lossy:
-      let percent = words.last.flatMap { text in Int(text.hasSuffix("%") ? text.dropLast() : text[...]) }
-      guard words.count >= 2, let percent, (1...99).contains(percent) else { throw usageError(verb) }
-      return try resolveNodes(words.dropLast(), word, &targets).map { .lossy($0, percent: percent) }
-    case .cut: return try resolveNodes(words, word, &targets).map(Fault.cut)
-    case .block: return try parseNodePairs(verb, words, &targets).map { .block($0.0, $0.1) }
-    case .blockOneWay: return try parseNodePairs(verb, words, &targets).map { .blockOneWay($0.0, $0.1) }
-    case .unblock: return try parseNodePairs(verb, words, &targets).map { .unblock($0.0, $0.1) }
+      let percent = arguments.last.flatMap { text in Int(text.hasSuffix("%") ? text.dropLast() : text[...]) }
+      guard arguments.count >= 2, let percent, (1...99).contains(percent) else { throw usageError(for: verb) }
+      return try resolveNodes(arguments.dropLast(), verb: typedVerb, resolver: &targets).map { .lossy($0, percent: percent) }
+    case .cut: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.cut)
+    case .block: return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .block($0.0, $0.1) }
+    case .blockOneWay: return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .blockOneWay($0.0, $0.1) }
+    case .unblock: return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .unblock($0.0, $0.1) }
     case .partition:
-      let sides = words.split(separator: "|", omittingEmptySubsequences: false)
-      guard sides.count == 2 else { throw usageError(verb) }
-      let some = try resolveNodes(Array(sides[0]), word, &targets)
-      let others = try resolveNodes(Array(sides[1]), word, &targets)
+      let sides = arguments.split(separator: "|", omittingEmptySubsequences: false)
+      guard sides.count == 2 else { throw usageError(for: verb) }
+      let some = try resolveNodes(Array(sides[0]), verb: typedVerb, resolver: &targets)
+      let others = try resolveNodes(Array(sides[1]), verb: typedVerb, resolver: &targets)
       if let both = some.first(where: others.contains) {
         throw ParseError(reason: "\(world.hostname(of: both)) is on both sides of the partition")
       }
       return [.partition(some, others)]
-    case .blockPort: return try parsePortFaults(verb, words, &targets, make: Fault.blockPort)
-    case .rejectPort: return try parsePortFaults(verb, words, &targets, make: Fault.rejectPort)
-    case .unblockPort: return try parsePortFaults(verb, words, &targets, make: Fault.unblockPort)
-    case .killTask: return try parseTaskFaults(.kill, verb, words, &targets)
-    case .oom: return try parseTaskFaults(.outOfMemory, verb, words, &targets)
-    case .hang: return try parseTaskFaults(.hang, verb, words, &targets)
-    case .unhealthy: return try parseTaskFaults(.unhealthy, verb, words, &targets)
-    case .registryDown: return [.registry(try registryAddress(verb, words), .down)]
-    case .registryLimit: return [.registry(try registryAddress(verb, words), .rateLimited)]
-    case .heal: return try parseHeal(words, world, &targets)
+    case .blockPort: return try parsePortFaults(for: verb, arguments: arguments, resolver: &targets, makeFault: Fault.blockPort)
+    case .rejectPort: return try parsePortFaults(for: verb, arguments: arguments, resolver: &targets, makeFault: Fault.rejectPort)
+    case .unblockPort: return try parsePortFaults(for: verb, arguments: arguments, resolver: &targets, makeFault: Fault.unblockPort)
+    case .killTask: return try parseTaskFaults(.kill, verb: verb, arguments: arguments, resolver: &targets)
+    case .oom: return try parseTaskFaults(.outOfMemory, verb: verb, arguments: arguments, resolver: &targets)
+    case .hang: return try parseTaskFaults(.hang, verb: verb, arguments: arguments, resolver: &targets)
+    case .unhealthy: return try parseTaskFaults(.unhealthy, verb: verb, arguments: arguments, resolver: &targets)
+    case .registryDown: return [.registry(try parseRegistryAddress(for: verb, arguments: arguments), .down)]
+    case .registryLimit: return [.registry(try parseRegistryAddress(for: verb, arguments: arguments), .rateLimited)]
+    case .heal: return try parseHealCommand(arguments: arguments, in: world, resolver: &targets)
     }
   }
 
   /// Parses two selectors, and returns every pair of distinct nodes with one node from each.
   private static func parseNodePairs(
-    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargetResolver
+    for verb: FaultVerb, arguments: [String], resolver targets: inout FaultTargetResolver
   ) throws(ParseError) -> [(HostID, HostID)] {
-    guard words.count == 2 else { throw usageError(verb) }
-    let some = try targets.resolveHosts(words[0])
-    let others = try targets.resolveHosts(words[1])
+    guard arguments.count == 2 else { throw usageError(for: verb) }
+    let some = try targets.resolveHosts(arguments[0])
+    let others = try targets.resolveHosts(arguments[1])
     let pairs = some.flatMap { a in others.filter { $0 != a }.map { (a, $0) } }
-    if pairs.isEmpty { throw ParseError(reason: "\(words[0]) and \(words[1]) are the same node: name two") }
+    if pairs.isEmpty { throw ParseError(reason: "\(arguments[0]) and \(arguments[1]) are the same node: name two") }
     return pairs
   }
 
   /// Parses `NODES PORT[/udp]`, and returns one fault per node.
   private static func parsePortFaults(
-    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargetResolver,
-    make: (HostID, UInt16, TransportProtocol?) -> Fault
+    for verb: FaultVerb, arguments: [String], resolver targets: inout FaultTargetResolver,
+    makeFault make: (HostID, UInt16, TransportProtocol?) -> Fault
   ) throws(ParseError) -> [Fault] {
-    let parts = (words.last ?? "").split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+    let parts = (arguments.last ?? "").split(separator: "/", omittingEmptySubsequences: false).map(String.init)
     let transport = parts.count == 2 ? TransportProtocol(name: parts[1]) : nil
-    guard words.count >= 2, let port = UInt16(parts[0]), parts.count == 1 || transport != nil else {
-      throw usageError(verb)
+    guard arguments.count >= 2, let port = UInt16(parts[0]), parts.count == 1 || transport != nil else {
+      throw usageError(for: verb)
     }
-    return try resolveNodes(words.dropLast(), verb.word, &targets).map { make($0, port, transport) }
+    return try resolveNodes(arguments.dropLast(), verb: verb.word, resolver: &targets).map { make($0, port, transport) }
   }
 
   /// Parses the optional address of a registry fault. The default, also written `hub`, is Docker Hub.
-  private static func registryAddress(_ verb: FaultVerb, _ words: [String]) throws(ParseError) -> String {
-    if words.count > 1 || words.contains(where: { $0.contains("/") || $0.isEmpty }) { throw usageError(verb) }
-    return words.first.flatMap { $0 == "hub" ? nil : $0 } ?? "docker.io"
+  private static func parseRegistryAddress(for verb: FaultVerb, arguments: [String]) throws(ParseError) -> String {
+    if arguments.count > 1 || arguments.contains(where: { $0.contains("/") || $0.isEmpty }) { throw usageError(for: verb) }
+    return arguments.first.flatMap { $0 == "hub" ? nil : $0 } ?? "docker.io"
   }
 
   private static func parseTaskFaults(
-    _ fault: ContainerFault, _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargetResolver
+    _ fault: ContainerFault, verb: FaultVerb, arguments: [String], resolver targets: inout FaultTargetResolver
   ) throws(ParseError) -> [Fault] {
-    if words.isEmpty { throw usageError(verb) }
+    if arguments.isEmpty { throw usageError(for: verb) }
     var faults: [Fault] = []
-    for word in words {
+    for word in arguments {
       for (name, task) in try targets.resolveTasks(word) {
         if fault == .unhealthy, !task.hasHealthCheck {
           throw ParseError(reason: "\(name) has no health check that could fail: give it one, or try `hang \(name)`")
@@ -160,16 +160,16 @@ public enum FaultParser {
   }
 
   /// Returns the remedies for `chaos heal`, whose arguments are fault IDs, nodes, tasks, registries or `all`.
-  private static func parseHeal(
-    _ words: [String], _ world: any FaultContext, _ targets: inout FaultTargetResolver
+  private static func parseHealCommand(
+    arguments: [String], in world: any FaultTargetCluster, resolver targets: inout FaultTargetResolver
   ) throws(ParseError) -> [Fault] {
-    if words == ["all"] { return world.activeFaults.map { .healFault($0.id) } }
+    if arguments == ["all"] { return world.activeFaults.map { .healFault($0.id) } }
     var ids: [FaultID] = []
-    for word in words where word.hasPrefix("f") {
+    for word in arguments where word.hasPrefix("f") {
       guard let fault = world.activeFaults.first(where: { $0.id.description == word }) else { continue }
       ids.append(fault.id)
     }
-    var others = words.filter { word in !ids.contains { $0.description == word } }
+    var others = arguments.filter { word in !ids.contains { $0.description == word } }
     for word in others where world.host(named: word) == nil {
       let named = world.activeFaults.filter { active in
         switch active.fault {
@@ -186,8 +186,8 @@ public enum FaultParser {
     {
       throw ParseError(reason: "no fault \(gone) is active: `chaos ls` lists the active faults")
     }
-    if !others.isEmpty || words.isEmpty {
-      let hosts = try resolveNodes(others, FaultVerb.heal.word, &targets)
+    if !others.isEmpty || arguments.isEmpty {
+      let hosts = try resolveNodes(others, verb: FaultVerb.heal.word, resolver: &targets)
       for fault in world.activeFaults where fault.fault.hosts.contains(where: hosts.contains) {
         ids.append(fault.id)
       }
@@ -198,16 +198,16 @@ public enum FaultParser {
   private static var list: String { verbs.map(\.word).joined(separator: ", ") }
 
   /// Returns the error for invalid arguments, with the verb's usage and an example.
-  private static func usageError(_ verb: FaultVerb) -> ParseError {
+  private static func usageError(for verb: FaultVerb) -> ParseError {
     let hint = verb.example.contains("|") ? " (quote it: a shell reads | as a pipe)" : ""
     return ParseError(
       reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(verb.example)`\(hint)", isUsage: true)
   }
 
-  private static func extractDuration(from words: [String]) throws(ParseError) -> (words: [String], duration: Duration?)
+  private static func extractDuration(from arguments: [String]) throws(ParseError) -> (words: [String], duration: Duration?)
   {
     // A quoted `partition 'a | b'` arrives as a single argument.
-    var rest = words.flatMap { word in
+    var rest = arguments.flatMap { word in
       word.contains("|") ? word.replacing("|", with: " | ").split(separator: " ").map(String.init) : [word]
     }
     guard let index = rest.firstIndex(where: { $0 == "--for" || $0.hasPrefix("--for=") }) else { return (rest, nil) }
@@ -220,16 +220,16 @@ public enum FaultParser {
   }
 
   private static func resolveNodes(
-    _ words: [String], _ verb: String, _ targets: inout FaultTargetResolver
+    _ arguments: [String], verb: String, resolver targets: inout FaultTargetResolver
   ) throws(ParseError) -> [HostID] {
-    if words.isEmpty { throw ParseError(reason: "chaos \(verb) takes a node: `chaos \(verb) node1`", isUsage: true) }
+    if arguments.isEmpty { throw ParseError(reason: "chaos \(verb) takes a node: `chaos \(verb) node1`", isUsage: true) }
     var hosts: [HostID] = []
-    for word in words { hosts += try targets.resolveHosts(word) }
+    for word in arguments { hosts += try targets.resolveHosts(word) }
     return hosts.sorted().reduce(into: []) { if $0.last != $1 { $0.append($1) } }
   }
 
   /// Returns whether a name matches a glob pattern in which `*` stands for any text.
-  public static func matches(_ pattern: String, _ name: String) -> Bool {
+  public static func matchesGlob(pattern: String, name: String) -> Bool {
     PathPattern(pattern).matches(name)
   }
 }

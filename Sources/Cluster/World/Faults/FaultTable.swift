@@ -41,7 +41,7 @@ public struct FaultTable: Sendable, Equatable {
 
   public init() {}
 
-  mutating func add(_ fault: Fault, since now: Instant, until: Instant?, selectors: [String]) -> FaultID {
+  mutating func addFault(_ fault: Fault, since now: Instant, until: Instant?, selectors: [String]) -> FaultID {
     last += 1
     let id = FaultID(number: last)
     active.append(ActiveFault(id: id, fault: fault, since: now, until: until, selectors: selectors))
@@ -59,14 +59,14 @@ public struct FaultTable: Sendable, Equatable {
   func contains(_ fault: Fault) -> Bool { active.contains { $0.fault == fault } }
 
   /// Returns whether an active fault keeps the node down.
-  public func keepsDown(_ host: HostID) -> Bool { active.contains { $0.fault.downedHost == host } }
+  public func hasFaultKeepingDown(_ host: HostID) -> Bool { active.contains { $0.fault.downedHost == host } }
 }
 
 extension FaultTable: Archivable {
   /// Encodes or decodes the last assigned ID and the active faults.
   public mutating func archive(_ a: inout Archive) {
     a.field(&last)
-    a.list(&active, .blank) { a, active in
+    a.list(&active, blank: .blank) { a, active in
       var id = active.id
       var fault = active.fault
       var since = active.since

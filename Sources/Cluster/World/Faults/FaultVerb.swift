@@ -32,7 +32,7 @@ public enum FaultVerb: String, CaseIterable, Sendable {
   case heal
 
   /// Creates a verb from the name that a user typed. `start` is an alias of `restart`.
-  public init?(word: String) { self.init(rawValue: word == "start" ? FaultVerb.restart.rawValue : word) }
+  public init?(name: String) { self.init(rawValue: name == "start" ? FaultVerb.restart.rawValue : name) }
 
   /// The word that users type, such as `power-cut`.
   public var word: String { rawValue }
@@ -43,7 +43,7 @@ public enum FaultVerb: String, CaseIterable, Sendable {
   /// Whether the verb ends faults instead of injecting one.
   public var isRemedy: Bool { definition.isRemedy }
   /// Whether the verb's fault stays active until it is healed. Only such a verb accepts `--for`.
-  public var lasts: Bool { !isRemedy && ContainerFault(rawValue: rawValue)?.isPersistent != false }
+  public var isPersistent: Bool { !isRemedy && ContainerFault(rawValue: rawValue)?.isPersistent != false }
   /// Sample arguments, for the message of a usage error.
   var example: String { definition.example }
 

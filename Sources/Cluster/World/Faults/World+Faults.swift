@@ -8,11 +8,11 @@ import SwarmNode
 /// Injects and heals faults.
 extension World {
   /// Returns a description of the fault's effect so far, and whether it has had any effect.
-  public func effect(of active: ActiveFault) -> (text: String, isAny: Bool) {
+  public func describeEffect(of active: ActiveFault) -> (text: String, isAny: Bool) {
     let hits = faultHits[active.id, default: 0] + affectedMessageCount(of: active.fault)
     switch active.fault {
     case .kill, .powerCut, .stop, .wipe: return ("down for \((now - active.since).seconds) s", true)
-    case .freeze(let host): return ("\(nodeSlots[host].stash.count) things wait", !nodeSlots[host].stash.isEmpty)
+    case .freeze(let host): return ("\(nodeSlots[host].deferredEvents.count) things wait", !nodeSlots[host].deferredEvents.isEmpty)
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
       return ("\(hits) messages were held up", hits > 0)
     case .slow(_, let delay): return ("all takes \(delay) longer each way", true)
@@ -38,45 +38,45 @@ extension World {
 
   mutating func applyFault(_ fault: Fault) { applyFault(FaultParser.TimedFault(fault: fault)) }
 
-  mutating func applyFault(_ order: FaultParser.TimedFault) {
+  mutating func applyFault(_ timedFault: FaultParser.TimedFault) {
     recordClusterMembership()
-    dispatchFault(order)
+    dispatchFault(timedFault)
     updateGossipLinks()
-    scheduleNetwork(cause: 0)
+    scheduleNetworkEvents(cause: 0)
   }
 
-  private mutating func dispatchFault(_ order: FaultParser.TimedFault) {
-    if order.fault.isRemedy { healFaults(order.fault.ends) }
-    switch order.fault {
-    case .kill(let host): if crashMachine(host, losingPower: false) { activateFault(order) }
-    case .powerCut(let host): if crashMachine(host, losingPower: true) { activateFault(order) }
+  private mutating func dispatchFault(_ timedFault: FaultParser.TimedFault) {
+    if timedFault.fault.isRemedy { healFaults(where: timedFault.fault.healsFault) }
+    switch timedFault.fault {
+    case .kill(let host): if crashMachine(host, losingPower: false) { activateFault(timedFault) }
+    case .powerCut(let host): if crashMachine(host, losingPower: true) { activateFault(timedFault) }
     case .stop(let host):
       if !isOn(host) || nodeSlots[host].isStopping { return }
-      activateFault(order)
+      activateFault(timedFault)
       nodeSlots[host].runsWithoutEngine = false
       beginStop(of: host)
     case .wipe(let host):
       // A machine that is already down can be wiped too.
       let isNew = crashMachine(host, losingPower: false)
       stepNode(host, cause: 0) { slot, _, _ in slot.node.wipeDisk() }
-      if isNew { activateFault(order) }
+      if isNew { activateFault(timedFault) }
       healFaults { if case .firewall(host, _) = $0.fault { true } else { false } }
     case .restart(let host): boot(host)
     case .freeze(let host):
       if !nodeSlots[host].node.isUp || nodeSlots[host].isFrozen { return }
       freeze(host)
-      activateFault(order)
+      activateFault(timedFault)
       updateLaptopContainer(of: host, isFrozen: true)
     case .thaw(let host):
       thaw(host)
       updateLaptopContainer(of: host, isFrozen: false)
     case .task(let fault, let host, let container, _):
-      if !self[host].engine.isAlive(container) || faults.contains(order.fault) { return }
-      if fault.isPersistent { activateFault(order) }
+      if !self[host].engine.isAlive(container) || faults.contains(timedFault.fault) { return }
+      if fault.isPersistent { activateFault(timedFault) }
       changeEngine(of: host) { $0.injectFault(fault, into: container, at: $1, into: &$2) }
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .slow, .lossy, .narrowMTU, .fullDisk, .skew,
       .registry, .firewall:
-      if !faults.contains(order.fault) { activateFault(order) }
+      if !faults.contains(timedFault.fault) { activateFault(timedFault) }
     case .heal, .unblock, .unblockPort, .healFault: break
     }
   }
@@ -92,17 +92,17 @@ extension World {
     if !dead.isEmpty { effectiveFaults += faults.remove(where: dead.contains).count }
   }
 
-  mutating func activateFault(_ order: FaultParser.TimedFault) {
-    let until = order.duration.map { now + $0 }
-    let id = faults.add(order.fault, since: now, until: until, selectors: order.selectors)
-    faultHits[id] = -affectedMessageCount(of: order.fault)
+  mutating func activateFault(_ timedFault: FaultParser.TimedFault) {
+    let until = timedFault.duration.map { now + $0 }
+    let id = faults.addFault(timedFault.fault, since: now, until: until, selectors: timedFault.selectors)
+    faultHits[id] = -affectedMessageCount(of: timedFault.fault)
     if let until { queue.schedule(.faultEnds(id), at: until, causedBy: 0) }
-    updateFaultEffects(for: order.fault)
+    updateFaultEffects(for: timedFault.fault)
   }
 
-  mutating func healFaults(_ isMeant: (ActiveFault) -> Bool) {
-    for ended in faults.remove(where: isMeant) {
-      if effect(of: ended).isAny { effectiveFaults += 1 }
+  mutating func healFaults(where shouldHeal: (ActiveFault) -> Bool) {
+    for ended in faults.remove(where: shouldHeal) {
+      if describeEffect(of: ended).isAny { effectiveFaults += 1 }
       faultHits[ended.id] = nil
       switch ended.fault {
       case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host): boot(host)
@@ -124,11 +124,11 @@ extension World {
   mutating func updateFaultEffects(for fault: Fault) {
     switch fault {
     case .cut(let host):
-      if faults.contains(fault) { network.cut(host) } else { network.heal(host, at: now) }
-    case .block(let a, let b): updateLinkBlock(a, b)
-    case .blockOneWay(let a, let b): network.blockOneWay(from: a, to: b, faults.contains(fault), at: now)
-    case .partition(let some, let others): for a in some { for b in others where a != b { updateLinkBlock(a, b) } }
-    case .blockPort(let host, let port, _), .rejectPort(let host, let port, _): updatePortBlock(port, of: host)
+      if faults.contains(fault) { network.disconnect(host) } else { network.reconnect(host, at: now) }
+    case .block(let a, let b): updateLinkBlock(between: a, and: b)
+    case .blockOneWay(let a, let b): network.setOneWayBlock(from: a, to: b, isBlocked: faults.contains(fault), at: now)
+    case .partition(let some, let others): for a in some { for b in others where a != b { updateLinkBlock(between: a, and: b) } }
+    case .blockPort(let host, let port, _), .rejectPort(let host, let port, _): updatePortBlock(port: port, of: host)
     case .slow(let host, _), .lossy(let host, _): updateLinkQuality(of: host)
     case .fullDisk(let host), .skew(let host, _): updateDiskAndClockFaults(of: host)
     case .firewall(let host, _): installFirewalls(of: host)
@@ -137,23 +137,23 @@ extension World {
   }
 
   mutating func updateDiskAndClockFaults(of host: HostID) {
-    var condition = MachineCondition()
+    var condition = MachineFaultState()
     condition.isDiskFull = faults.contains(.fullDisk(host))
     for case .skew(host, let duration) in faults.active.map(\.fault) { condition.clockSkew += duration }
     nodeSlots[host].node.setMachineCondition(condition)
     guard hasLaptop, let container = fleet.container(of: host) else { return }
-    nodeSlots[laptop].node.changeFiles { $0.setCondition(condition, ofNode: container) }
+    nodeSlots[laptop].node.changeFiles { $0.setMachineFaults(condition, ofNode: container) }
   }
 
-  private mutating func updatePortBlock(_ port: UInt16, of host: HostID) {
-    let closing = faults.active.map(\.fault).filter { $0.closes(port, of: host, over: .tcp) }
+  private mutating func updatePortBlock(port: UInt16, of host: HostID) {
+    let closing = faults.active.map(\.fault).filter { $0.closesPort(port, of: host, over: .tcp) }
     if closing.isEmpty {
       network.unblockPort(port, of: host, at: now)
     } else {
       network.blockPort(
         port, of: host, rejecting: closing.allSatisfy { if case .rejectPort = $0 { true } else { false } })
     }
-    network.blockDatagrams(port, of: host, faults.active.contains { $0.fault.closes(port, of: host, over: .udp) })
+    network.setUDPBlock(onPort: port, of: host, isBlocked: faults.active.contains { $0.fault.closesPort(port, of: host, over: .udp) })
   }
 
   /// Sets the latency and loss of the node's link to the worst values among its `slow` and `lossy` faults.
@@ -167,12 +167,12 @@ extension World {
       default: break
       }
     }
-    network.degradeLink(of: host, by: slowness, lossPercent: loss)
+    network.degradeLink(of: host, addedLatency: slowness, lossPercent: loss)
   }
 
-  private mutating func updateLinkBlock(_ a: HostID, _ b: HostID) {
-    let isBroken = faults.active.contains { $0.fault.separates(a, b) }
+  private mutating func updateLinkBlock(between a: HostID, and b: HostID) {
+    let isBroken = faults.active.contains { $0.fault.blocksTraffic(between: a, and: b) }
     if isBroken == network.isBlocked(a, b) { return }
-    if isBroken { network.block(a, b) } else { network.unblock(a, b, at: now) }
+    if isBroken { network.blockTraffic(between: a, and: b) } else { network.unblockTraffic(between: a, and: b, at: now) }
   }
 }

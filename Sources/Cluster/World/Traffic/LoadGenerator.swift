@@ -11,7 +11,7 @@ struct LoadGenerator: NetProgram {
     var answerer = ""
   }
 
-  private let plan: LoadPlan
+  private let plan: LoadTestOptions
   private let request: [UInt8]
   private var address: IPv4Address?
   private var began: Instant?
@@ -21,7 +21,7 @@ struct LoadGenerator: NetProgram {
   private var report: LoadReport
   private var isOver = false
 
-  init(_ plan: LoadPlan) {
+  init(_ plan: LoadTestOptions) {
     self.plan = plan
     report = LoadReport(plan)
     let host = plan.hostHeader ?? "\(plan.host):\(plan.port)"
@@ -39,8 +39,8 @@ struct LoadGenerator: NetProgram {
 
   /// Records which container accepted the connection on this socket. The simulation must report this, because the
   /// program cannot see it.
-  mutating func recordResponder(_ answerer: String, on socket: SocketNumber) {
-    if case .own(let number) = socket { pending.update(number) { $0.answerer = answerer } }
+  mutating func recordResponder(_ containerName: String, on socket: SocketNumber) {
+    if case .outgoing(let number) = socket { pending.update(number) { $0.answerer = containerName } }
   }
 
   mutating func step(
@@ -49,26 +49,26 @@ struct LoadGenerator: NetProgram {
     switch event {
     case .started:
       if let known = IPv4Address(plan.host) {
-        startSending(at: known, now, &out)
+        startSending(to: known, at: now, into: &out)
       } else {
         out.post(.resolve(DNSLookup(plan.host)))
       }
-    case .resolved(_, .addresses(let found)) where !found.isEmpty: startSending(at: found[0], now, &out)
+    case .resolved(_, .addresses(let found)) where !found.isEmpty: startSending(to: found[0], at: now, into: &out)
     case .resolved:
       out.post(.write(.error, Array("load: there is no host '\(plan.host)' in this lab\n".utf8)))
-      finish(6, &out)
-    case .due: sendDueRequests(at: now, &out)
+      reportAndExit(code: 6, into: &out)
+    case .due: sendDueRequests(at: now, into: &out)
     case .connected(let socket):
       if plan.onlyConnects {
-        finishRequest(socket, LoadReport.connected, at: now, &out)
+        finishRequest(on: socket, outcome: LoadReport.connected, at: now, into: &out)
       } else {
         out.post(.send(socket, request))
       }
-    case .received(let socket, let bytes): handleReceived(bytes, on: socket, at: now, &out)
+    case .received(let socket, let bytes): handleReceivedBytes(bytes, on: socket, at: now, into: &out)
     case .finished(let socket):
-      guard case .own(let number) = socket, var shot = pending[number] else { return }
-      finishRequest(socket, shot.reader.finishAtEndOfStream().map { $0.start } ?? "cut off", at: now, &out)
-    case .reset(let socket): finishRequest(socket, "connection reset", at: now, &out)
+      guard case .outgoing(let number) = socket, var shot = pending[number] else { return }
+      finishRequest(on: socket, outcome: shot.reader.finishAtEndOfStream().map { $0.start } ?? "cut off", at: now, into: &out)
+    case .reset(let socket): finishRequest(on: socket, outcome: "connection reset", at: now, into: &out)
     case .failed(let socket, let failure):
       let reason =
         switch failure {
@@ -76,56 +76,56 @@ struct LoadGenerator: NetProgram {
         case .noRoute: "no route to host"
         default: "timed out"
         }
-      finishRequest(socket, reason, at: now, &out)
-    case .signal: finish(130, &out)
+      finishRequest(on: socket, outcome: reason, at: now, into: &out)
+    case .signal: reportAndExit(code: 130, into: &out)
     case .input, .inputEnded, .accepted, .echoed, .answered: break
     }
   }
 
-  private mutating func startSending(at address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startSending(to address: IPv4Address, at now: Instant, into out: inout Outbox<NetAction>) {
     self.address = address
     began = now
-    sendDueRequests(at: now, &out)
+    sendDueRequests(at: now, into: &out)
   }
 
-  private mutating func sendDueRequests(at now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func sendDueRequests(at now: Instant, into out: inout Outbox<NetAction>) {
     while let first = pending.first, first.value.began + plan.timeout <= now {
-      finishRequest(.own(first.key), "timed out", at: now, &out)
+      finishRequest(on: .outgoing(first.key), outcome: "timed out", at: now, into: &out)
     }
     while let due = nextSendTime, due <= now, let address {
       sent += 1
       pending[Int(sent)] = PendingRequest(began: now)
-      out.post(.dial(.own(Int(sent)), to: SocketAddress(address, plan.port)))
+      out.post(.dial(.outgoing(Int(sent)), to: SocketAddress(address, plan.port)))
     }
   }
 
-  private mutating func handleReceived(
-    _ bytes: [UInt8], on socket: SocketNumber, at now: Instant, _ out: inout Outbox<NetAction>
+  private mutating func handleReceivedBytes(
+    _ bytes: [UInt8], on socket: SocketNumber, at now: Instant, into out: inout Outbox<NetAction>
   ) {
-    guard case .own(let number) = socket, pending.contains(number) else { return }
+    guard case .outgoing(let number) = socket, pending.contains(number) else { return }
     // A probe needs only the status, and a response arrives in one piece.
-    if plan.listsLosses, bytes.starts(with: "HTTP/1.1 200 ".utf8) { return finishRequest(socket, "200", at: now, &out) }
+    if plan.listsLosses, bytes.starts(with: "HTTP/1.1 200 ".utf8) { return finishRequest(on: socket, outcome: "200", at: now, into: &out) }
     let answers = pending.update(number) { shot -> [WebMessage]? in try? shot.reader.parse(bytes) } ?? nil
-    guard let answers else { return finishRequest(socket, "no HTTP", at: now, &out) }
-    if let answer = answers.first { finishRequest(socket, answer.start, at: now, &out) }
+    guard let answers else { return finishRequest(on: socket, outcome: "no HTTP", at: now, into: &out) }
+    if let answer = answers.first { finishRequest(on: socket, outcome: answer.start, at: now, into: &out) }
   }
 
   private mutating func finishRequest(
-    _ socket: SocketNumber, _ outcome: String, at now: Instant, _ out: inout Outbox<NetAction>
+    on socket: SocketNumber, outcome: String, at now: Instant, into out: inout Outbox<NetAction>
   ) {
-    guard case .own(let number) = socket, let shot = pending.removeValue(number) else { return }
+    guard case .outgoing(let number) = socket, let shot = pending.removeValue(number) else { return }
     out.post(.close(socket))
     // Drop the version from a status line such as `HTTP/1.1 200 OK`.
     let status = outcome.hasPrefix("HTTP/") ? String(outcome.drop { $0 != " " }.dropFirst()) : outcome
     if !plan.listsLosses {
-      report.record(status, of: number, by: shot.answerer, after: now - shot.began)
+      report.recordOutcome(status, requestNumber: number, responder: shot.answerer, latency: now - shot.began)
     } else if LoadReport.isLoss(status) || plan.needsSuccess && (status.hasPrefix("3") || status.hasPrefix("4")) {
       out.post(.write(.output, Array("\(number - 1) \(status)\n".utf8)))
     }
-    if sent == plan.requests && pending.isEmpty { finish(0, &out) }
+    if sent == plan.requests && pending.isEmpty { reportAndExit(code: 0, into: &out) }
   }
 
-  private mutating func finish(_ code: Int32, _ out: inout Outbox<NetAction>) {
+  private mutating func reportAndExit(code: Int32, into out: inout Outbox<NetAction>) {
     if isOver { return }
     isOver = true
     if code == 6 || plan.listsLosses { return out.post(.exit(code)) }

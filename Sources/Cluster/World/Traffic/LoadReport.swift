@@ -8,13 +8,13 @@ struct LoadReport: Sendable {
     static func < (a: OutcomeKey, b: OutcomeKey) -> Bool { (a.outcome, a.answerer) < (b.outcome, b.answerer) }
   }
 
-  private let plan: LoadPlan
+  private let plan: LoadTestOptions
   /// How long each request took, in microseconds.
   private var times = SortedMap<OutcomeKey, [UInt32]>()
   /// When each lost request was sent.
   private var losses: [Duration] = []
 
-  init(_ plan: LoadPlan) { self.plan = plan }
+  init(_ plan: LoadTestOptions) { self.plan = plan }
 
   static let connected: String = "connected"
 
@@ -23,18 +23,18 @@ struct LoadReport: Sendable {
     !(UInt8(ascii: "1")...UInt8(ascii: "4")).contains(outcome.utf8.first ?? 0) && outcome != connected
   }
 
-  mutating func record(_ outcome: String, of number: Int, by answerer: String, after duration: Duration) {
+  mutating func recordOutcome(_ outcome: String, requestNumber number: Int, responder: String, latency duration: Duration) {
     if Self.isLoss(outcome) { losses.append(plan.interval * Int64(number)) }
-    times[OutcomeKey(outcome: outcome, answerer: answerer), default: []].append(
+    times[OutcomeKey(outcome: outcome, answerer: responder), default: []].append(
       UInt32(clamping: duration.nanoseconds / 1_000))
   }
 
   private var total: Int { times.reduce(0) { $0 + $1.value.count } }
   private var lost: Int { losses.count }
-  private var outage: Duration { Outage.episodes(of: losses, interval: plan.interval).length }
+  private var outage: Duration { Outage.groupIntoOutages(lossTimes: losses, requestInterval: plan.interval).length }
 
   /// One message for each threshold that was exceeded.
-  var breaches: [String] { plan.thresholds.breaches(outage: outage, lost: lost, of: total) }
+  var breaches: [String] { plan.thresholds.describeExceededThresholds(outage: outage, lostRequests: lost, totalRequests: total) }
 
   var text: String { plan.isJSON ? json : table }
 

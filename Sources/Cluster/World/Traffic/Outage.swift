@@ -13,7 +13,7 @@ public struct Outage: Sendable, Equatable, Archivable {
 
   /// Groups the send times of lost requests into outages. An outage ends after one second without a loss, so it also
   /// covers a period in which only some replicas fail.
-  public static func episodes(of losses: [Duration], interval: Duration) -> [Outage] {
+  public static func groupIntoOutages(lossTimes losses: [Duration], requestInterval interval: Duration) -> [Outage] {
     var episodes: [Outage] = []
     for time in losses.sorted() {
       if let last = episodes.last, time - last.end < .seconds(1) {
@@ -45,23 +45,23 @@ public struct AvailabilityThresholds: Sendable, Equatable {
 
   public var isEmpty: Bool { self == AvailabilityThresholds() }
 
-  public mutating func setMaxOutage(_ text: String) throws(LoadPlan.ArgumentError) {
+  public mutating func setMaxOutage(_ text: String) throws(LoadTestOptions.ArgumentError) {
     guard let duration = Duration(parsing: text), duration >= .zero else {
-      throw LoadPlan.ArgumentError(reason: "max-outage takes a duration such as 10s, not '\(text)'")
+      throw LoadTestOptions.ArgumentError(reason: "max-outage takes a duration such as 10s, not '\(text)'")
     }
     maxOutage = duration
   }
 
-  public mutating func setMaxLost(_ text: String) throws(LoadPlan.ArgumentError) {
+  public mutating func setMaxLost(_ text: String) throws(LoadTestOptions.ArgumentError) {
     (maxLost, maxLostPercent) = text.hasSuffix("%") ? (nil, Double(text.dropLast())) : (Int(text), nil)
     guard maxLost.map({ $0 >= 0 }) ?? maxLostPercent.map((0...100).contains) ?? false else {
-      throw LoadPlan.ArgumentError(
+      throw LoadTestOptions.ArgumentError(
         reason: "max-lost takes a number of requests or a percentage such as 1%, not '\(text)'")
     }
   }
 
   /// Returns a message for each threshold that a result exceeds. An unfinished outage exceeds any `maxOutage`.
-  public func breaches(outage: Duration, hasEnded: Bool = true, lost: Int, of requests: Int) -> [String] {
+  public func describeExceededThresholds(outage: Duration, hasEnded: Bool = true, lostRequests lost: Int, totalRequests requests: Int) -> [String] {
     var found: [String] = []
     if let maxOutage, outage > maxOutage || !hasEnded {
       found.append("an outage \(hasEnded ? "of \(outage.tenths) s" : "without an end") exceeds max-outage \(maxOutage)")

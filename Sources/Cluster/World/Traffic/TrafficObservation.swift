@@ -7,11 +7,11 @@ import SwarmNode
 /// A load balancing decision, DNS answer or request outcome, recorded for invariant checks and other observers.
 public enum TrafficObservation: Sendable {
   /// A node's load balancer routed a connection to a container.
-  case dealt(by: HostID, to: ContainerID, on: HostID)
+  case loadBalanced(by: HostID, to: ContainerID, on: HostID)
   /// A node resolved a name to these addresses.
-  case named(String, [IPv4Address], by: HostID)
+  case nameResolved(String, [IPv4Address], by: HostID)
   /// A request has ended.
-  case exchanged(ObservedExchange)
+  case requestEnded(ObservedRequest)
 }
 
 extension World {
@@ -19,8 +19,8 @@ extension World {
   public var trafficObservations: [TrafficObservation] { traffic.observations }
 
   /// Returns whether a container left its service's load balancer so long ago that gossip must have reached the node.
-  public func shouldKnow(_ node: HostID, thatGone container: ContainerID, on owner: HostID) -> Bool {
-    guard traffic.gossip.isUndisturbed(node, owner), let gone = traffic.endpoints.departureTime(of: container) else {
+  public func shouldHaveLearnedOfRemoval(node: HostID, container: ContainerID, containerHost owner: HostID) -> Bool {
+    guard traffic.gossip.isGossipHealthy(observer: node, owner: owner), let gone = traffic.endpoints.departureTime(of: container) else {
       return false
     }
     return now - gone > GossipModel.longestDelay
@@ -28,7 +28,7 @@ extension World {
 
   /// Returns whether the address is recorded as ever having had this name. Addresses on the node's local networks are
   /// not tracked, and always count as known.
-  public func isKnown(_ address: IPv4Address, as name: String, by node: HostID) -> Bool {
+  public func hasAddressEverHadName(_ address: IPv4Address, name: String, askedBy node: HostID) -> Bool {
     traffic.endpoints.isKnown(address, as: name)
       || self[node].engine.networks.contains { !$0.isSwarm && $0.subnet?.contains(address) ?? false }
   }

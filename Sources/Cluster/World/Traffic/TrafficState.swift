@@ -26,17 +26,17 @@ struct TrafficState: Sendable {
   /// The container chosen for the previous connection attempt. Set only while a retry is being routed.
   var previousBackend: ContainerID?
   /// The open and opening connections.
-  var flows = SortedMap<FlowID, Flow>()
+  var flows = SortedMap<FlowID, TrafficConnection>()
   var lastFlow: UInt64 = 0
   /// Maps each connection end (a program's socket or an external client) to its connection.
-  var sockets = SortedMap<FlowEnd, FlowID>()
+  var sockets = SortedMap<TrafficConnectionEnd, FlowID>()
   /// Programs that users run directly on machines.
   var hostCommands = SortedMap<RequestID, HostCommand>()
   /// Engine API requests that programs inside the lab have made to their own machine.
-  var guestRequests = SortedMap<RequestID, GuestRequest>()
+  var guestRequests = SortedMap<RequestID, InLabAPIRequest>()
   var lastGuestRequest: UInt64 = 0
   /// Events in transit to programs and clients.
-  var deliveries = Slab<Delivery>()
+  var deliveries = Slab<NetworkEventDelivery>()
   /// Traffic events that the world has yet to move into its event queue.
   var schedule: [(event: TrafficEvent, at: Instant)] = []
   /// A separate RNG, so that application traffic does not change the latency of Swarm's control messages.
@@ -52,7 +52,7 @@ struct TrafficState: Sendable {
   }
 
   /// Schedules a delivery to a program or an external client.
-  mutating func scheduleDelivery(_ delivery: Delivery, at instant: Instant) {
+  mutating func scheduleDelivery(_ delivery: NetworkEventDelivery, at instant: Instant) {
     schedule.append((.deliver(deliveries.insert(delivery)), instant))
   }
 }
@@ -76,13 +76,13 @@ enum TrafficEvent: BitwiseCopyable, Sendable {
   /// A timer of a program running directly on a machine fires.
   case hostCommandDue(RequestID)
   /// A program's Engine API request, or more data for it, reaches its machine's engine.
-  case asked(RequestID)
+  case guestInputArrives(RequestID)
 }
 
 /// One end of a connection.
-enum FlowEnd: Hashable, Comparable, Sendable {
+enum TrafficConnectionEnd: Hashable, Comparable, Sendable {
   /// A program in a container.
-  case program(HostID, ProgramID, SocketNumber)
+  case program(HostID, NetworkProgramID, SocketNumber)
   /// A program running directly on a machine.
   case hostCommand(RequestID, SocketNumber)
   /// A client outside the simulation, whose bytes are the world's inputs and outputs.
@@ -92,17 +92,17 @@ enum FlowEnd: Hashable, Comparable, Sendable {
     switch self {
     case .program(let host, let program, let socket): (0, UInt64(host.number), program.number, socket)
     case .hostCommand(let request, let socket): (1, request.number, 0, socket)
-    case .caller(let request): (2, request.number, 0, .own(0))
+    case .caller(let request): (2, request.number, 0, .outgoing(0))
     }
   }
-  static func < (a: FlowEnd, b: FlowEnd) -> Bool { a.order < b.order }
+  static func < (a: TrafficConnectionEnd, b: TrafficConnectionEnd) -> Bool { a.order < b.order }
 }
 
 /// A network event in transit to a program or an external client.
-struct Delivery: Sendable {
+struct NetworkEventDelivery: Sendable {
   /// The program or external client that receives a network event.
   enum Recipient: Sendable, Equatable {
-    case program(HostID, ProgramID)
+    case program(HostID, NetworkProgramID)
     case hostCommand(RequestID)
     case caller(RequestID)
   }
@@ -114,15 +114,15 @@ struct Delivery: Sendable {
 }
 
 /// A TCP connection or UDP flow.
-struct Flow: Sendable {
+struct TrafficConnection: Sendable {
   /// Where the caller connects from.
-  let origin: Origin
+  let origin: TrafficOrigin
   let target: SocketAddress
   let transport: TransportProtocol
   /// The end that opened the connection.
-  let caller: FlowEnd
+  let caller: TrafficConnectionEnd
   /// The end that accepted the connection. Nil until then, and for a machine's own port, which discards all data.
-  var answerer: FlowEnd?
+  var answerer: TrafficConnectionEnd?
   /// The listener that the last connection attempt was routed to; `way` is the path to it.
   var listener: ConnectionListener?
   var way = NetworkPath()
@@ -169,7 +169,7 @@ enum Segment: Sendable {
 
 /// The links that a connection crosses, each with the port that the connection uses on it.
 struct NetworkPath: Sendable, Equatable {
-  struct Leg: Sendable, Equatable {
+  struct PathLink: Sendable, Equatable {
     var from: HostID
     var to: HostID
     var port: UInt16
@@ -178,9 +178,9 @@ struct NetworkPath: Sendable, Equatable {
     var overlay: EngineNetworkID?
   }
 
-  var legs: [Leg] = []
+  var legs: [PathLink] = []
   /// The link through which an external client enters; its `from` and `to` are both the entry node.
-  var entrance: Leg?
+  var entrance: PathLink?
   /// Whether the path goes through a node's load balancer, which drops idle connections.
   var isBalanced: Bool = false
 
@@ -188,21 +188,21 @@ struct NetworkPath: Sendable, Equatable {
 
   func addingLink(from: HostID, to: HostID, port: UInt16, over transport: TransportProtocol) -> NetworkPath {
     var way = self
-    if from != to { way.legs.append(Leg(from: from, to: to, port: port, transport: transport)) }
+    if from != to { way.legs.append(PathLink(from: from, to: to, port: port, transport: transport)) }
     return way
   }
 
   func addingTunnel(from: HostID, to: HostID, on overlay: EngineNetworkID) -> NetworkPath {
     var way = self
     if from != to {
-      way.legs.append(Leg(from: from, to: to, port: World.overlayPort, transport: .udp, overlay: overlay))
+      way.legs.append(PathLink(from: from, to: to, port: World.overlayPort, transport: .udp, overlay: overlay))
     }
     return way
   }
 }
 
 /// The container, node or external machine from which a connection is opened or a DNS query is sent.
-public enum Origin: Sendable, Hashable {
+public enum TrafficOrigin: Sendable, Hashable {
   /// In a container.
   case container(HostID, ContainerID)
   /// Directly on a node.

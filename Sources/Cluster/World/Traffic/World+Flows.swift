@@ -22,22 +22,22 @@ extension World {
   }
 
   /// Performs one network action of a program.
-  mutating func performNetworkAction(_ action: NetAction, of speaker: Delivery.Recipient, from origin: Origin) {
-    if forwardToEngine(action, of: speaker) { return }
+  mutating func performNetworkAction(_ action: NetAction, of sender: NetworkEventDelivery.Recipient, from origin: TrafficOrigin) {
+    if forwardToEngine(action, of: sender) { return }
     switch action {
     case .ask(let socket, let request, let streams):
-      sendGuestRequest(request, streams: streams, for: speaker, on: socket, from: origin)
+      sendGuestRequest(request, streams: streams, for: sender, on: socket, from: origin)
     case .resolve(let question):
       let (answer, delay) = resolveName(question, from: origin)
-      traffic.scheduleDelivery(Delivery(to: speaker, event: .resolved(question, answer)), at: now + delay)
+      traffic.scheduleDelivery(NetworkEventDelivery(to: sender, event: .resolved(question, answer)), at: now + delay)
     case .dial(let socket, let target, let transport):
-      openConnection(speaker.flowEnd(socket), from: origin, to: target, over: transport)
-    case .send(let socket, let bytes): sendSegment(.bytes(bytes), from: speaker.flowEnd(socket))
-    case .finish(let socket): sendSegment(.finish, from: speaker.flowEnd(socket))
-    case .close(let socket): closeConnectionEnd(speaker.flowEnd(socket), with: .finish)
-    case .reset(let socket): closeConnectionEnd(speaker.flowEnd(socket), with: .reset)
+      openConnection(sender.connectionEnd(for: socket), from: origin, to: target, over: transport)
+    case .send(let socket, let bytes): sendSegment(.bytes(bytes), from: sender.connectionEnd(for: socket))
+    case .finish(let socket): sendSegment(.finish, from: sender.connectionEnd(for: socket))
+    case .close(let socket): closeConnectionEnd(sender.connectionEnd(for: socket), with: .finish)
+    case .reset(let socket): closeConnectionEnd(sender.connectionEnd(for: socket), with: .reset)
     case .echo(let number, let address, let hops, let size):
-      sendPing(number, to: address, hops: hops, size: size, for: speaker, from: origin)
+      sendPing(sequenceNumber: number, to: address, hops: hops, size: size, for: sender, from: origin)
     // The program's own machine handles these actions.
     case .write, .readInput, .save, .exit: break
     }
@@ -47,11 +47,11 @@ extension World {
 
   /// Opens a connection. The caller later receives a `connected` or `failed` event.
   mutating func openConnection(
-    _ caller: FlowEnd, from origin: Origin, to target: SocketAddress, over transport: TransportProtocol
+    _ caller: TrafficConnectionEnd, from origin: TrafficOrigin, to target: SocketAddress, over transport: TransportProtocol
   ) {
     traffic.lastFlow += 1
     let id = FlowID(number: traffic.lastFlow)
-    traffic.flows[id] = Flow(origin: origin, target: target, transport: transport, caller: caller)
+    traffic.flows[id] = TrafficConnection(origin: origin, target: target, transport: transport, caller: caller)
     traffic.sockets[caller] = id
     sendSYN(id)
   }
@@ -63,27 +63,27 @@ extension World {
     traffic.flows.update(id) { $0.synCount += 1 }
     traffic.previousBackend = flow.missed?.container
     defer { traffic.previousBackend = nil }
-    switch routeConnection(flow.origin, to: flow.target, over: flow.transport) {
+    switch routeConnection(from: flow.origin, to: flow.target, over: flow.transport) {
     case .reached(let listener, let way):
       guard isPathOpen(way) else { return handleBlockedSYN(id, on: way) }
       traffic.flows.update(id) { flow in
         flow.way = way
         flow.listener = listener
       }
-      traffic.schedule.append((.arrive(id), now + travelTime(way)))
+      traffic.schedule.append((.arrive(id), now + oneWayLatency(of: way)))
     case .refused(let way):
       guard isPathOpen(way) else { return handleBlockedSYN(id, on: way) }
       recordFailedAttempt(of: id)
-      failConnection(id, .refused, at: now + travelTime(way) + travelTime(way))
+      failConnection(id, with: .refused, at: now + oneWayLatency(of: way) + oneWayLatency(of: way))
     case .silence: scheduleSYNRetry(id)
-    case .noRoute: failConnection(id, .noRoute, at: now + World.arpTimeout)
-    case .outside: failConnection(id, .refused, at: now + World.internetRoundTripTime)
+    case .noRoute: failConnection(id, with: .noRoute, at: now + World.arpTimeout)
+    case .outside: failConnection(id, with: .refused, at: now + World.internetRoundTripTime)
     }
   }
 
-  private mutating func handleBlockedSYN(_ id: FlowID, on way: NetworkPath) {
-    if isRejected(way) {
-      failConnection(id, .noRoute, at: now + travelTime(way) + travelTime(way))
+  private mutating func handleBlockedSYN(_ id: FlowID, on networkPath: NetworkPath) {
+    if isRejectedByFirewall(networkPath) {
+      failConnection(id, with: .noRoute, at: now + oneWayLatency(of: networkPath) + oneWayLatency(of: networkPath))
     } else {
       scheduleSYNRetry(id)
     }
@@ -95,16 +95,16 @@ extension World {
     let synCount = traffic.flows[id]?.synCount ?? 0
     let wait = Duration.seconds(1 << Int64(max(0, synCount - 1)))
     if synCount > 6 {
-      failConnection(id, .timedOut, at: now + wait)
+      failConnection(id, with: .timedOut, at: now + wait)
     } else {
       traffic.schedule.append((.synDue(id), now + wait))
     }
   }
 
-  private mutating func failConnection(_ id: FlowID, _ failure: ConnectFailure, at instant: Instant) {
+  private mutating func failConnection(_ id: FlowID, with failure: ConnectFailure, at instant: Instant) {
     guard let flow = traffic.flows[id] else { return }
     traffic.scheduleDelivery(
-      Delivery(to: flow.caller.recipient, event: .failed(flow.caller.socket, failure), flow: (id, true)), at: instant)
+      NetworkEventDelivery(to: flow.caller.recipient, event: .failed(flow.caller.socket, failure), flow: (id, true)), at: instant)
   }
 
   /// Handles the arrival of the caller's SYN at the listener.
@@ -118,56 +118,56 @@ extension World {
           engine.listeningProgram(of: container, on: listener.port, at: now, into: &out)
         }
       }
-      guard let program else { return failConnection(id, .refused, at: now + travelTime(flow.way)) }
+      guard let program else { return failConnection(id, with: .refused, at: now + oneWayLatency(of: flow.way)) }
       let socket = SocketNumber.accepted(Int(id.number))
-      let end = FlowEnd.program(listener.host, program, socket)
+      let end = TrafficConnectionEnd.program(listener.host, program, socket)
       traffic.sockets[end] = id
       traffic.flows.update(id) { $0.answerer = end }
       let caller = SocketAddress(listener.source, UInt16(32_768 + id.number % 28_000))
       if let run = self[listener.host].engine.realMainProcessID(of: container) {
         let offer = RealIncomingConnection(
           socket, to: ListeningPort(listener.port.number, flow.transport), from: caller)
-        realActions.append((listener.host, .offer(run, offer)))
+        realActions.append((listener.host, .offerConnection(run, offer)))
         if flow.transport == .tcp { return traffic.flows.update(id) { $0.isOffered = true } ?? () }
       } else {
-        deliverNetworkEvent(end.recipient, .accepted(socket, port: listener.port.number, from: caller), cause: 0)
+        deliverNetworkEvent(to: end.recipient, event: .accepted(socket, port: listener.port.number, from: caller), cause: 0)
       }
     }
-    establishConnection(id, flow)
+    establishConnection(id, flow: flow)
   }
 
   /// Establishes or fails a connection that a real container has just accepted or refused.
-  private mutating func completeRealHandshake(_ id: FlowID, _ flow: Flow, by cargo: Segment, from end: FlowEnd) {
+  private mutating func completeRealContainerHandshake(_ id: FlowID, flow: TrafficConnection, reply segment: Segment, from end: TrafficConnectionEnd) {
     traffic.flows.update(id) { $0.isOffered = false }
-    if case .bytes = cargo { return establishConnection(id, flow) }
+    if case .bytes = segment { return establishConnection(id, flow: flow) }
     traffic.sockets[end] = nil
     if traffic.sockets[flow.caller] == nil { traffic.flows[id] = nil }
-    failConnection(id, .refused, at: now + travelTime(flow.way))
+    failConnection(id, with: .refused, at: now + oneWayLatency(of: flow.way))
   }
 
-  private mutating func establishConnection(_ id: FlowID, _ flow: Flow) {
+  private mutating func establishConnection(_ id: FlowID, flow: TrafficConnection) {
     let now = now
     traffic.flows.update(id) {
       $0.isOpen = true
       $0.outbound.lastArrival = now
     }
     traffic.scheduleDelivery(
-      Delivery(to: flow.caller.recipient, event: .connected(flow.caller.socket), flow: (id, true)),
-      at: now + travelTime(flow.way))
+      NetworkEventDelivery(to: flow.caller.recipient, event: .connected(flow.caller.socket), flow: (id, true)),
+      at: now + oneWayLatency(of: flow.way))
     flushSegments(id, fromCaller: true)
   }
 
   // MARK: Data transfer
 
   /// Sends data, a FIN or a RST from one end of a connection.
-  mutating func sendSegment(_ cargo: Segment, from end: FlowEnd) {
+  mutating func sendSegment(_ segment: Segment, from end: TrafficConnectionEnd) {
     guard let id = traffic.sockets[end], let flow = traffic.flows[id] else { return }
     let fromCaller = flow.caller == end
-    if flow.isOffered, !fromCaller { return completeRealHandshake(id, flow, by: cargo, from: end) }
+    if flow.isOffered, !fromCaller { return completeRealContainerHandshake(id, flow: flow, reply: segment, from: end) }
     if flow[fromCaller].isFinished { return }
     traffic.flows.update(id) { flow in
-      flow[fromCaller].waiting.append(cargo)
-      if case .bytes = cargo {
+      flow[fromCaller].waiting.append(segment)
+      if case .bytes = segment {
         flow.awaitsAnswer = flow.awaitsAnswer || fromCaller
       } else {
         flow[fromCaller].isFinished = true
@@ -177,10 +177,10 @@ extension World {
   }
 
   /// Closes one end of a connection. That end receives nothing more, and the peer gets a FIN or RST.
-  mutating func closeConnectionEnd(_ end: FlowEnd, with cargo: Segment) {
-    sendSegment(cargo, from: end)
+  mutating func closeConnectionEnd(_ end: TrafficConnectionEnd, with segment: Segment) {
+    sendSegment(segment, from: end)
     guard let id = traffic.sockets.removeValue(end), let flow = traffic.flows[id] else { return }
-    if flow.caller == end, flow.transport == .tcp { recordExchange(id, flow, as: .unanswered) }
+    if flow.caller == end, flow.transport == .tcp { recordRequestOutcome(on: id, flow: flow, as: .unanswered) }
     // Discard the connection once both ends are closed.
     if flow.answerer.map({ traffic.sockets[flow.caller == end ? $0 : flow.caller] == nil }) ?? true {
       traffic.flows[id] = nil
@@ -191,7 +191,7 @@ extension World {
   private mutating func flushSegments(_ id: FlowID, fromCaller: Bool) {
     guard let flow = traffic.flows[id], flow.isOpen, !flow[fromCaller].waiting.isEmpty, !flow[fromCaller].isResending
     else { return }
-    if hasIdleTimedOut(flow) { return handleIdleTimeout(id, flow, fromCaller: fromCaller) }
+    if hasIdleTimedOut(flow) { return handleIdleTimeout(id, flow: flow, fromCaller: fromCaller) }
     guard isPathOpen(flow.way), !flow.isDead else { return scheduleRetransmission(id, fromCaller: fromCaller) }
     guard let end = fromCaller ? flow.answerer : flow.caller else {
       // A machine's own port discards all data.
@@ -201,10 +201,10 @@ extension World {
     // The IP and TCP headers take 52 bytes.
     while let cargo = waiting.first, fitsMTU(cargo.size + 52, through: flow.way) {
       waiting.removeFirst()
-      let arrival = max(now + travelTime(flow.way), traffic.flows[existing: id][fromCaller].lastArrival)
+      let arrival = max(now + oneWayLatency(of: flow.way), traffic.flows[existing: id][fromCaller].lastArrival)
       traffic.flows.update(id) { $0[fromCaller].lastArrival = arrival }
       traffic.scheduleDelivery(
-        Delivery(to: end.recipient, event: cargo.event(on: end.socket), flow: (id, !fromCaller)), at: arrival)
+        NetworkEventDelivery(to: end.recipient, event: cargo.event(on: end.socket), flow: (id, !fromCaller)), at: arrival)
     }
     traffic.flows.update(id) { flow in
       flow[fromCaller].waiting = Array(waiting)
@@ -214,11 +214,11 @@ extension World {
   }
 
   /// Returns whether the load balancer has dropped the connection because it was idle for too long.
-  private func hasIdleTimedOut(_ flow: Flow) -> Bool {
+  private func hasIdleTimedOut(_ flow: TrafficConnection) -> Bool {
     guard flow.way.isBalanced, flow.transport == .tcp,
       now - max(flow.outbound.lastArrival, flow.inbound.lastArrival) > World.idleLimit
     else { return false }
-    let answerer = flow.listener.flatMap { listener in listener.container.map { Origin.container(listener.host, $0) } }
+    let answerer = flow.listener.flatMap { listener in listener.container.map { TrafficOrigin.container(listener.host, $0) } }
     for case .container(let host, let id)? in [flow.origin, answerer] {
       if self[host].engine.keepaliveTime(of: id) < World.idleLimit { return false }
     }
@@ -226,11 +226,11 @@ extension World {
   }
 
   /// Handles data on an expired connection: the caller's data gets a reset, and the server's data is lost.
-  private mutating func handleIdleTimeout(_ id: FlowID, _ flow: Flow, fromCaller: Bool) {
+  private mutating func handleIdleTimeout(_ id: FlowID, flow: TrafficConnection, fromCaller: Bool) {
     guard fromCaller else { return scheduleRetransmission(id, fromCaller: false) }
     traffic.flows.update(id) { $0.outbound.waiting = [] }
     traffic.scheduleDelivery(
-      Delivery(to: flow.caller.recipient, event: .reset(flow.caller.socket), flow: (id, true)),
+      NetworkEventDelivery(to: flow.caller.recipient, event: .reset(flow.caller.socket), flow: (id, true)),
       at: now + .microseconds(50))
   }
 
@@ -249,50 +249,50 @@ extension World {
     guard let flow = traffic.flows[id] else { return }
     traffic.flows.update(id) { $0[fromCaller].isResending = false }
     // Once gossip has dropped the peer node, the next packet reaches a host that does not know the connection.
-    let isForgotten = flow.way.legs.contains { !traffic.gossip.considersAlive($0.from, $0.to, at: now) }
+    let isForgotten = flow.way.legs.contains { !traffic.gossip.considersAlive(observer: $0.from, owner: $0.to, at: now) }
     if isForgotten || flow[fromCaller].resends > World.maxRetransmissions {
       let end = fromCaller ? flow.caller : flow.answerer
-      recordExchange(id, flow, as: .reset)
+      recordRequestOutcome(on: id, flow: flow, as: .reset)
       traffic.flows[id] = nil
       guard let end, traffic.sockets.removeValue(end) != nil else { return }
-      return deliverNetworkEvent(end.recipient, .reset(end.socket), cause: 0)
+      return deliverNetworkEvent(to: end.recipient, event: .reset(end.socket), cause: 0)
     }
     flushSegments(id, fromCaller: fromCaller)
   }
 
   /// Delivers a network event to its recipient. If data arrives at a closed end of a connection, the other end is
   /// reset.
-  mutating func completeDelivery(_ delivery: Delivery, cause: UInt64) {
+  mutating func completeDelivery(_ delivery: NetworkEventDelivery, cause: UInt64) {
     guard let (id, toCaller) = delivery.flow else {
-      return deliverNetworkEvent(delivery.to, delivery.event, cause: cause)
+      return deliverNetworkEvent(to: delivery.to, event: delivery.event, cause: cause)
     }
     guard let flow = traffic.flows[id], let end = toCaller ? flow.caller : flow.answerer else { return }
     if traffic.sockets[end] == nil {
       if case .received = delivery.event, let other = toCaller ? flow.answerer : flow.caller {
         traffic.flows[id] = nil
         if traffic.sockets.removeValue(other) != nil {
-          deliverNetworkEvent(other.recipient, .reset(other.socket), cause: cause)
+          deliverNetworkEvent(to: other.recipient, event: .reset(other.socket), cause: cause)
         }
       }
       return
     }
-    if toCaller { observeCallerEvent(delivery.event, on: id, flow) }
+    if toCaller { observeCallerEvent(delivery.event, on: id, flow: flow) }
     switch delivery.event {
     case .failed, .reset:
       traffic.sockets[end] = nil
       traffic.flows[id] = nil
     default: break
     }
-    deliverNetworkEvent(delivery.to, delivery.event, cause: cause)
+    deliverNetworkEvent(to: delivery.to, event: delivery.event, cause: cause)
   }
 
   // MARK: Closing
 
   /// Cleans up after a program exits: closes the connections that it opened, and resets those that it accepted.
-  mutating func closeSockets(of speaker: Delivery.Recipient) {
-    endGuestRequests(of: speaker)
-    for (end, _) in traffic.sockets.from(speaker.flowEnd(.own(.min))) {
-      guard end.recipient == speaker else { break }
+  mutating func closeSockets(of owner: NetworkEventDelivery.Recipient) {
+    endGuestRequests(of: owner)
+    for (end, _) in traffic.sockets.entries(from: owner.connectionEnd(for: .outgoing(.min))) {
+      guard end.recipient == owner else { break }
       if case .accepted = end.socket {
         closeConnectionEnd(end, with: .reset)
       } else {
@@ -303,12 +303,12 @@ extension World {
 
   /// Ends the connections of a node that has died. Peers get a reset, unless `silently` is set or the path is blocked.
   mutating func dropConnections(of host: HostID, silently: Bool) {
-    func isLost(_ end: FlowEnd?) -> Bool { if case .program(host, _, _)? = end { true } else { false } }
-    for (id, flow) in traffic.flows where isLost(flow.caller) || isLost(flow.answerer) {
-      let other = isLost(flow.caller) ? flow.answerer : flow.caller
-      traffic.sockets[flow.caller] = isLost(flow.caller) ? nil : traffic.sockets[flow.caller]
-      if let answerer = flow.answerer, isLost(answerer) { traffic.sockets[answerer] = nil }
-      guard let other, !isLost(other) else {
+    func isOnDeadNode(_ end: TrafficConnectionEnd?) -> Bool { if case .program(host, _, _)? = end { true } else { false } }
+    for (id, flow) in traffic.flows where isOnDeadNode(flow.caller) || isOnDeadNode(flow.answerer) {
+      let other = isOnDeadNode(flow.caller) ? flow.answerer : flow.caller
+      traffic.sockets[flow.caller] = isOnDeadNode(flow.caller) ? nil : traffic.sockets[flow.caller]
+      if let answerer = flow.answerer, isOnDeadNode(answerer) { traffic.sockets[answerer] = nil }
+      guard let other, !isOnDeadNode(other) else {
         traffic.flows[id] = nil
         continue
       }
@@ -316,8 +316,8 @@ extension World {
         traffic.flows.update(id) { $0.isDead = true }
       } else {
         traffic.scheduleDelivery(
-          Delivery(to: other.recipient, event: .reset(other.socket), flow: (id, other == flow.caller)),
-          at: now + travelTime(flow.way))
+          NetworkEventDelivery(to: other.recipient, event: .reset(other.socket), flow: (id, other == flow.caller)),
+          at: now + oneWayLatency(of: flow.way))
       }
     }
   }
@@ -332,9 +332,9 @@ extension World {
   private static let maxRetransmissions = 15
 }
 
-extension Delivery.Recipient {
+extension NetworkEventDelivery.Recipient {
   /// Returns the connection end for one of this recipient's sockets.
-  func flowEnd(_ socket: SocketNumber) -> FlowEnd {
+  func connectionEnd(for socket: SocketNumber) -> TrafficConnectionEnd {
     switch self {
     case .program(let host, let program): .program(host, program, socket)
     case .hostCommand(let request): .hostCommand(request, socket)
@@ -343,9 +343,9 @@ extension Delivery.Recipient {
   }
 }
 
-extension FlowEnd {
+extension TrafficConnectionEnd {
   /// The program or external client at this end.
-  var recipient: Delivery.Recipient {
+  var recipient: NetworkEventDelivery.Recipient {
     switch self {
     case .program(let host, let program, _): .program(host, program)
     case .hostCommand(let request, _): .hostCommand(request)
@@ -357,7 +357,7 @@ extension FlowEnd {
     switch self {
     case .program(_, _, let socket): socket
     case .hostCommand(_, let socket): socket
-    case .caller: .own(0)
+    case .caller: .outgoing(0)
     }
   }
 }

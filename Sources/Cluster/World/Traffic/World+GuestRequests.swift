@@ -8,12 +8,12 @@ import SwarmNode
 
 /// An Engine API request from a program inside the lab to its own machine, such as `docker ps` on a node or in a
 /// container that mounts the Docker socket.
-struct GuestRequest: Sendable {
-  let speaker: Delivery.Recipient
+struct InLabAPIRequest: Sendable {
+  let speaker: NetworkEventDelivery.Recipient
   let socket: SocketNumber
   let streams: Bool
   /// The inputs in transit to the engine, oldest first.
-  var inTransit: [Input]
+  var inTransit: [SimulationInput]
   /// The response head received so far. `body` buffers the body of a response that is not streamed.
   var head: EngineResponse?
   var body: [UInt8] = []
@@ -32,22 +32,22 @@ extension World {
 
   /// Sends a program's Engine API request to its machine's engine.
   mutating func sendGuestRequest(
-    _ request: EngineRequest, streams: Bool, for speaker: Delivery.Recipient, on socket: SocketNumber,
-    from origin: Origin
+    _ request: EngineRequest, streams: Bool, for sender: NetworkEventDelivery.Recipient, on socket: SocketNumber,
+    from origin: TrafficOrigin
   ) {
     guard let host = engineHost(of: origin) else {
-      return traffic.scheduleDelivery(Delivery(to: speaker, event: .answered(socket, nil)), at: now + World.socketTime)
+      return traffic.scheduleDelivery(NetworkEventDelivery(to: sender, event: .answered(socket, nil)), at: now + World.socketTime)
     }
     traffic.lastGuestRequest += 1
     let id = RequestID(RequestID.firstGuestID + traffic.lastGuestRequest)
-    let input = Input.request(id, node: host, RequestDateRewriter.rewrite(request, with: .fixed))
-    traffic.guestRequests[id] = GuestRequest(speaker: speaker, socket: socket, streams: streams, inTransit: [input])
-    traffic.schedule.append((.asked(id), now + World.socketTime))
+    let input = SimulationInput.request(id, node: host, RequestDateRewriter.rewrite(request, with: .fixed))
+    traffic.guestRequests[id] = InLabAPIRequest(speaker: sender, socket: socket, streams: streams, inTransit: [input])
+    traffic.schedule.append((.guestInputArrives(id), now + World.socketTime))
   }
 
   /// Returns the node whose Docker socket is available at the origin. Returns nil for an external machine, and for a
   /// container that does not mount the socket.
-  private func engineHost(of origin: Origin) -> HostID? {
+  private func engineHost(of origin: TrafficOrigin) -> HostID? {
     switch effectiveOrigin(origin) {
     case .node(let host): return host
     case .container(let host, let id):
@@ -58,30 +58,30 @@ extension World {
   }
 
   /// Forwards a program's send or close to the Docker engine. Returns false if the socket is not an Engine API socket.
-  mutating func forwardToEngine(_ order: NetAction, of speaker: Delivery.Recipient) -> Bool {
+  mutating func forwardToEngine(_ action: NetAction, of sender: NetworkEventDelivery.Recipient) -> Bool {
     if traffic.guestRequests.isEmpty { return false }
-    func find(_ socket: SocketNumber) -> RequestID? {
-      traffic.guestRequests.first { $0.value.speaker == speaker && $0.value.socket == socket }?.key
+    func findRequest(on socket: SocketNumber) -> RequestID? {
+      traffic.guestRequests.first { $0.value.speaker == sender && $0.value.socket == socket }?.key
     }
-    switch order {
-    case .send(let socket, let bytes): return enqueueGuestInput(find(socket)) { .bytes($0, bytes) }
-    case .finish(let socket): return enqueueGuestInput(find(socket)) { .closeWriting($0) }
-    case .close(let socket), .reset(let socket): return enqueueGuestInput(find(socket)) { .hangUp($0) }
+    switch action {
+    case .send(let socket, let bytes): return enqueueGuestInput(for: findRequest(on: socket)) { .bytes($0, bytes) }
+    case .finish(let socket): return enqueueGuestInput(for: findRequest(on: socket)) { .closeWriting($0) }
+    case .close(let socket), .reset(let socket): return enqueueGuestInput(for: findRequest(on: socket)) { .hangUp($0) }
     default: return false
     }
   }
 
-  private mutating func enqueueGuestInput(_ id: RequestID?, _ input: (RequestID) -> Input) -> Bool {
+  private mutating func enqueueGuestInput(for id: RequestID?, makeInput input: (RequestID) -> SimulationInput) -> Bool {
     guard let id else { return false }
     traffic.guestRequests.update(id) { $0.inTransit.append(input(id)) }
-    traffic.schedule.append((.asked(id), now + World.socketTime))
+    traffic.schedule.append((.guestInputArrives(id), now + World.socketTime))
     return true
   }
 
   /// Disconnects the open Engine API requests of a program that has exited.
-  mutating func endGuestRequests(of speaker: Delivery.Recipient) {
-    for (id, guestRequest) in traffic.guestRequests where guestRequest.speaker == speaker {
-      _ = enqueueGuestInput(id) { .hangUp($0) }
+  mutating func endGuestRequests(of sender: NetworkEventDelivery.Recipient) {
+    for (id, guestRequest) in traffic.guestRequests where guestRequest.speaker == sender {
+      _ = enqueueGuestInput(for: id) { .hangUp($0) }
     }
   }
 
@@ -99,41 +99,41 @@ extension World {
     let id = output.request
     guard let guestRequest = traffic.guestRequests[id] else { return }
     if output.isLast { traffic.guestRequests[id] = nil }
-    if guestRequest.streams { return streamToGuest(guestRequest, output) }
+    if guestRequest.streams { return streamToGuest(guestRequest, part: output) }
     switch output {
     case .answer(_, var response, let bytes):
       response.body = bytes.rendered(with: .fixed)
-      notifyGuest(guestRequest, .answered(guestRequest.socket, response))
+      notifyGuest(guestRequest, of: .answered(guestRequest.socket, response))
     case .head(_, let head): traffic.guestRequests.update(id) { $0.head = head }
     case .bytes(_, let bytes): traffic.guestRequests.update(id) { $0.body += bytes.rendered(with: .fixed) }
     case .end:
       var response = guestRequest.head
       response?.body = guestRequest.body
-      notifyGuest(guestRequest, .answered(guestRequest.socket, response))
-    case .closed: notifyGuest(guestRequest, .answered(guestRequest.socket, nil))
+      notifyGuest(guestRequest, of: .answered(guestRequest.socket, response))
+    case .closed: notifyGuest(guestRequest, of: .answered(guestRequest.socket, nil))
     case .wrote, .saved, .exited: break
     }
   }
 
-  private mutating func streamToGuest(_ guestRequest: GuestRequest, _ output: EngineResponsePart) {
+  private mutating func streamToGuest(_ guestRequest: InLabAPIRequest, part output: EngineResponsePart) {
     switch output {
     case .answer(_, let head, let bytes):
-      notifyGuest(guestRequest, .answered(guestRequest.socket, head))
-      notifyGuest(guestRequest, .received(guestRequest.socket, bytes.rendered(with: .fixed)))
-      notifyGuest(guestRequest, .finished(guestRequest.socket))
+      notifyGuest(guestRequest, of: .answered(guestRequest.socket, head))
+      notifyGuest(guestRequest, of: .received(guestRequest.socket, bytes.rendered(with: .fixed)))
+      notifyGuest(guestRequest, of: .finished(guestRequest.socket))
     case .head(let id, let head):
       traffic.guestRequests.update(id) { $0.head = head }
-      notifyGuest(guestRequest, .answered(guestRequest.socket, head))
-    case .bytes(_, let bytes): notifyGuest(guestRequest, .received(guestRequest.socket, bytes.rendered(with: .fixed)))
-    case .end: notifyGuest(guestRequest, .finished(guestRequest.socket))
+      notifyGuest(guestRequest, of: .answered(guestRequest.socket, head))
+    case .bytes(_, let bytes): notifyGuest(guestRequest, of: .received(guestRequest.socket, bytes.rendered(with: .fixed)))
+    case .end: notifyGuest(guestRequest, of: .finished(guestRequest.socket))
     case .closed:
       notifyGuest(
-        guestRequest, guestRequest.head == nil ? .answered(guestRequest.socket, nil) : .finished(guestRequest.socket))
+        guestRequest, of: guestRequest.head == nil ? .answered(guestRequest.socket, nil) : .finished(guestRequest.socket))
     case .wrote, .saved, .exited: break
     }
   }
 
-  private mutating func notifyGuest(_ guestRequest: GuestRequest, _ event: NetEvent) {
-    traffic.scheduleDelivery(Delivery(to: guestRequest.speaker, event: event), at: now + World.socketTime)
+  private mutating func notifyGuest(_ guestRequest: InLabAPIRequest, of event: NetEvent) {
+    traffic.scheduleDelivery(NetworkEventDelivery(to: guestRequest.speaker, event: event), at: now + World.socketTime)
   }
 }

@@ -10,7 +10,7 @@ import Workloads
 
 /// A program, such as `curl`, that a user runs directly on a node or outside the nodes rather than in a container.
 struct HostCommand: Sendable {
-  let origin: Origin
+  let origin: TrafficOrigin
   var machine: any NetProgram
   /// Whether this is a `load` run whose report names the responding containers.
   var wantsAnswerers: Bool = false
@@ -23,27 +23,27 @@ struct HostCommand: Sendable {
 extension World {
   /// Starts a network command such as `curl` on a machine. Its output and exit code are sent as the response to request
   /// `id`.
-  mutating func startHostCommand(_ words: [String], for id: RequestID, at origin: Origin) {
+  mutating func startHostCommand(_ commandLine: [String], for id: RequestID, at origin: TrafficOrigin) {
     let machine: any NetProgram
     var wantsAnswerers = false
-    if words.first == "load" {
-      do throws(LoadPlan.ArgumentError) {
-        let plan = try LoadPlan(Array(words.dropFirst()))
+    if commandLine.first == "load" {
+      do throws(LoadTestOptions.ArgumentError) {
+        let plan = try LoadTestOptions(arguments: Array(commandLine.dropFirst()))
         machine = LoadGenerator(plan)
         wantsAnswerers = !plan.listsLosses
       } catch {
-        return failHostCommand(id, "load: \(error.reason)", code: 64)
+        return failHostCommand(id, reason: "load: \(error.reason)", exitCode: 64)
       }
-    } else if let tool = NetTool.makeProgram(for: words, flavor: .debian, isTerminal: true) {
+    } else if let tool = NetTool.makeProgram(for: commandLine, flavor: .debian, isTerminal: true) {
       machine = tool
     } else {
-      return failHostCommand(id, "\(words.first ?? ""): command not found", code: 127)
+      return failHostCommand(id, reason: "\(commandLine.first ?? ""): command not found", exitCode: 127)
     }
     traffic.hostCommands[id] = HostCommand(origin: origin, machine: machine, wantsAnswerers: wantsAnswerers)
-    stepHostCommand(id, .started)
+    stepHostCommand(id, with: .started)
   }
 
-  private mutating func failHostCommand(_ id: RequestID, _ reason: String, code: Int32) {
+  private mutating func failHostCommand(_ id: RequestID, reason: String, exitCode code: Int32) {
     emitOutput(.wrote(id, .error, Array((reason + "\n").utf8)))
     emitOutput(.exited(id, code))
   }
@@ -64,7 +64,7 @@ extension World {
   }
 
   /// Passes an event to a command that runs directly on a machine, and performs the network actions that it returns.
-  mutating func stepHostCommand(_ id: RequestID, _ event: NetEvent) {
+  mutating func stepHostCommand(_ id: RequestID, with event: NetEvent) {
     if case .connected(let socket) = event { reportResponder(of: id, on: socket) }
     // Read only the origin: copying the whole command would copy its program's state at every event.
     guard let origin = traffic.hostCommands.read(id, { $0.origin }) else { return }
@@ -92,7 +92,7 @@ extension World {
   mutating func wakeHostCommand(_ id: RequestID) {
     guard let armed = traffic.hostCommands.read(id, { $0.armed }), armed <= now else { return }
     traffic.hostCommands.update(id) { $0.armed = nil }
-    stepHostCommand(id, .due)
+    stepHostCommand(id, with: .due)
   }
 
   /// Removes a host command and closes its sockets, after it exits or its client disconnects.
@@ -100,7 +100,7 @@ extension World {
     if traffic.hostCommands.removeValue(id) != nil { closeSockets(of: .hostCommand(id)) }
   }
 
-  private func programContext(of origin: Origin) -> ProgramEnvironment {
+  private func programContext(of origin: TrafficOrigin) -> ProgramEnvironment {
     switch origin {
     case .container(let host, _), .node(let host):
       ProgramEnvironment(hostname: self[host].hostname, addresses: [address(of: host)], nameserver: .loopback)
@@ -111,10 +111,10 @@ extension World {
   // MARK: Connections from outside
 
   /// Routes a client's input to its raw connection or host command. Returns false if the request is neither.
-  mutating func handleClientInput(_ input: Input) -> Bool {
+  mutating func handleClientInput(_ input: SimulationInput) -> Bool {
     switch input {
-    case .bytes(let id, let bytes): return forwardClientData(id, .bytes(bytes), or: .input(bytes))
-    case .closeWriting(let id): return forwardClientData(id, .finish, or: .inputEnded)
+    case .bytes(let id, let bytes): return forwardClientData(of: id, asSegment: .bytes(bytes), orAsEvent: .input(bytes))
+    case .closeWriting(let id): return forwardClientData(of: id, asSegment: .finish, orAsEvent: .inputEnded)
     case .hangUp(let id):
       if traffic.sockets[.caller(id)] != nil {
         closeConnectionEnd(.caller(id), with: .finish)
@@ -126,20 +126,20 @@ extension World {
     }
   }
 
-  private mutating func forwardClientData(_ id: RequestID, _ cargo: Segment, or event: NetEvent) -> Bool {
+  private mutating func forwardClientData(of id: RequestID, asSegment segment: Segment, orAsEvent event: NetEvent) -> Bool {
     if traffic.sockets[.caller(id)] != nil {
-      sendSegment(cargo, from: .caller(id))
+      sendSegment(segment, from: .caller(id))
       return true
     }
     if traffic.hostCommands[id] == nil { return false }
-    stepHostCommand(id, event)
+    stepHostCommand(id, with: event)
     return true
   }
 
   /// Converts an event on an external client's raw connection into a response part, and queues it for that client.
-  private mutating func notifyClient(_ id: RequestID, _ event: NetEvent) {
+  private mutating func notifyClient(_ id: RequestID, of event: NetEvent) {
     switch event {
-    case .received(_, let bytes): emitOutput(.bytes(id, DatedBytes(bytes)))
+    case .received(_, let bytes): emitOutput(.bytes(id, DatePlaceholderBuffer(bytes)))
     case .finished:
       emitOutput(.end(id))
       closeConnectionEnd(.caller(id), with: .finish)
@@ -149,12 +149,12 @@ extension World {
   }
 
   /// Delivers a network event to a program or an external client. A frozen node queues the event.
-  mutating func deliverNetworkEvent(_ recipient: Delivery.Recipient, _ event: NetEvent, cause: UInt64) {
+  mutating func deliverNetworkEvent(to recipient: NetworkEventDelivery.Recipient, event: NetEvent, cause: UInt64) {
     switch recipient {
-    case .caller(let id): notifyClient(id, event)
-    case .hostCommand(let id): stepHostCommand(id, event)
+    case .caller(let id): notifyClient(id, of: event)
+    case .hostCommand(let id): stepHostCommand(id, with: event)
     case .program(let host, let program):
-      if nodeSlots[host].isFrozen { return nodeSlots[host].stash.append(.news(program, event)) }
+      if nodeSlots[host].isFrozen { return nodeSlots[host].deferredEvents.append(.news(program, event)) }
       stepNode(host, cause: cause) { slot, now, _ in
         slot.node.changeEngine(at: now) { engine, out in
           engine.handleNetworkEvent(event, for: program, at: now, into: &out)

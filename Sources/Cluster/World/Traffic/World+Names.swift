@@ -8,7 +8,7 @@ import SwarmNode
 /// Simulates DNS resolution and ping.
 extension World {
   /// Resolves a DNS query, and returns the answer and its latency.
-  mutating func resolveName(_ question: DNSLookup, from origin: Origin) -> (DNSLookupResult, after: Duration) {
+  mutating func resolveName(_ question: DNSLookup, from origin: TrafficOrigin) -> (DNSLookupResult, after: Duration) {
     let quick = Duration.microseconds(150) + traffic.rng.duration(in: .zero ..< .microseconds(100))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
     let origin = effectiveOrigin(origin)
@@ -18,7 +18,7 @@ extension World {
       if [.host, .a].contains(question.kind), let found = machineAddress(named: question.name, seenFrom: origin.host) {
         return (.addresses([found]), quick)
       }
-      return resolveExternally(question, from: origin, quick, isRefused: true)
+      return resolveExternally(question, from: origin, localLatency: quick, isRefused: true)
     }
     if question.kind == .host, let found = self[host].engine.address(inHostsFileOf: container.id, named: question.name)
     {
@@ -26,11 +26,11 @@ extension World {
     }
     let networks = namedNetworks(of: container, on: host)
     if let answer = EmbeddedDNSResolver.answer(question, on: networks, rng: &traffic.rng) {
-      if case .addresses(let found) = answer { traffic.observations.append(.named(question.name, found, by: host)) }
+      if case .addresses(let found) = answer { traffic.observations.append(.nameResolved(question.name, found, by: host)) }
       return (answer, quick)
     }
     guard self[host].engine.hasExternalConnectivity(container) else { return (.failure, quick) }
-    return resolveExternally(question, from: origin, quick, isRefused: !networks.isEmpty)
+    return resolveExternally(question, from: origin, localLatency: quick, isRefused: !networks.isEmpty)
   }
 
   /// Resolves a name as a machine would see it. The name may be another machine's, or that of a container on the
@@ -49,18 +49,18 @@ extension World {
 
   /// Returns the networks on which a container's DNS queries are resolved, overlay networks first. The ingress network
   /// and the default bridge have no DNS names.
-  private mutating func namedNetworks(of container: Container, on host: HostID) -> [NamedNetwork] {
-    var overlays = [NamedNetwork]()
-    var others = [NamedNetwork]()
+  private mutating func namedNetworks(of container: Container, on host: HostID) -> [DNSSearchNetwork] {
+    var overlays = [DNSSearchNetwork]()
+    var others = [DNSSearchNetwork]()
     for endpoint in container.endpoints where endpoint.isUp {
       guard let record = self[host].engine.network(endpoint.network), !record.isIngress, !record.isPredefined else {
         continue
       }
       if record.hasSwarmAddresses {
-        overlays.append(NamedNetwork(name: record.name, view: networkView(of: record.id, at: host)))
+        overlays.append(DNSSearchNetwork(name: record.name, view: networkView(of: record.id, at: host)))
       } else {
         let records = self[host].engine.localDNSRecords(of: record.id)
-        others.append(NamedNetwork(name: record.name, view: NetworkView(records, on: host)))
+        others.append(DNSSearchNetwork(name: record.name, view: NetworkView(records, on: host)))
       }
     }
     return overlays + others
@@ -71,16 +71,16 @@ extension World {
   /// **Differs from Docker:** every name with a dot resolves, to an address derived from the name. With `isRefused`, a
   /// name that does not resolve gives a server failure instead of "unknown name".
   private mutating func resolveExternally(
-    _ question: DNSLookup, from origin: Origin, _ quick: Duration, isRefused: Bool
+    _ question: DNSLookup, from origin: TrafficOrigin, localLatency: Duration, isRefused: Bool
   ) -> (DNSLookupResult, after: Duration) {
     guard let address = World.simulatedInternetAddress(of: question.name) else {
-      return (isRefused ? .failure : .unknown, quick)
+      return (isRefused ? .failure : .unknown, localLatency)
     }
     if let host = origin.host, faults.contains(.cut(host)) { return (.failure, .seconds(4)) }
     let time = World.internetRoundTripTime + traffic.rng.duration(in: .zero ..< .milliseconds(6))
     switch question.kind {
     case .host, .a: return (.addresses([address]), time)
-    case .aaaa, .other: return (.nothing, time)
+    case .aaaa, .other: return (.noRecords, time)
     case .pointer: return (.unknown, time)
     }
   }
@@ -98,23 +98,23 @@ extension World {
 
   /// Sends a program's ping to an address. An unreachable target sends no reply.
   mutating func sendPing(
-    _ number: Int, to address: IPv4Address, hops: Int, size: Int, for speaker: Delivery.Recipient, from origin: Origin
+    sequenceNumber number: Int, to address: IPv4Address, hops: Int, size: Int, for sender: NetworkEventDelivery.Recipient, from origin: TrafficOrigin
   ) {
-    guard let (way, extra) = pingPath(origin, to: address), isPathOpen(way), fitsMTU(size + 28, through: way) else {
+    guard let (way, extra) = pingPath(from: origin, to: address), isPathOpen(way), fitsMTU(size + 28, through: way) else {
       return
     }
     for leg in way.legs where network.losesPacket(from: leg.from, to: leg.to, rng: &traffic.rng) { return }
-    let time = travelTime(way) + travelTime(way) + extra
+    let time = oneWayLatency(of: way) + oneWayLatency(of: way) + extra
     // Each link on the path counts as one hop, and the internet as three more.
     let isExpired = hops <= way.legs.count + (extra > .zero ? 3 : 0)
     let router = origin.host.map { self.address(of: $0) } ?? World.outsideAddress
     traffic.scheduleDelivery(
-      Delivery(
-        to: speaker, event: .echoed(number, from: isExpired ? router : address, after: time, isExpired: isExpired)),
+      NetworkEventDelivery(
+        to: sender, event: .echoed(number, from: isExpired ? router : address, after: time, isExpired: isExpired)),
       at: now + time)
   }
 
-  private mutating func pingPath(_ origin: Origin, to address: IPv4Address) -> (NetworkPath, extra: Duration)? {
+  private mutating func pingPath(from origin: TrafficOrigin, to address: IPv4Address) -> (NetworkPath, extra: Duration)? {
     if address.isLoopback { return (NetworkPath(), .zero) }
     let origin = effectiveOrigin(origin)
     if case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),
@@ -146,7 +146,7 @@ extension World {
       )
     }
     if address == World.outsideAddress { return (NetworkPath(), .zero) }
-    if let host = origin.host, isOnSharedNetwork(host, address) { return (NetworkPath(), .zero) }
+    if let host = origin.host, sharesNetwork(host, withAddress: address) { return (NetworkPath(), .zero) }
     if address.isPrivate { return nil }
     if let host = origin.host, faults.contains(.cut(host)) { return nil }
     return (NetworkPath(), World.internetRoundTripTime + traffic.rng.duration(in: .zero ..< .milliseconds(1)))
@@ -156,14 +156,14 @@ extension World {
 extension World {
   /// Returns whether the address belongs to a container or gateway on one of the simulated client machine's Docker
   /// networks that this machine is attached to.
-  private func isOnSharedNetwork(_ host: HostID, _ address: IPv4Address) -> Bool {
+  private func sharesNetwork(_ host: HostID, withAddress address: IPv4Address) -> Bool {
     sharedNetworks(of: host).contains { record in
       record.gateway == address || self[laptop].engine.container(at: address, on: record.id) != nil
     }
   }
 }
 
-extension Origin {
+extension TrafficOrigin {
   /// The origin's node; nil outside the nodes.
   var host: HostID? {
     switch self {

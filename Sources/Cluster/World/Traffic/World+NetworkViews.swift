@@ -15,7 +15,7 @@ extension World {
     let endpoints = traffic.endpoints.revision
     let gossip = traffic.gossip.revision
     if let known = traffic.cachedViews[key], known.endpoints == endpoints, known.gossip == gossip { return known.view }
-    let view = NetworkView(of: network, from: node, traffic.endpoints, traffic.gossip, at: now)
+    let view = NetworkView(of: network, from: node, table: traffic.endpoints, gossip: traffic.gossip, at: now)
     if traffic.gossip.hasConverged(traffic.endpoints, by: now) {
       traffic.cachedViews[key] = CachedNetworkView(view: view, endpoints: endpoints, gossip: gossip)
     }
@@ -46,9 +46,9 @@ extension World {
   /// Recomputes which nodes can gossip with each other, after links, ports or nodes have changed.
   mutating func updateGossipLinks() {
     for host in hosts {
-      traffic.gossip.set(host, lossPercent: network.lossPercent(at: host))
-      let isBlocked = network.isBlocked(SwarmNode.gossipPort, at: host, datagrams: false)
-      guard traffic.gossip.set(host, getsBulk: !isBlocked, at: now) else { continue }
+      traffic.gossip.setPacketLoss(of: host, percent: network.lossPercent(at: host))
+      let isBlocked = network.isPortBlocked(SwarmNode.gossipPort, at: host, isUDP: false)
+      guard traffic.gossip.setBulkSync(of: host, isEnabled: !isBlocked, at: now) else { continue }
       let now = now
       withUplink(host) { $0.node.changeEngine(at: now) { engine, _ in engine.isGossipBlocked = isBlocked } }
     }
@@ -59,31 +59,31 @@ extension World {
       let responsive = members.filter {
         self[$0].isUp && !isFrozen($0) && network.lossPercent(at: $0) < GossipModel.fatalLoss
       }
-      func passes(from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
-        network.isOpen(SwarmNode.gossipPort, from: a, to: b, datagrams: datagrams)
-          && network.admits(SwarmNode.gossipPort, from: a, to: b, datagrams: datagrams)
+      func canSendGossip(from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
+        network.isPortReachable(SwarmNode.gossipPort, from: a, to: b, isUDP: datagrams)
+          && network.firewallsAllow(port: SwarmNode.gossipPort, from: a, to: b, isUDP: datagrams)
       }
       traffic.gossip.updateConnectivity(members, at: now) { a, b in
         // A round trip longer than the probe's one-second timeout counts as unreachable.
-        guard responsive.contains(a), responsive.contains(b), network.addedLatency(between: a, b) < .milliseconds(500)
+        guard responsive.contains(a), responsive.contains(b), network.addedLatency(between: a, and: b) < .milliseconds(500)
         else {
           return .none
         }
         // One open direction is enough, because the replies carry the other node's updates.
-        func isOpen(datagrams: Bool) -> Bool {
-          passes(from: a, to: b, datagrams: datagrams) || passes(from: b, to: a, datagrams: datagrams)
+        func isGossipPortOpen(datagrams: Bool) -> Bool {
+          canSendGossip(from: a, to: b, datagrams: datagrams) || canSendGossip(from: b, to: a, datagrams: datagrams)
         }
-        if isOpen(datagrams: true) { return .whole }
-        return isOpen(datagrams: false) ? .withoutDatagrams : .none
+        if isGossipPortOpen(datagrams: true) { return .udpAndTCP }
+        return isGossipPortOpen(datagrams: false) ? .tcpOnly : .none
       }
     }
   }
 
   /// Returns whether all tasks behind a routing mesh port, in this node's view, are listening.
-  public mutating func areBackendsListening(_ port: UInt16, at host: HostID) -> Bool {
+  public mutating func areBackendsListening(port: UInt16, at host: HostID) -> Bool {
     for record in self[host].engine.networks where record.isIngress {
       guard let mesh = networkView(of: record.id, at: host).tasks(behind: port, over: .tcp) else { continue }
-      return mesh.rotation.places.allSatisfy { place in
+      return mesh.rotation.endpoints.allSatisfy { place in
         self[place.owner].engine.isListening(place.record.container, on: ContainerPort(mesh.port))
       }
     }

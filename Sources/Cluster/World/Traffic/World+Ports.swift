@@ -44,7 +44,7 @@ extension World {
   {
     for record in self[host].engine.networks where record.isIngress {
       let picture = networkView(of: record.id, at: host)
-      if let task = picture.tasks(behind: port.port, over: transport)?.rotation.places.first {
+      if let task = picture.tasks(behind: port.port, over: transport)?.rotation.endpoints.first {
         return self[task.owner].engine.container(task.record.container)?.publisher
       }
     }

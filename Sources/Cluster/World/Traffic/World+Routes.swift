@@ -41,7 +41,7 @@ extension World {
   /// The VXLAN port that carries overlay traffic between nodes.
   static let overlayPort: UInt16 = 4789
 
-  mutating func routeConnection(_ origin: Origin, to target: SocketAddress, over transport: TransportProtocol)
+  mutating func routeConnection(from origin: TrafficOrigin, to target: SocketAddress, over transport: TransportProtocol)
     -> RouteResult
   {
     switch effectiveOrigin(origin) {
@@ -49,8 +49,8 @@ extension World {
     case .node(let host): return routeFromNode(host, to: target, over: transport)
     case .outside:
       if let host = host(at: target.ip) {
-        let way = NetworkPath(entrance: NetworkPath.Leg(from: host, to: host, port: target.port, transport: transport))
-        return routeToHostPort(host, at: target, over: transport, from: World.outsideAddress, way)
+        let way = NetworkPath(entrance: NetworkPath.PathLink(from: host, to: host, port: target.port, transport: transport))
+        return routeToHostPort(host, at: target, over: transport, from: World.outsideAddress, pathSoFar: way)
       }
       // An external caller is on the laptop, if the lab has one.
       if hasLaptop { return routeFromNode(laptop, to: target, over: transport) }
@@ -60,7 +60,7 @@ extension World {
 
   /// Returns the node if the origin is the container that represents that node on the simulated client machine. Returns
   /// any other origin unchanged.
-  func effectiveOrigin(_ origin: Origin) -> Origin {
+  func effectiveOrigin(_ origin: TrafficOrigin) -> TrafficOrigin {
     if case .container(let host, let container) = origin, let machine = representedNode(container, on: host) {
       return .node(machine)
     }
@@ -71,32 +71,32 @@ extension World {
     -> RouteResult
   {
     if target.ip.isLoopback || target.ip == address(of: host) {
-      return routeToHostPort(host, at: target, over: transport, from: target.ip, NetworkPath())
+      return routeToHostPort(host, at: target, over: transport, from: target.ip, pathSoFar: NetworkPath())
     }
     for record in self[host].engine.networks
     where record.driver == "bridge" && record.subnet?.contains(target.ip) ?? false {
       if target.ip == record.gateway {
-        return routeToHostPort(host, at: target, over: transport, from: target.ip, NetworkPath())
+        return routeToHostPort(host, at: target, over: transport, from: target.ip, pathSoFar: NetworkPath())
       }
       return routeToLocalContainer(target, of: record, on: host, over: transport, from: record.gateway ?? target.ip)
     }
     guard let other = self.host(at: target.ip) else {
-      return routeOnLaptop(from: host, to: target, over: transport) ?? .outside
+      return routeToClientMachineContainer(from: host, to: target, over: transport) ?? .outside
     }
     return routeToHostPort(
       other, at: target, over: transport, from: address(of: host),
-      NetworkPath().addingLink(from: host, to: other, port: target.port, over: transport)
+      pathSoFar: NetworkPath().addingLink(from: host, to: other, port: target.port, over: transport)
     )
   }
 
   /// Routes a connection from a machine to an ordinary container on the simulated client machine, over a Docker network
   /// that both are attached to.
-  private mutating func routeOnLaptop(
+  private mutating func routeToClientMachineContainer(
     from host: HostID, to target: SocketAddress, over transport: TransportProtocol
   ) -> RouteResult? {
     for record in sharedNetworks(of: host) where record.subnet?.contains(target.ip) ?? false {
       if target.ip == record.gateway {
-        return routeToHostPort(laptop, at: target, over: transport, from: address(of: host), NetworkPath())
+        return routeToHostPort(laptop, at: target, over: transport, from: address(of: host), pathSoFar: NetworkPath())
       }
       return routeToLocalContainer(target, of: record, on: laptop, over: transport, from: address(of: host))
     }
@@ -120,7 +120,7 @@ extension World {
     let own = container.endpoints.compactMap(\.address)
     if container.host.value.effectiveNetworkMode == "host" { return routeFromNode(host, to: target, over: transport) }
     if target.ip.isLoopback || own.contains(target.ip) {
-      return routeToListener(on: container.id, target.port, over: transport, at: host, from: target.ip, NetworkPath())
+      return routeToListener(on: container.id, port: target.port, over: transport, at: host, from: target.ip, pathSoFar: NetworkPath())
     }
     let gateways = container.gatewayEndpoint.map { [$0] } ?? []
     for endpoint in container.endpoints + gateways where endpoint.isUp {
@@ -131,7 +131,7 @@ extension World {
         return routeOnOverlay(record.id, from: address, on: host, to: target, over: transport)
       }
       if target.ip == record.gateway {
-        return routeToHostPort(host, at: target, over: transport, from: address, NetworkPath())
+        return routeToHostPort(host, at: target, over: transport, from: address, pathSoFar: NetworkPath())
       }
       // Containers cannot reach each other over `docker_gwbridge`, which is for outbound traffic only.
       if record.name == Engine.gatewayBridge { return .silence }
@@ -139,10 +139,10 @@ extension World {
     }
     guard self[host].engine.hasExternalConnectivity(container) else { return .noRoute }
     if target.ip == address(of: host) {
-      return routeToHostPort(host, at: target, over: transport, from: target.ip, NetworkPath())
+      return routeToHostPort(host, at: target, over: transport, from: target.ip, pathSoFar: NetworkPath())
     }
     if self[host].engine.networks.contains(where: { $0.gateway == target.ip && $0.driver == "bridge" }) {
-      return routeToHostPort(host, at: target, over: transport, from: own.first ?? target.ip, NetworkPath())
+      return routeToHostPort(host, at: target, over: transport, from: own.first ?? target.ip, pathSoFar: NetworkPath())
     }
     // A machine's bridge networks are isolated from each other.
     if self[host].engine.networks.contains(where: { !$0.isSwarm && $0.subnet?.contains(target.ip) ?? false }) {
@@ -158,40 +158,40 @@ extension World {
   ) -> RouteResult {
     let picture = networkView(of: network, at: host)
     if let rotation = picture.tasks(behind: target.ip) {
-      guard let place = pickBackend(rotation, on: network, at: host) else { return .refused(NetworkPath()) }
+      guard let place = pickBackend(from: rotation, on: network, at: host) else { return .refused(NetworkPath()) }
       let source = self[host].loadBalancerAddress(on: network) ?? address
       return routeToOverlayEndpoint(
-        to: place, target.port, over: transport, from: source, on: host, NetworkPath().balanced)
+        place, port: target.port, over: transport, from: source, on: host, pathSoFar: NetworkPath().balanced)
     }
     if target.ip == self[host].loadBalancerAddress(on: network) { return .refused(NetworkPath()) }
     guard let place = picture.endpoint(at: target.ip) else { return .noRoute }
-    return routeToOverlayEndpoint(to: place, target.port, over: transport, from: address, on: host, NetworkPath())
+    return routeToOverlayEndpoint(place, port: target.port, over: transport, from: address, on: host, pathSoFar: NetworkPath())
   }
 
   /// Returns the next task of a node's load balancer; nil if no task accepts new connections.
   private mutating func pickBackend(
-    _ rotation: ServiceBackends, on network: EngineNetworkID, at host: HostID
+    from rotation: ServiceBackends, on network: EngineNetworkID, at host: HostID
   ) -> NetworkView.KnownEndpoint? {
-    if let before = traffic.previousBackend, let place = rotation.places.first(where: { $0.record.container == before })
+    if let before = traffic.previousBackend, let place = rotation.endpoints.first(where: { $0.record.container == before })
     {
       return place
     }
     guard let place = traffic.balancer.nextBackend(of: rotation, on: network, at: host) else { return nil }
-    traffic.observations.append(.dealt(by: host, to: place.record.container, on: place.owner))
+    traffic.observations.append(.loadBalanced(by: host, to: place.record.container, on: place.owner))
     return place
   }
 
   /// Routes to a container on an overlay network, tunnelling to its node if necessary.
   private mutating func routeToOverlayEndpoint(
-    to place: NetworkView.KnownEndpoint, _ port: UInt16, over transport: TransportProtocol, from source: IPv4Address,
+    _ knownEndpoint: NetworkView.KnownEndpoint, port: UInt16, over transport: TransportProtocol, from source: IPv4Address,
     on host: HostID,
-    _ way: NetworkPath
+    pathSoFar: NetworkPath
   ) -> RouteResult {
-    let way = way.addingTunnel(from: host, to: place.owner, on: place.record.network)
-    guard self[place.owner].isUp, let container = self[place.owner].engine.container(place.record.container),
-      container.endpoints.contains(where: { $0.isUp && $0.address == place.record.address })
+    let pathSoFar = pathSoFar.addingTunnel(from: host, to: knownEndpoint.owner, on: knownEndpoint.record.network)
+    guard self[knownEndpoint.owner].isUp, let container = self[knownEndpoint.owner].engine.container(knownEndpoint.record.container),
+      container.endpoints.contains(where: { $0.isUp && $0.address == knownEndpoint.record.address })
     else { return .silence }
-    return routeToListener(on: container.id, port, over: transport, at: place.owner, from: source, way)
+    return routeToListener(on: container.id, port: port, over: transport, at: knownEndpoint.owner, from: source, pathSoFar: pathSoFar)
   }
 
   /// Routes to a container on one of a machine's local networks.
@@ -200,21 +200,21 @@ extension World {
     from source: IPv4Address
   ) -> RouteResult {
     guard let container = self[host].engine.container(at: target.ip, on: record.id) else { return .noRoute }
-    return routeToListener(on: container, target.port, over: transport, at: host, from: source, NetworkPath())
+    return routeToListener(on: container, port: target.port, over: transport, at: host, from: source, pathSoFar: NetworkPath())
   }
 
   private mutating func routeToListener(
-    on container: ContainerID, _ number: UInt16, over transport: TransportProtocol, at host: HostID,
+    on container: ContainerID, port number: UInt16, over transport: TransportProtocol, at host: HostID,
     from source: IPv4Address,
-    _ way: NetworkPath
+    pathSoFar: NetworkPath
   ) -> RouteResult {
     if let machine = representedNode(container, on: host) {
       return routeToHostPort(
-        machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, way)
+        machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, pathSoFar: pathSoFar)
     }
     let port = ContainerPort(number, transport)
-    guard self[host].engine.isListening(container, on: port) else { return .refused(way) }
-    return .reached(ConnectionListener(host: host, container: container, port: port, source: source), way)
+    guard self[host].engine.isListening(container, on: port) else { return .refused(pathSoFar) }
+    return .reached(ConnectionListener(host: host, container: container, port: port, source: source), pathSoFar)
   }
 
   // MARK: At a node's own ports
@@ -222,15 +222,15 @@ extension World {
   /// Routes to a machine's port: a routing mesh port, a container's published port, or the machine's own port.
   private mutating func routeToHostPort(
     _ host: HostID, at target: SocketAddress, over transport: TransportProtocol, from source: IPv4Address,
-    _ way: NetworkPath
+    pathSoFar: NetworkPath
   ) -> RouteResult {
     if !isOn(host) { return .silence }
     if self[host].isUp, let ingress = self[host].engine.ingressNetwork,
       let mesh = networkView(of: ingress, at: host).tasks(behind: target.port, over: transport)
     {
-      guard let place = pickBackend(mesh.rotation, on: ingress, at: host) else { return .refused(way) }
+      guard let place = pickBackend(from: mesh.rotation, on: ingress, at: host) else { return .refused(pathSoFar) }
       let source = self[host].loadBalancerAddress(on: ingress) ?? source
-      return routeToOverlayEndpoint(to: place, mesh.port, over: transport, from: source, on: host, way.balanced)
+      return routeToOverlayEndpoint(place, port: mesh.port, over: transport, from: source, on: host, pathSoFar: pathSoFar.balanced)
     }
     let published = self[host].engine.publishedPortTarget(of: target.port, over: transport, at: target.ip)
     if let published {
@@ -238,25 +238,25 @@ extension World {
       let isForwarded =
         source.isLoopback || self[host].engine.networks.contains { $0.subnet?.contains(source) ?? false }
       let seen = isForwarded ? self[host].engine.bridgeGateway(of: published.container) ?? source : source
-      return routeToListener(on: published.container, published.port.number, over: transport, at: host, from: seen, way)
+      return routeToListener(on: published.container, port: published.port.number, over: transport, at: host, from: seen, pathSoFar: pathSoFar)
     }
     // Docker's iptables rules let published ports bypass the firewall, so it applies only from here on.
-    if way != NetworkPath() {
-      switch network.firewallAction(on: target.port, at: host, datagrams: transport == .udp, from: source) {
+    if pathSoFar != NetworkPath() {
+      switch network.firewallAction(onPort: target.port, at: host, isUDP: transport == .udp, from: source) {
       case .allow: break
       case .drop: return .silence
-      case .refuse: return .refused(way)
+      case .refuse: return .refused(pathSoFar)
       case .prohibit: return .noRoute
       }
     }
     if let container = self[host].engine.hostNetworkListener(on: ContainerPort(target.port, transport)) {
-      return routeToListener(on: container, target.port, over: transport, at: host, from: source, way)
+      return routeToListener(on: container, port: target.port, over: transport, at: host, from: source, pathSoFar: pathSoFar)
     }
     if transport == .tcp, self[host].ownPorts.contains(target.port) {
       let port = ContainerPort(target.port, transport)
-      return .reached(ConnectionListener(host: host, container: nil, port: port, source: source), way)
+      return .reached(ConnectionListener(host: host, container: nil, port: port, source: source), pathSoFar)
     }
-    return .refused(way)
+    return .refused(pathSoFar)
   }
 
   // MARK: Addresses

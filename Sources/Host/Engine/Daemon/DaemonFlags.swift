@@ -46,32 +46,32 @@ public struct DaemonFlags: Sendable, Equatable {
   /// Parses `dockerd` arguments, skipping a leading `dockerd`. Unknown flags are ignored if the command is something
   /// else, such as a shell that starts the daemon, or if `isLenient` is set, because labs saved by earlier builds may
   /// have them.
-  public init(_ words: [String], isLenient: Bool = false) throws(ConfigurationError) {
+  public init(arguments words: [String], isLenient: Bool = false) throws(ConfigurationError) {
     let flags = words.drop { !$0.hasPrefix("-") && $0.includes("dockerd") }
-    try self.init(DaemonSettings(Array(flags), isLenient: isLenient || flags.first?.hasPrefix("-") == false))
+    try self.init(DaemonSettings(arguments: Array(flags), isLenient: isLenient || flags.first?.hasPrefix("-") == false))
     self.arguments = words
   }
 
   package init(_ settings: DaemonSettings) throws(ConfigurationError) {
     self.settings = settings
-    cpus = try parseMachineSize("lab-cpus", atMost: 1_024)
-    memoryBytes = try parseMachineSize("lab-memory", atMost: 1 << 50).map { UInt64($0) }
+    cpus = try parseMachineSizeFlag(named: "lab-cpus", atMost: 1_024)
+    memoryBytes = try parseMachineSizeFlag(named: "lab-memory", atMost: 1 << 50).map { UInt64($0) }
     for label in labels where label.first == "=" || !label.contains("=") {
       throw ConfigurationError(text: "bad attribute format: \(label)")
     }
     var offers: SortedMap<String, [String]> = [:]
-    for value in settings.allValues("node-generic-resource") {
+    for value in settings.allValues(ofOption: "node-generic-resource") {
       let parts = value.split(separator: "=", omittingEmptySubsequences: false).map(String.init)
       guard parts.count == 2 else {
         throw ConfigurationError(text: "invalid node-generic-resource format `\(value)` expected `name=value`")
       }
       offers[parts[0], default: []].append(parts[1])
     }
-    for (kind, values) in offers { resources.append(try DaemonFlags.parseGenericResource(kind, values)) }
+    for (kind, values) in offers { resources.append(try DaemonFlags.parseGenericResource(kind: kind, values: values)) }
   }
 
   /// Labels, `key=value`, in the order given.
-  public var labels: [String] { settings.allValues("label") }
+  public var labels: [String] { settings.allValues(ofOption: "label") }
   /// Whether `--live-restore` is set. It is incompatible with swarm mode.
   public var restoresLive: Bool { settings.isEnabled("live-restore") }
   /// The default log driver for containers.
@@ -80,12 +80,12 @@ public struct DaemonFlags: Sendable, Equatable {
   /// The options of the default log driver.
   var logOptions: SortedMap<String, String> {
     SortedMap(
-      settings.allValues("log-opt").map { (String($0.prefix { $0 != "=" }), String($0.drop { $0 != "=" }.dropFirst())) }
+      settings.allValues(ofOption: "log-opt").map { (String($0.prefix { $0 != "=" }), String($0.drop { $0 != "=" }.dropFirst())) }
     )
   }
 
   /// Returns these flags merged with the `daemon.json` found in `files`.
-  public func mergingConfigFile(by files: FileTree) throws(ConfigurationError) -> DaemonFlags {
+  public func mergingConfigFile(from files: FileTree) throws(ConfigurationError) -> DaemonFlags {
     let path = settings["config-file"] ?? "/etc/docker/daemon.json"
     guard let bytes = try? files.read(path) else { return self }
     var all = settings
@@ -93,7 +93,7 @@ public struct DaemonFlags: Sendable, Equatable {
     do throws(ConfigurationError) {
       try all.add(configuration: bytes)
       flags = try DaemonFlags(all)
-    } catch { throw ConfigurationError(text: DaemonSettings.errorMessage(of: path, error.text)) }
+    } catch { throw ConfigurationError(text: DaemonSettings.errorMessage(forFile: path, reason: error.text)) }
     var host = HostConfig()
     host.logDriver = flags.logDriver
     host.logOptions = flags.logOptions
@@ -106,13 +106,13 @@ public struct DaemonFlags: Sendable, Equatable {
   }
 
   /// Returns these flags with the settings that SIGHUP reloads taken from `other`.
-  public func reloading(_ other: DaemonFlags) -> DaemonFlags {
+  public func withReloadableSettings(from other: DaemonFlags) -> DaemonFlags {
     var flags = self
     flags.settings.reload(from: other.settings)
     return flags
   }
 
-  private func parseMachineSize(_ name: String, atMost limit: Int) throws(ConfigurationError) -> Int? {
+  private func parseMachineSizeFlag(named name: String, atMost limit: Int) throws(ConfigurationError) -> Int? {
     guard let value = settings[name] else { return nil }
     guard let size = Int(value), (1...limit).contains(size) else {
       throw ConfigurationError(
@@ -143,7 +143,7 @@ public struct DaemonFlags: Sendable, Equatable {
     return words
   }
 
-  private static func parseGenericResource(_ kind: String, _ values: [String]) throws(ConfigurationError) -> Resource {
+  private static func parseGenericResource(kind: String, values: [String]) throws(ConfigurationError) -> Resource {
     if values.count == 1, let count = Int64(values[0]) {
       if count < 0 {
         throw ConfigurationError(text: "could not parse GenericResource: cannot ask for negative resource \(kind)")

@@ -50,15 +50,15 @@ package struct DaemonOption: Sendable {
       DaemonOption("validate", .flag, "Validate daemon configuration and exit"),
       DaemonOption("version", .flag, "Print version information and quit"),
     ]
-    + ignoredOptions(
-      .flag,
-      """
+    + makeIgnoredOptions(
+      kind: .flag,
+      names: """
       allow-direct-routing cri-containerd icc ip-forward ip-forward-no-drop ip-masq ip6tables iptables ipv6
       no-new-privileges raw-logs rootless selinux-enabled userland-proxy
       """)
-    + ignoredOptions(
-      .list,
-      """
+    + makeIgnoredOptions(
+      kind: .list,
+      names: """
       add-runtime allow-nondistributable-artifacts authorization-plugin bip bip6 bridge bridge-accept-fwmark builder
       cdi-spec-dir cgroup-parent containerd containerd-namespace
       containerd-plugins-namespace cpu-rt-period cpu-rt-runtime default-address-pool default-cgroupns-mode default-gateway
@@ -78,14 +78,14 @@ package struct DaemonOption: Sendable {
     "s": "storage-driver", "v": "version",
   ]
 
-  private static func ignoredOptions(_ kind: Kind, _ names: String) -> [DaemonOption] {
+  private static func makeIgnoredOptions(kind: Kind, names: String) -> [DaemonOption] {
     names.split(whereSeparator: \.isWhitespace).map { DaemonOption(String($0), kind) }
   }
 
   static func named(_ name: String) -> DaemonOption? { (all + sizes).first { $0.name == name } }
 
   /// Returns the option that a `daemon.json` key sets. List options have plural keys in that file.
-  static func configured(by key: String) -> DaemonOption? {
+  static func option(forConfigKey key: String) -> DaemonOption? {
     let irregular = ["insecure-registries": "insecure-registry", "runtimes": "add-runtime"]
     return named(irregular[key] ?? key) ?? all.first { $0.kind == .list && $0.name + "s" == key }
   }

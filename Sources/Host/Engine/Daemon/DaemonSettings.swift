@@ -13,7 +13,7 @@ package struct DaemonSettings: Sendable, Equatable {
   package init() {}
 
   /// All values of an option.
-  package func allValues(_ name: String) -> [String] { values[name] ?? [] }
+  package func allValues(ofOption name: String) -> [String] { values[name] ?? [] }
   /// Returns whether the boolean `dockerd` flag with this name is set to true.
   package func isEnabled(_ name: String) -> Bool { self[name] == "true" }
   /// The last value given for an option; nil if it is unset or empty.
@@ -30,8 +30,8 @@ package struct DaemonSettings: Sendable, Equatable {
   // MARK: Parsing
 
   /// Parses `dockerd` arguments. With `isLenient`, invalid arguments are skipped.
-  package init(_ words: [String], isLenient: Bool = false) throws(DaemonFlags.ConfigurationError) {
-    var rest = words[...]
+  package init(arguments: [String], isLenient: Bool = false) throws(DaemonFlags.ConfigurationError) {
+    var rest = arguments[...]
     while let word = rest.popFirst() {
       do throws(DaemonFlags.ConfigurationError) {
         let (option, attached) = try DaemonSettings.parseOption(in: word)
@@ -46,35 +46,35 @@ package struct DaemonSettings: Sendable, Equatable {
     }
   }
 
-  private static func parseOption(in word: String) throws(DaemonFlags.ConfigurationError) -> (
+  private static func parseOption(in argument: String) throws(DaemonFlags.ConfigurationError) -> (
     DaemonOption, value: String?
   ) {
-    guard word.first == "-", let letter = word.dropFirst().first else {
+    guard argument.first == "-", let letter = argument.dropFirst().first else {
       throw .init(text: "\"dockerd\" accepts no argument(s).")
     }
-    let tail = word.dropFirst(2)
+    let tail = argument.dropFirst(2)
     if letter == "-" {
       let parts = tail.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       guard let option = DaemonOption.named(parts[0]) else { throw .init(text: "unknown flag: --\(parts[0])") }
       return (option, parts.dropFirst().first)
     }
     guard let option = DaemonOption.letters[letter].flatMap(DaemonOption.named) else {
-      throw .init(text: "unknown shorthand flag: '\(letter)' in \(word)")
+      throw .init(text: "unknown shorthand flag: '\(letter)' in \(argument)")
     }
     return (option, tail.isEmpty ? nil : String(tail.dropFirst(tail.first == "=" ? 1 : 0)))
   }
 
   private mutating func add(_ value: String, to option: DaemonOption) throws(DaemonFlags.ConfigurationError) {
-    func syntaxError(by parser: String) -> DaemonFlags.ConfigurationError {
+    func syntaxError(goParserName parser: String) -> DaemonFlags.ConfigurationError {
       .init(
         text:
           "invalid argument \(value.goQuoted) for \"--\(option.name)\" flag: strconv.\(parser): parsing \(value.goQuoted): "
           + "invalid syntax")
     }
-    if option.name == "shutdown-timeout" && Int32(value) == nil { throw syntaxError(by: "ParseInt") }
+    if option.name == "shutdown-timeout" && Int32(value) == nil { throw syntaxError(goParserName: "ParseInt") }
     if option.kind != .flag { return values[option.name, default: []].append(value) }
     let isOn = ["1", "t", "true"].contains(value.lowercased())
-    if !isOn && !["0", "f", "false"].contains(value.lowercased()) { throw syntaxError(by: "ParseBool") }
+    if !isOn && !["0", "f", "false"].contains(value.lowercased()) { throw syntaxError(goParserName: "ParseBool") }
     self[option.name] = "\(isOn)"
   }
 
@@ -86,7 +86,7 @@ package struct DaemonSettings: Sendable, Equatable {
     do { document = try JSON.parse(bytes) } catch { throw .init(text: error.message) }
     guard let fields = document.fields else { throw .init(text: "it does not hold a JSON object") }
     for field in fields where !field.value.isNull {
-      guard let option = DaemonOption.configured(by: field.key) else {
+      guard let option = DaemonOption.option(forConfigKey: field.key) else {
         throw .init(text: "the following directives don't match any configuration option: \(field.key)")
       }
       let texts = try Self.parseValues(of: field, for: option)
@@ -104,7 +104,7 @@ package struct DaemonSettings: Sendable, Equatable {
   private static func parseValues(of field: JSON.Field, for option: DaemonOption) throws(DaemonFlags.ConfigurationError)
     -> [String]
   {
-    func typeMismatchError(_ value: JSON, _ type: String) -> DaemonFlags.ConfigurationError {
+    func typeMismatchError(_ value: JSON, expectedType type: String) -> DaemonFlags.ConfigurationError {
       let kind: String =
         if value.string != nil {
           "string"
@@ -118,18 +118,18 @@ package struct DaemonSettings: Sendable, Equatable {
       return .init(text: "json: cannot unmarshal \(kind) into Go struct field Config.\(field.key) of type \(type)")
     }
     if option.name == "log-opt", let fields = field.value.fields {
-      if let other = fields.first(where: { $0.value.string == nil }) { throw typeMismatchError(other.value, "string") }
+      if let other = fields.first(where: { $0.value.string == nil }) { throw typeMismatchError(other.value, expectedType: "string") }
       return fields.map { "\($0.key)=\($0.value.string ?? "")" }
     }
     if option.kind == .list, option.help != nil, field.value.array == nil {
-      throw typeMismatchError(field.value, "[]string")
+      throw typeMismatchError(field.value, expectedType: "[]string")
     }
-    if option.kind == .flag, field.value.bool == nil { throw typeMismatchError(field.value, "bool") }
+    if option.kind == .flag, field.value.bool == nil { throw typeMismatchError(field.value, expectedType: "bool") }
     return (field.value.array ?? [field.value]).map { $0.string ?? $0.text }
   }
 
   /// Returns `dockerd`'s error message for an invalid configuration file.
-  package static func errorMessage(of file: String, _ reason: String) -> String {
+  package static func errorMessage(forFile file: String, reason: String) -> String {
     "unable to configure the Docker daemon with file \(file): \(reason)"
   }
 

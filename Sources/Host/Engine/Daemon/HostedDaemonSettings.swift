@@ -57,7 +57,7 @@ extension Engine {
   /// Delivers a signal sent from the host to a container's process. This bypasses the engine's API, so restart
   /// policies still apply.
   public mutating func sendHostSignal(
-    _ name: String, process pid: Int, at now: Instant, into out: inout Outbox<EngineNotice>
+    named name: String, toPID pid: Int, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let signal = Signal(name),
       let number = memory.running.keys.first(where: { disk.containers[$0]?.state.pid == pid })

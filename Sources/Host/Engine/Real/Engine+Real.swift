@@ -33,15 +33,15 @@ extension Engine {
   /// Returns whether a container runs on the real Docker engine.
   public func isReal(_ id: ContainerID) -> Bool { config.real != nil && disk.numbers[id].map(isReal) ?? false }
 
-  func isReal(_ number: ContainerNumber) -> Bool {
-    guard config.real != nil, let container = disk.containers[number], !memory.buildSteps.contains(number) else {
+  func isReal(_ containerNumber: ContainerNumber) -> Bool {
+    guard config.real != nil, let container = disk.containers[containerNumber], !memory.buildSteps.contains(containerNumber) else {
       return false
     }
-    return hasRealLabel(container.config.value) || disk.images[container.image]?.isReal ?? false
+    return hasRealEngineLabel(container.config.value) || disk.images[container.image]?.isReal ?? false
   }
 
-  func hasRealLabel(_ asked: ContainerConfig) -> Bool {
-    config.real != nil && asked.labels[RealContainerSelector.label] == "true"
+  func hasRealEngineLabel(_ requestedConfig: ContainerConfig) -> Bool {
+    config.real != nil && requestedConfig.labels[RealContainerSelector.label] == "true"
   }
 
   /// Returns the ID of a real container's current main process; nil if it is simulated or not running.
@@ -50,39 +50,39 @@ extension Engine {
   }
 
   /// The desired state of each of this engine's real containers.
-  public var realPlans: [RealContainerPlan] { disk.containers.keys.filter(isReal).map(makeRealContainerPlan) }
+  public var realPlans: [RealContainerDesiredState] { disk.containers.keys.filter(isReal).map(makeRealContainerPlan) }
 
-  private func makeRealContainerPlan(of number: ContainerNumber) -> RealContainerPlan {
-    let container = disk.containers[existing: number]
+  private func makeRealContainerPlan(of containerNumber: ContainerNumber) -> RealContainerDesiredState {
+    let container = disk.containers[existing: containerNumber]
     let endpoints = container.endpoints + (container.gatewayEndpoint.map { [$0] } ?? [])
-    let interfaces: [RealContainerPlan.Interface] = endpoints.compactMap { endpoint in
+    let interfaces: [RealContainerDesiredState.Interface] = endpoints.compactMap { endpoint in
       guard let address = endpoint.address, let subnet = disk.networks[endpoint.network]?.subnet else { return nil }
-      return RealContainerPlan.Interface(address: address, subnet: subnet)
+      return RealContainerDesiredState.Interface(address: address, subnet: subnet)
     }
     // Drop the digest: a simulated image's digest does not exist on the real engine.
     let name = String(container.config.value.image.prefix { $0 != "@" })
-    return RealContainerPlan(
+    return RealContainerDesiredState(
       container: container, image: disk.images[container.image]?.isReal ?? false ? "sha256:\(container.image)" : name,
-      files: memory.injectedFiles[number] ?? [], namespace: networkNamespaceOwner(of: container.id)?.id ?? container.id,
-      interfaces: interfaces, leadsOut: hasExternalConnectivity(container), hosts: generateHostsFile(of: container),
-      run: memory.real.process(of: .main(number)))
+      files: memory.injectedFiles[containerNumber] ?? [], namespace: networkNamespaceOwner(of: container.id)?.id ?? container.id,
+      interfaces: interfaces, hasExternalConnectivity: hasExternalConnectivity(container), hosts: generateHostsFile(of: container),
+      run: memory.real.process(of: .main(containerNumber)))
   }
 
   // MARK: Actions
 
   /// Asks the real engine to start a container, which stays in the starting phase until `.started` is reported.
-  mutating func requestRealStart(of number: ContainerNumber) {
+  mutating func requestRealStart(of containerNumber: ContainerNumber) {
     let id: RealProcessID = randomID()
-    memory.real.owners[id] = .main(number)
-    memory.real.actions.append(.start(id, disk.containers[existing: number].id))
-    memory.running[existing: number].phase = .starting(.distantFuture)
+    memory.real.owners[id] = .main(containerNumber)
+    memory.real.actions.append(.start(id, disk.containers[existing: containerNumber].id))
+    memory.running[existing: containerNumber].phase = .starting(.distantFuture)
   }
 
   /// Asks the real engine to run an exec. Does nothing for a simulated container.
-  mutating func requestRealExec(_ id: ExecID, _ spec: ExecSpec, for owner: ProcessOwner, in number: ContainerNumber) {
-    guard isReal(number) else { return }
+  mutating func requestRealExec(_ id: ExecID, spec: ExecSpec, for owner: ProcessOwner, in containerNumber: ContainerNumber) {
+    guard isReal(containerNumber) else { return }
     memory.real.owners[id] = owner
-    memory.real.actions.append(.exec(id, disk.containers[existing: number].id, spec))
+    memory.real.actions.append(.exec(id, disk.containers[existing: containerNumber].id, spec))
   }
 
   /// Forwards an input to a real process. Returns false if the simulated process should handle it instead.
@@ -90,7 +90,7 @@ extension Engine {
     guard let id = memory.real.process(of: owner) else { return false }
     if case .wake = input { return false }
     if case .signal(.kill) = input { return false }
-    memory.real.actions.append(.tell(id, input))
+    memory.real.actions.append(.sendInput(id, input))
     return true
   }
 
@@ -102,8 +102,8 @@ extension Engine {
   }
 
   /// Returns the placeholder program that represents all network activity of a real container.
-  func realPlaceholderProgram(of number: ContainerNumber) -> ProgramID? {
-    memory.real.process(of: .main(number)).flatMap { id in memory.programs.first { $0.value.role == .real(id) }?.key }
+  func realPlaceholderProgram(of containerNumber: ContainerNumber) -> NetworkProgramID? {
+    memory.real.process(of: .main(containerNumber)).flatMap { id in memory.programs.first { $0.value.role == .real(id) }?.key }
   }
 
   // MARK: Reports
@@ -120,17 +120,17 @@ extension Engine {
       } else if !disk.images.contains(image.id) {
         storeImage(image)
       }
-    case .fetched(let call, let image): handleRegistryReply(.init(number: call), .found(image), at: now, into: &out)
-    case .notFetched(let call, let why): handleRegistryReply(.init(number: call), .failed(why), at: now, into: &out)
+    case .fetched(let call, let image): handleRegistryReply(to: .init(number: call), reply: .found(image), at: now, into: &out)
+    case .notFetched(let call, let why): handleRegistryReply(to: .init(number: call), reply: .failed(why), at: now, into: &out)
     case .started(let id):
       guard case .main(let number)? = memory.real.owners[id] else { return }
-      _ = registerProgram(RunningProgram(container: number, role: .real(id), machine: PlaceholderProgram()))
-      startMainProcess(number, at: now, into: &out)
-    case .failed(let id, let why): handleRealFailure(id, why, at: now, into: &out)
-    case .wrote(let id, let stream, let bytes): performActions(as: id, [.write(stream, bytes)], at: now, into: &out)
+      _ = registerProgram(RunningNetworkProgram(container: number, role: .real(id), machine: PlaceholderProgram()))
+      startMainProcess(of: number, at: now, into: &out)
+    case .failed(let id, let why): handleRealProcessFailure(id, reason: why, at: now, into: &out)
+    case .wrote(let id, let stream, let bytes): performActions(ofRealProcess: id, actions: [.write(stream, bytes)], at: now, into: &out)
     case .exited(let id, let code, let isOutOfMemory):
-      performActions(as: id, (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
-    case .talked(let id, let order):
+      performActions(ofRealProcess: id, actions: (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
+    case .performedNetworkAction(let id, let order):
       guard case .main(let number)? = memory.real.owners[id], let program = realPlaceholderProgram(of: number) else {
         return
       }
@@ -139,29 +139,29 @@ extension Engine {
   }
 
   private mutating func performActions(
-    as id: RealProcessID, _ actions: [ProcessAction], at now: Instant, into out: inout Outbox<EngineNotice>
+    ofRealProcess id: RealProcessID, actions: [ProcessAction], at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let owner = memory.real.owners[id] else { return }
     for action in actions { _ = performProcessAction(action, of: owner, at: now, into: &out) }
-    rescheduleOwner(owner)
+    updateDeadline(of: owner)
   }
 
-  private mutating func handleRealFailure(
-    _ id: RealProcessID, _ why: String, at now: Instant, into out: inout Outbox<EngineNotice>
+  private mutating func handleRealProcessFailure(
+    _ id: RealProcessID, reason: String, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    let writeMessage = ProcessAction.write(.error, Array((why + "\n").utf8))
+    let writeMessage = ProcessAction.write(.error, Array((reason + "\n").utf8))
     guard case .main(let number)? = memory.real.owners[id] else {
-      return performActions(as: id, [writeMessage, .exit(126)], at: now, into: &out)
+      return performActions(ofRealProcess: id, actions: [writeMessage, .exit(126)], at: now, into: &out)
     }
-    disk.containers[existing: number].state.error = why
+    disk.containers[existing: number].state.error = reason
     guard case .starting? = memory.running[number]?.phase else {
-      return performActions(as: id, [writeMessage, .exit(Engine.lostExitCode)], at: now, into: &out)
+      return performActions(ofRealProcess: id, actions: [writeMessage, .exit(Engine.lostExitCode)], at: now, into: &out)
     }
     // Source: moby/moby `daemon/errors.go` (`setExitCodeFromError`).
-    let isMissing = why.includes("executable file not found") || why.includes("no such file or directory")
-    let codeIfPresent: Int32 = why.includes("permission denied") ? 126 : 128
+    let isMissing = reason.includes("executable file not found") || reason.includes("no such file or directory")
+    let codeIfPresent: Int32 = reason.includes("permission denied") ? 126 : 128
     let code: Int32 = isMissing ? 127 : codeIfPresent
     endRealProcess(of: .main(number))
-    failStart(number, .real(why), code: code, at: now, into: &out)
+    abortContainerStart(number, error: .real(reason), exitCode: code, at: now, into: &out)
   }
 }

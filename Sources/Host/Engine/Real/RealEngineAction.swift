@@ -16,11 +16,11 @@ public enum RealEngineAction: Sendable {
   /// Runs a command in a container.
   case exec(RealProcessID, ContainerID, ExecSpec)
   /// Sends a signal or stdin data to a process.
-  case tell(RealProcessID, ProcessInput)
+  case sendInput(RealProcessID, ProcessInput)
   /// Delivers an event from the lab's network to a container.
-  case carry(RealProcessID, NetEvent)
+  case deliverNetworkEvent(RealProcessID, NetEvent)
   /// Offers an incoming connection to a container.
-  case offer(RealProcessID, RealIncomingConnection)
+  case offerConnection(RealProcessID, RealIncomingConnection)
   /// Releases a process that has ended in the lab, killing its container if it is still running.
   case end(RealProcessID)
 }
@@ -59,11 +59,11 @@ public enum RealEngineReport: Sendable, Equatable {
   case exited(RealProcessID, code: Int32, isOutOfMemory: Bool)
   /// A container performed a network action. It accepts a connection by sending zero bytes, and refuses one with a
   /// reset.
-  case talked(RealProcessID, NetAction)
+  case performedNetworkAction(RealProcessID, NetAction)
 }
 
 /// The desired state of a container that runs on the real Docker engine instead of being simulated.
-public struct RealContainerPlan: Sendable {
+public struct RealContainerDesiredState: Sendable {
   /// A network interface of a real container.
   public struct Interface: Sendable, Hashable {
     public var address: IPv4Address
@@ -81,7 +81,7 @@ public struct RealContainerPlan: Sendable {
   /// The network interfaces. The last one carries outbound traffic.
   public var interfaces: [Interface]
   /// Whether the container can reach addresses outside its own networks.
-  public var leadsOut: Bool
+  public var hasExternalConnectivity: Bool
   /// The contents of the container's `/etc/hosts`.
   public var hosts: String
   /// The ID of the current run; nil if the container should not be running.

@@ -27,60 +27,60 @@ enum AccountApplets {
     /// Returns the first unused ID, starting at 100 for system accounts and at 1000 for the others.
     func firstUnusedID(in file: AccountFile) -> UInt32 {
       var number: UInt32 = self["S", "r", "--system"] == nil ? 1_000 : 100
-      while file.entryForID(of: Int(number)) != nil { number += 1 }
+      while file.entryForID(Int(number)) != nil { number += 1 }
       return number
     }
   }
 
-  static func addGroup(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    let words = ParsedArguments(call.arguments)
-    let groups = AccountFile.readGroupFile(call.files)
-    guard let name = words.operands.first else { return call.fail("missing operand") }
-    if words.operands.count > 1 { return addToGroups(name, to: [words.operands[1]], &call) }
-    if groups.findEntry(name) != nil { return words["f"] == nil ? call.fail("group '\(name)' in use") : .done(0) }
+  static func addGroup(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    let words = ParsedArguments(invocation.arguments)
+    let groups = AccountFile.readGroupFile(in: invocation.files)
+    guard let name = words.operands.first else { return invocation.fail("missing operand") }
+    if words.operands.count > 1 { return addUserToGroups(name, groupNames: [words.operands[1]], invocation: &invocation) }
+    if groups.findEntry(nameOrID: name) != nil { return words["f"] == nil ? invocation.fail("group '\(name)' in use") : .done(0) }
     let number = words["g", "--gid"].flatMap { UInt32($0) } ?? words.firstUnusedID(in: groups)
-    return rewriteFileLines("/etc/group", &call) { $0 + ["\(name):x:\(number):"] }
+    return rewriteFileLines(at: "/etc/group", invocation: &invocation) { $0 + ["\(name):x:\(number):"] }
   }
 
-  static func addUser(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    let words = ParsedArguments(call.arguments)
-    let isShadows = call.name == "useradd"
-    let users = AccountFile.readPasswdFile(call.files)
-    let groups = AccountFile.readGroupFile(call.files)
-    guard let name = words.operands.first else { return call.fail("missing operand") }
-    if words.operands.count > 1, users.findEntry(name) != nil {
-      return addToGroups(name, to: [words.operands[1]], &call)
+  static func addUser(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    let words = ParsedArguments(invocation.arguments)
+    let isShadows = invocation.name == "useradd"
+    let users = AccountFile.readPasswdFile(in: invocation.files)
+    let groups = AccountFile.readGroupFile(in: invocation.files)
+    guard let name = words.operands.first else { return invocation.fail("missing operand") }
+    if words.operands.count > 1, users.findEntry(nameOrID: name) != nil {
+      return addUserToGroups(name, groupNames: [words.operands[1]], invocation: &invocation)
     }
-    if users.findEntry(name) != nil { return call.fail("user '\(name)' in use") }
+    if users.findEntry(nameOrID: name) != nil { return invocation.fail("user '\(name)' in use") }
     let number = words["u", "--uid"].flatMap { UInt32($0) } ?? words.firstUnusedID(in: users)
     let asked = words[isShadows ? "g" : "G", "--gid", "--ingroup"]
     let known = groups.numericID(of: asked ?? name)
-    if let asked, known == nil { return call.fail("unknown group \(asked)") }
-    let group = known ?? (groups.entryForID(of: Int(number)) == nil ? number : words.firstUnusedID(in: groups))
+    if let asked, known == nil { return invocation.fail("unknown group \(asked)") }
+    let group = known ?? (groups.entryForID(Int(number)) == nil ? number : words.firstUnusedID(in: groups))
     let home = words["d", "h", "--home", "--home-dir"] ?? "/home/\(name)"
     do throws(FileError) {
       let line = "\(name):x:\(number):\(group)::\(home):\(words["s", "--shell"] ?? "/bin/sh")\n"
-      try call.files.append("/etc/passwd", Array(line.utf8), at: call.now)
-      if known == nil { try call.files.append("/etc/group", Array("\(name):x:\(group):\n".utf8), at: call.now) }
+      try invocation.files.append("/etc/passwd", contents: Array(line.utf8), at: invocation.now)
+      if known == nil { try invocation.files.append("/etc/group", contents: Array("\(name):x:\(group):\n".utf8), at: invocation.now) }
       if isShadows ? words["m", "--create-home"] != nil : words["H", "--no-create-home"] == nil {
-        try call.files.makeDirectory(home, parents: true, at: call.now)
-        try call.files.setOwner(home, user: number, group: group)
+        try invocation.files.makeDirectory(home, parents: true, at: invocation.now)
+        try invocation.files.setOwner(of: home, user: number, group: group)
       }
     } catch {
-      return call.fail("/etc/passwd: \(error.message)")
+      return invocation.fail("/etc/passwd: \(error.message)")
     }
     let others = isShadows ? words["G", "--groups"] ?? "" : ""
-    return addToGroups(name, to: others.split(separator: ",").map(String.init), &call)
+    return addUserToGroups(name, groupNames: others.split(separator: ",").map(String.init), invocation: &invocation)
   }
 
-  private static func addToGroups(_ user: String, to names: [String], _ call: inout Applet.AppletInvocation)
+  private static func addUserToGroups(_ user: String, groupNames names: [String], invocation: inout Applet.AppletInvocation)
     -> Applet.StartResult
   {
-    let groups = AccountFile.readGroupFile(call.files)
-    if let unknown = names.first(where: { groups.findEntry($0) == nil }) {
-      return call.fail("unknown group \(unknown)")
+    let groups = AccountFile.readGroupFile(in: invocation.files)
+    if let unknown = names.first(where: { groups.findEntry(nameOrID: $0) == nil }) {
+      return invocation.fail("unknown group \(unknown)")
     }
-    return rewriteFileLines("/etc/group", &call) { lines in
+    return rewriteFileLines(at: "/etc/group", invocation: &invocation) { lines in
       lines.map { line in
         guard names.contains(where: { line.hasPrefix($0 + ":") }) else { return line }
         return line.hasSuffix(":") ? line + user : "\(line),\(user)"
@@ -91,34 +91,34 @@ enum AccountApplets {
   /// Runs Apache's `htpasswd`, with the password given as an argument.
   ///
   /// **Differs from Docker:** whichever hash is asked for, it writes SHA-1, which the lab's registries can check.
-  static func runHtpasswd(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var reader = OptionReader(call.arguments)
+  static func runHtpasswd(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var reader = OptionReader(invocation.arguments)
     var letters: [String] = []
     while let letter = reader.nextOption() {
       if letter == "C" { _ = reader.takeOptionValue() } else { letters.append(letter) }
     }
     let words = reader.operands
     guard letters.contains("b"), words.count == (letters.contains("n") ? 2 : 3) else {
-      return call.fail("only `-nb USER PASSWORD` and `[-c] -b FILE USER PASSWORD` are modelled", 2)
+      return invocation.fail("only `-nb USER PASSWORD` and `[-c] -b FILE USER PASSWORD` are modelled", exitStatus: 2)
     }
     let user = words[words.count - 2]
     let line = "\(user):{SHA}\(Base64.encode(SHA1.digest(words[words.count - 1].utf8)))"
-    if letters.contains("n") { return PrintApplets.printConstant(line + "\n", &call) }
-    call.sink.writeError("Adding password for user \(user)")
-    return rewriteFileLines(call.absolutePath(words[0]), &call) { lines in
+    if letters.contains("n") { return PrintApplets.printTextAndExit(line + "\n", invocation: &invocation) }
+    invocation.sink.writeError("Adding password for user \(user)")
+    return rewriteFileLines(at: invocation.absolutePath(of: words[0]), invocation: &invocation) { lines in
       lines.filter { !letters.contains("c") && !$0.hasPrefix(user + ":") } + [line]
     }
   }
 
   private static func rewriteFileLines(
-    _ path: String, _ call: inout Applet.AppletInvocation, _ change: ([String]) -> [String]
+    at path: String, invocation: inout Applet.AppletInvocation, _ transform: ([String]) -> [String]
   ) -> Applet.StartResult {
-    let lines = change((call.files.readText(path) ?? "").split(separator: "\n").map(String.init))
+    let lines = transform((invocation.files.readText(path) ?? "").split(separator: "\n").map(String.init))
     do throws(FileError) {
-      try call.files.write(path, lines.flatMap { ($0 + "\n").utf8 }, at: call.now)
+      try invocation.files.write(path, contents: lines.flatMap { ($0 + "\n").utf8 }, at: invocation.now)
       return .done(0)
     } catch {
-      return call.fail("\(path): \(error.message)")
+      return invocation.fail("\(path): \(error.message)")
     }
   }
 }

@@ -29,10 +29,10 @@ enum Applet: String, CaseIterable, Sendable {
     var terminals: Set<Int> = []
     var sink = AppletOutput()
 
-    func absolutePath(_ path: String) -> String { FileTree.absolutePath(path, from: directory) }
+    func absolutePath(of path: String) -> String { FileTree.absolutePath(path, from: directory) }
 
     /// Writes `name: message` to standard error and returns a result with the exit status.
-    mutating func fail(_ message: String, _ status: Int = 1) -> StartResult {
+    mutating func fail(_ message: String, exitStatus status: Int = 1) -> StartResult {
       sink.writeError("\(name): \(message)")
       return .done(status)
     }
@@ -51,91 +51,91 @@ enum Applet: String, CaseIterable, Sendable {
     case run([String], ShellVariables?)
   }
 
-  func start(_ call: inout AppletInvocation) -> StartResult {
+  func start(_ invocation: inout AppletInvocation) -> StartResult {
     switch self {
-    case .addgroup, .groupadd: AccountApplets.addGroup(&call)
-    case .adduser, .useradd: AccountApplets.addUser(&call)
-    case .htpasswd: AccountApplets.runHtpasswd(&call)
-    case .sysctl: SystemApplets.runSysctl(&call)
-    case .sudo: SystemApplets.runSudo(&call)
-    case .tar: TarApplet.start(&call)
-    case .watch: SystemApplets.runWatch(&call)
-    case .awk: AwkFilter.start(&call)
-    case .base64: Base64Filter.start(&call)
-    case .basename: PathApplets.runBasename(&call)
-    case .bracket, .test: TestApplet.start(&call)
-    case .cat: CatFilter.start(&call)
-    case .chmod: FileApplets.runChmod(&call)
-    case .chown: FileApplets.runChown(&call)
-    case .column: ColumnFilter.start(&call)
+    case .addgroup, .groupadd: AccountApplets.addGroup(&invocation)
+    case .adduser, .useradd: AccountApplets.addUser(&invocation)
+    case .htpasswd: AccountApplets.runHtpasswd(&invocation)
+    case .sysctl: SystemApplets.runSysctl(&invocation)
+    case .sudo: SystemApplets.runSudo(&invocation)
+    case .tar: TarApplet.start(&invocation)
+    case .watch: SystemApplets.runWatch(&invocation)
+    case .awk: AwkFilter.start(&invocation)
+    case .base64: Base64Filter.start(&invocation)
+    case .basename: PathApplets.runBasename(&invocation)
+    case .bracket, .test: TestApplet.start(&invocation)
+    case .cat: CatFilter.start(&invocation)
+    case .chmod: FileApplets.runChmod(&invocation)
+    case .chown: FileApplets.runChown(&invocation)
+    case .column: ColumnFilter.start(&invocation)
     case .sync: .done(0)
-    case .cp: FileApplets.runCp(&call)
-    case .cut: CutFilter.start(&call)
-    case .date: DateApplet.start(&call)
-    case .dd: BlockCopyFilter.start(&call)
-    case .dirname: PathApplets.runDirname(&call)
-    case .echo: PrintApplets.runEcho(&call)
-    case .egrep, .fgrep, .grep: GrepFilter.start(&call)
-    case .env: PrintApplets.runEnv(&call)
-    case .envsubst: .filter(EnvsubstFilter(call), [])
-    case .expr: ExprApplet.start(&call)
-    case .find: FindApplet.start(&call)
-    case .head: HeadFilter.start(&call)
-    case .id: PrintApplets.runId(&call)
-    case .ln: FileApplets.runLn(&call)
-    case .ls: ListApplet.start(&call)
-    case .md5sum: call.fail("not simulated; use sha256sum")
-    case .mkdir: FileApplets.runMkdir(&call)
-    case .mktemp: FileApplets.runMktemp(&call)
-    case .mv: FileApplets.runMv(&call)
-    case .nl: LineNumberFilter.start(&call)
-    case .nproc: PrintApplets.printConstant("2", &call)
-    case .paste: PasteFilter.start(&call)
-    case .printenv: PrintApplets.runPrintenv(&call)
-    case .printf: PrintfApplet.start(&call)
-    case .readlink, .realpath: PathApplets.runRealpath(&call)
-    case .rev: .filter(ReverseFilter(), call.arguments)
-    case .rm: FileApplets.runRm(&call)
-    case .rmdir: FileApplets.runRmdir(&call)
-    case .sed: SedFilter.start(&call)
-    case .seq: SequenceFilter.start(&call)
-    case .sha256sum: .filter(SHA256SumFilter(), call.arguments)
-    case .sleep: Applet.runSleep(&call)
-    case .sort: SortFilter.start(&call)
-    case .stat: FileApplets.runStat(&call)
-    case .tac: .filter(TacFilter(), call.arguments)
-    case .tail: TailFilter.start(&call)
-    case .tee: TeeFilter.start(&call)
-    case .touch: FileApplets.runTouch(&call)
-    case .tr: TranslateFilter.start(&call)
+    case .cp: FileApplets.runCp(&invocation)
+    case .cut: CutFilter.start(&invocation)
+    case .date: DateApplet.start(&invocation)
+    case .dd: BlockCopyFilter.start(&invocation)
+    case .dirname: PathApplets.runDirname(&invocation)
+    case .echo: PrintApplets.runEcho(&invocation)
+    case .egrep, .fgrep, .grep: GrepFilter.start(&invocation)
+    case .env: PrintApplets.runEnv(&invocation)
+    case .envsubst: .filter(EnvsubstFilter(invocation), [])
+    case .expr: ExprApplet.start(&invocation)
+    case .find: FindApplet.start(&invocation)
+    case .head: HeadFilter.start(&invocation)
+    case .id: PrintApplets.runId(&invocation)
+    case .ln: FileApplets.runLn(&invocation)
+    case .ls: ListApplet.start(&invocation)
+    case .md5sum: invocation.fail("not simulated; use sha256sum")
+    case .mkdir: FileApplets.runMkdir(&invocation)
+    case .mktemp: FileApplets.runMktemp(&invocation)
+    case .mv: FileApplets.runMv(&invocation)
+    case .nl: LineNumberFilter.start(&invocation)
+    case .nproc: PrintApplets.printTextAndExit("2", invocation: &invocation)
+    case .paste: PasteFilter.start(&invocation)
+    case .printenv: PrintApplets.runPrintenv(&invocation)
+    case .printf: PrintfApplet.start(&invocation)
+    case .readlink, .realpath: PathApplets.runRealpath(&invocation)
+    case .rev: .filter(ReverseFilter(), invocation.arguments)
+    case .rm: FileApplets.runRm(&invocation)
+    case .rmdir: FileApplets.runRmdir(&invocation)
+    case .sed: SedFilter.start(&invocation)
+    case .seq: SequenceFilter.start(&invocation)
+    case .sha256sum: .filter(SHA256SumFilter(), invocation.arguments)
+    case .sleep: Applet.runSleep(&invocation)
+    case .sort: SortFilter.start(&invocation)
+    case .stat: FileApplets.runStat(&invocation)
+    case .tac: .filter(TacFilter(), invocation.arguments)
+    case .tail: TailFilter.start(&invocation)
+    case .tee: TeeFilter.start(&invocation)
+    case .touch: FileApplets.runTouch(&invocation)
+    case .tr: TranslateFilter.start(&invocation)
     case .tty:
-      call.terminals.contains(0)
-        ? PrintApplets.printConstant("/dev/pts/0", &call) : PrintApplets.printConstant("not a tty", &call, status: 1)
-    case .uname: PrintApplets.runUname(&call)
-    case .uniq: UniqFilter.start(&call)
-    case .usleep: Applet.runUsleep(&call)
-    case .wc: WordCountFilter.start(&call)
-    case .whoami: PrintApplets.runWhoami(&call)
-    case .xargs: XargsFilter.start(&call)
-    case .yes: .yes(Array(((call.arguments.isEmpty ? "y" : call.arguments.joined(separator: " ")) + "\n").utf8))
+      invocation.terminals.contains(0)
+        ? PrintApplets.printTextAndExit("/dev/pts/0", invocation: &invocation) : PrintApplets.printTextAndExit("not a tty", invocation: &invocation, status: 1)
+    case .uname: PrintApplets.runUname(&invocation)
+    case .uniq: UniqFilter.start(&invocation)
+    case .usleep: Applet.runUsleep(&invocation)
+    case .wc: WordCountFilter.start(&invocation)
+    case .whoami: PrintApplets.runWhoami(&invocation)
+    case .xargs: XargsFilter.start(&invocation)
+    case .yes: .yes(Array(((invocation.arguments.isEmpty ? "y" : invocation.arguments.joined(separator: " ")) + "\n").utf8))
     }
   }
 
-  private static func runSleep(_ call: inout AppletInvocation) -> StartResult {
-    if call.arguments.isEmpty { return call.fail("missing operand") }
+  private static func runSleep(_ invocation: inout AppletInvocation) -> StartResult {
+    if invocation.arguments.isEmpty { return invocation.fail("missing operand") }
     var total = Duration.zero
-    for word in call.arguments {
-      guard let duration = parseSleepDuration(word) else { return call.fail("invalid number '\(word)'") }
+    for word in invocation.arguments {
+      guard let duration = parseSleepDuration(word) else { return invocation.fail("invalid number '\(word)'") }
       if duration == .forever { return .sleep(.forever) }
       total += duration
     }
     return .sleep(total)
   }
 
-  private static func runUsleep(_ call: inout AppletInvocation) -> StartResult {
-    guard let word = call.arguments.first else { return .sleep(.zero) }
+  private static func runUsleep(_ invocation: inout AppletInvocation) -> StartResult {
+    guard let word = invocation.arguments.first else { return .sleep(.zero) }
     guard let count = Int64(word), count >= 0, count < 4_294_967_296 else {
-      return call.fail("invalid number '\(word)'")
+      return invocation.fail("invalid number '\(word)'")
     }
     return .sleep(.microseconds(count))
   }

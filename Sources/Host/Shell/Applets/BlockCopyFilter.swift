@@ -14,15 +14,15 @@ struct BlockCopyFilter: StreamFilter {
 
   private var blockSize = 512
   /// The number of input bytes still to skip.
-  private var skips = 0
+  private var bytesToSkip = 0
   /// The number of bytes still to copy.
-  private var left = Int.max
+  private var bytesLeft = Int.max
   private var total = 0
   private var report = ReportLevel.all
 
   private enum ReportLevel { case all, records, none }
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = BlockCopyFilter()
     var source = String?.none
     var target = String?.none
@@ -30,7 +30,7 @@ struct BlockCopyFilter: StreamFilter {
     var skips = 0
     var seeks = 0
     var truncates = true
-    for word in call.arguments {
+    for word in invocation.arguments {
       let (name, given) = splitAssignment(word)
       let value = given ?? ""
       var size: Int? = 0
@@ -58,59 +58,59 @@ struct BlockCopyFilter: StreamFilter {
         default: filter.report = .all
         }
       case "iflag", "oflag": break
-      default: return call.fail("unrecognized operand '\(word)'")
+      default: return invocation.fail("unrecognized operand '\(word)'")
       }
-      guard let size, size >= 0 else { return call.fail("invalid number '\(value)'") }
+      guard let size, size >= 0 else { return invocation.fail("invalid number '\(value)'") }
     }
-    func byteCountOfBlocks(_ blocks: Int) -> Int {
-      let (bytes, isTooLarge) = blocks.multipliedReportingOverflow(by: filter.blockSize)
+    func byteCountOfBlocks(_ blockCount: Int) -> Int {
+      let (bytes, isTooLarge) = blockCount.multipliedReportingOverflow(by: filter.blockSize)
       return isTooLarge ? .max : bytes
     }
-    if let count { filter.left = byteCountOfBlocks(count) }
-    filter.skips = byteCountOfBlocks(skips)
-    let from = source.map { FileLocation(path: call.absolutePath($0), offset: 0) }
-    let to = target.map { FileLocation(path: call.absolutePath($0), offset: byteCountOfBlocks(seeks)) }
+    if let count { filter.bytesLeft = byteCountOfBlocks(count) }
+    filter.bytesToSkip = byteCountOfBlocks(skips)
+    let from = source.map { FileLocation(path: invocation.absolutePath(of: $0), offset: 0) }
+    let to = target.map { FileLocation(path: invocation.absolutePath(of: $0), offset: byteCountOfBlocks(seeks)) }
     do throws(FileError) {
-      if let from, !from.path.hasPrefix("/dev/") { _ = try call.files.read(from.path) }
+      if let from, !from.path.hasPrefix("/dev/") { _ = try invocation.files.read(from.path) }
     } catch {
-      return call.fail("can't open '\(source ?? "")': \(error.message)")
+      return invocation.fail("can't open '\(source ?? "")': \(error.message)")
     }
     do throws(FileError) {
-      if let to, !to.path.hasPrefix("/dev/") { try prepareOutputFile(to, truncates: truncates, &call) }
+      if let to, !to.path.hasPrefix("/dev/") { try prepareOutputFile(to, truncates: truncates, invocation: &invocation) }
     } catch {
-      return call.fail("can't open '\(target ?? "")': \(error.message)")
+      return invocation.fail("can't open '\(target ?? "")': \(error.message)")
     }
     return .copy(filter, from: from, to: to)
   }
 
-  private static func prepareOutputFile(_ target: FileLocation, truncates: Bool, _ call: inout Applet.AppletInvocation)
+  private static func prepareOutputFile(_ target: FileLocation, truncates: Bool, invocation: inout Applet.AppletInvocation)
     throws(FileError)
   {
-    let before = call.files.exists(target.path) ? try call.files.read(target.path) : []
-    if truncates || !call.files.exists(target.path) {
-      try call.files.write(target.path, Array(before.prefix(target.offset)), at: call.now)
+    let before = invocation.files.exists(target.path) ? try invocation.files.read(target.path) : []
+    if truncates || !invocation.files.exists(target.path) {
+      try invocation.files.write(target.path, contents: Array(before.prefix(target.offset)), at: invocation.now)
     }
   }
 
-  var needsNoMoreInput: Bool { left == 0 }
+  var needsNoMoreInput: Bool { bytesLeft == 0 }
 
-  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
-    let passed = min(skips, bytes.count)
-    skips -= passed
-    let count = min(left, bytes.count - passed)
-    sink.out += bytes[passed..<passed + count]
-    left -= count
+  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
+    let passed = min(bytesToSkip, bytes.count)
+    bytesToSkip -= passed
+    let count = min(bytesLeft, bytes.count - passed)
+    output.out += bytes[passed..<passed + count]
+    bytesLeft -= count
     total += count
   }
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
     if report == .none { return 0 }
     let records = "\(total / blockSize)+\(total % blockSize == 0 ? 0 : 1) records"
-    sink.writeError("\(records) in\n\(records) out")
+    output.writeError("\(records) in\n\(records) out")
     if report == .records { return 0 }
     let seconds = Double(total) / 1_000_000_000
-    sink.writeError(
-      "\(total) bytes (\(BlockCopyFilter.humanReadableSize(total))B) copied, \(DecimalFormatter.formatFixed(seconds, 6)) seconds, "
+    output.writeError(
+      "\(total) bytes (\(BlockCopyFilter.humanReadableSize(total))B) copied, \(DecimalFormatter.formatFixed(seconds, precision: 6)) seconds, "
         + "\(BlockCopyFilter.humanReadableSize(total == 0 ? 0 : 1_000_000_000))B/s")
     return 0
   }

@@ -4,18 +4,18 @@ struct BufferedLines: Sendable {
   /// The memory use in bytes, including the overhead of each slice.
   private(set) var bufferedByteCount = 0
 
-  private static func memoryFootprint(_ line: ArraySlice<UInt8>) -> Int {
+  private static func memoryFootprint(of line: ArraySlice<UInt8>) -> Int {
     line.count + MemoryLayout<ArraySlice<UInt8>>.size
   }
 
   mutating func append(_ line: ArraySlice<UInt8>) {
     lines.append(line)
-    bufferedByteCount += BufferedLines.memoryFootprint(line)
+    bufferedByteCount += BufferedLines.memoryFootprint(of: line)
   }
 
   mutating func takeLast() -> ArraySlice<UInt8>? {
     guard let line = lines.popLast() else { return nil }
-    bufferedByteCount -= BufferedLines.memoryFootprint(line)
+    bufferedByteCount -= BufferedLines.memoryFootprint(of: line)
     return line
   }
 }
@@ -40,8 +40,8 @@ struct TailBuffer: Sendable {
   }
 
   /// Appends input and returns the older bytes that were dropped from the buffer.
-  mutating func append(_ more: [UInt8]) -> ArraySlice<UInt8> {
-    bytes += more
+  mutating func append(_ newBytes: [UInt8]) -> ArraySlice<UInt8> {
+    bytes += newBytes
     if bytes.count < limit { return [] }
     let cut = start
     let gone = bytes[..<cut]

@@ -6,19 +6,19 @@ struct SHA256SumFilter: StreamFilter {
   private var digest = SHA256()
   private var source = "-"
 
-  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginInputFile(named source: String, into output: inout AppletOutput) {
     self.source = source
     digest = SHA256()
   }
 
-  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
-    sink.work += bytes.count * 8
+  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
+    output.work += bytes.count * 8
     digest.update(bytes)
   }
 
-  mutating func endSource(_ sink: inout AppletOutput) {
+  mutating func endInputFile(into output: inout AppletOutput) {
     let whole = digest
-    sink.print("\(hexText(whole.finalize()))  \(source)")
+    output.print("\(hexText(whole.finalize()))  \(source)")
   }
 }
 
@@ -37,14 +37,14 @@ struct Base64Filter: StreamFilter {
 
   private static let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = Base64Filter()
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "d", "D", "--decode": filter.decodes = true
       case "w": filter.width = reader.takeOptionValue().flatMap { Int($0) } ?? 76
-      default: return call.fail("invalid option -- '\(option)'")
+      default: return invocation.fail("invalid option -- '\(option)'")
       }
     }
     return .filter(filter, reader.operands)
@@ -53,49 +53,49 @@ struct Base64Filter: StreamFilter {
   var needsNoMoreInput: Bool { hasFailed }
   var bufferedByteCount: Int { bytes.count }
 
-  mutating func processInput(_ more: [UInt8], _ sink: inout AppletOutput) {
+  mutating func processInput(_ more: [UInt8], into output: inout AppletOutput) {
     bytes += more
-    if bytes.count >= TailBuffer.block { convertBuffered(bytes.count - bytes.count % 3, &sink) }
+    if bytes.count >= TailBuffer.block { convertBufferedBytes(count: bytes.count - bytes.count % 3, into: &output) }
   }
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
-    convertBuffered(bytes.count, &sink)
-    if !decodes && width > 0 && column > 0 { sink.out.append(newlineByte) }
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+    convertBufferedBytes(count: bytes.count, into: &output)
+    if !decodes && width > 0 && column > 0 { output.out.append(newlineByte) }
     return hasFailed ? 1 : 0
   }
 
   /// Encodes or decodes the first `count` buffered bytes and removes them from the buffer.
-  private mutating func convertBuffered(_ count: Int, _ sink: inout AppletOutput) {
-    sink.work += count * 8
-    if decodes { decode(bytes[..<count], &sink) } else { encode(bytes[..<count], &sink) }
+  private mutating func convertBufferedBytes(count: Int, into output: inout AppletOutput) {
+    output.work += count * 8
+    if decodes { decode(bytes[..<count], into: &output) } else { encode(bytes[..<count], into: &output) }
     bytes.removeSubrange(..<count)
   }
 
-  private mutating func encode(_ bytes: ArraySlice<UInt8>, _ sink: inout AppletOutput) {
+  private mutating func encode(_ bytes: ArraySlice<UInt8>, into output: inout AppletOutput) {
     for start in stride(from: 0, to: bytes.count, by: 3) {
       let group = bytes[start..<min(start + 3, bytes.count)]
       var word: UInt32 = 0
       for place in 0..<3 { word = word << 8 | UInt32(place < group.count ? group[start + place] : 0) }
       for place in 0..<4 {
         if width > 0 && column == width {
-          sink.out.append(newlineByte)
+          output.out.append(newlineByte)
           column = 0
         }
         let digit = Base64Filter.alphabet[Int(word >> UInt32(18 - 6 * place)) & 63]
-        sink.out.append(place <= group.count ? digit : UInt8(ascii: "="))
+        output.out.append(place <= group.count ? digit : UInt8(ascii: "="))
         column += 1
       }
     }
   }
 
-  private mutating func decode(_ text: ArraySlice<UInt8>, _ sink: inout AppletOutput) {
+  private mutating func decode(_ text: ArraySlice<UInt8>, into output: inout AppletOutput) {
     for byte in text where byte != newlineByte && !hasEnded && !hasFailed {
       if byte == UInt8(ascii: "=") {
         hasEnded = true
         continue
       }
       guard let digit = Base64Filter.alphabet.firstIndex(of: byte) else {
-        sink.writeError("base64: invalid input")
+        output.writeError("base64: invalid input")
         hasFailed = true
         return
       }
@@ -103,7 +103,7 @@ struct Base64Filter: StreamFilter {
       bits += 6
       if bits >= 8 {
         bits -= 8
-        sink.out.append(UInt8(truncatingIfNeeded: word >> UInt32(bits)))
+        output.out.append(UInt8(truncatingIfNeeded: word >> UInt32(bits)))
       }
     }
   }

@@ -14,15 +14,15 @@ struct ColumnFilter: LineFilter {
   private var printed = 0
   private var heldInRows = 0
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = ColumnFilter()
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "t", "--table": filter.isTable = true
       case "s": filter.separators = Array((reader.takeOptionValue() ?? "").utf8)
       case "o": filter.gap = Array((reader.takeOptionValue() ?? "").utf8)
-      default: return call.fail("invalid option -- '\(option)'")
+      default: return invocation.fail("invalid option -- '\(option)'")
       }
     }
     return .filter(filter, reader.operands)
@@ -30,8 +30,8 @@ struct ColumnFilter: LineFilter {
 
   var bufferedByteCount: Int { pendingInput.count + heldInRows }
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
-    guard isTable else { return sink.print(line) }
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
+    guard isTable else { return output.print(line) }
     if line.isEmpty { return }
     let fields =
       separators.map { separators in line.split(omittingEmptySubsequences: false) { separators.contains($0) } }
@@ -42,21 +42,21 @@ struct ColumnFilter: LineFilter {
     }
     rows.append(fields)
     heldInRows += line.count + fields.count * MemoryLayout<ArraySlice<UInt8>>.size
-    sink.work += fields.count * WorkBudget.perLine
+    output.work += fields.count * WorkBudget.perLine
   }
 
   private func displayWidth(_ field: ArraySlice<UInt8>) -> Int { String(decoding: field, as: UTF8.self).count }
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
-    while printed < rows.count, !sink.isOverBudget {
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+    while printed < rows.count, !output.isOverBudget {
       let row = rows[printed]
       for (column, field) in row.enumerated() {
-        sink.out += field
+        output.out += field
         if column + 1 == row.count { break }
-        sink.out += [UInt8](repeating: 32, count: widths[column] - displayWidth(field)) + gap
+        output.out += [UInt8](repeating: 32, count: widths[column] - displayWidth(field)) + gap
       }
-      sink.out.append(newlineByte)
-      sink.work += row.count * WorkBudget.perLine
+      output.out.append(newlineByte)
+      output.work += row.count * WorkBudget.perLine
       printed += 1
     }
     return printed == rows.count ? 0 : nil

@@ -11,25 +11,25 @@ struct CutFilter: LineFilter {
   private var outputDelimiter: [UInt8]?
   private var onlyDelimited = false
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = CutFilter()
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "c", "b", "f":
         filter.unit = option == "f" ? .fields : .bytes
         guard let ranges = CutFilter.parseRanges(reader.takeOptionValue() ?? "") else {
-          return call.fail("invalid range")
+          return invocation.fail("invalid range")
         }
         filter.ranges = ranges
       case "d": filter.delimiter = reader.takeOptionValue()?.utf8.first ?? 0
       case "s": filter.onlyDelimited = true
       default:
-        guard option.hasPrefix("--output-delimiter=") else { return call.fail("invalid option -- '\(option)'") }
+        guard option.hasPrefix("--output-delimiter=") else { return invocation.fail("invalid option -- '\(option)'") }
         filter.outputDelimiter = Array(option.dropFirst("--output-delimiter=".count).utf8)
       }
     }
-    if filter.ranges.isEmpty { return call.fail("expected a list of bytes, characters, or fields") }
+    if filter.ranges.isEmpty { return invocation.fail("expected a list of bytes, characters, or fields") }
     return .filter(filter, reader.operands)
   }
 
@@ -45,19 +45,19 @@ struct CutFilter: LineFilter {
     return ranges.isEmpty ? nil : ranges
   }
 
-  private func isSelected(_ place: Int) -> Bool { ranges.contains { $0.contains(place) } }
+  private func isSelected(position: Int) -> Bool { ranges.contains { $0.contains(position) } }
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
     switch unit {
-    case .bytes: sink.print(line.enumerated().filter { isSelected($0.offset + 1) }.map(\.element))
+    case .bytes: output.print(line.enumerated().filter { isSelected(position: $0.offset + 1) }.map(\.element))
     case .fields:
       let fields = line.split(separator: delimiter, omittingEmptySubsequences: false)
       if fields.count < 2 {
-        if !onlyDelimited { sink.print(line) }
+        if !onlyDelimited { output.print(line) }
         return
       }
-      let chosen = fields.enumerated().filter { isSelected($0.offset + 1) }.map(\.element)
-      sink.print(chosen.joined(separator: outputDelimiter ?? [delimiter]))
+      let chosen = fields.enumerated().filter { isSelected(position: $0.offset + 1) }.map(\.element)
+      output.print(chosen.joined(separator: outputDelimiter ?? [delimiter]))
     }
   }
 }

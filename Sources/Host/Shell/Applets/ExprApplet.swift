@@ -9,15 +9,15 @@ struct ExprApplet {
   /// The number of open parentheses.
   private var depth = 0
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var expr = ExprApplet(words: call.arguments)
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var expr = ExprApplet(words: invocation.arguments)
     do throws(EvaluationError) {
       let value = try expr.evaluatePrecedenceLevel(0)
       if expr.at < expr.words.count { throw EvaluationError(message: "syntax error") }
-      call.sink.print(value)
+      invocation.sink.print(value)
       return .done(value.isEmpty || value == "0" ? 1 : 0)
     } catch {
-      return call.fail(error.message, 2)
+      return invocation.fail(error.message, exitStatus: 2)
     }
   }
 
@@ -27,13 +27,13 @@ struct ExprApplet {
     ["|"], ["&"], ["=", "==", "!=", "<", "<=", ">", ">="], ["+", "-"], ["*", "/", "%"], [":"],
   ]
 
-  private mutating func evaluatePrecedenceLevel(_ number: Int) throws(EvaluationError) -> String {
-    if number == ExprApplet.levels.count { return try evaluatePrimary() }
-    var left = try evaluatePrecedenceLevel(number + 1)
-    while at < words.count, ExprApplet.levels[number].contains(words[at]) {
+  private mutating func evaluatePrecedenceLevel(_ level: Int) throws(EvaluationError) -> String {
+    if level == ExprApplet.levels.count { return try evaluatePrimary() }
+    var left = try evaluatePrecedenceLevel(level + 1)
+    while at < words.count, ExprApplet.levels[level].contains(words[at]) {
       let sign = words[at]
       at += 1
-      left = try applyOperator(sign, left, try evaluatePrecedenceLevel(number + 1))
+      left = try applyOperator(sign, left: left, right: try evaluatePrecedenceLevel(level + 1))
     }
     return left
   }
@@ -56,28 +56,28 @@ struct ExprApplet {
     return value
   }
 
-  private func applyOperator(_ sign: String, _ a: String, _ b: String) throws(EvaluationError) -> String {
+  private func applyOperator(_ symbol: String, left a: String, right b: String) throws(EvaluationError) -> String {
     func isTruthy(_ text: String) -> Bool { !text.isEmpty && text != "0" }
-    switch sign {
+    switch symbol {
     case "|": return isTruthy(a) ? a : b
     case "&": return isTruthy(a) && isTruthy(b) ? a : "0"
     case ":":
       guard let regex = try? PosixRegex(b, isExtended: false) else { throw EvaluationError(message: "bad regex") }
       let match = regex.firstMatch(in: Array(a.utf8)).flatMap { $0.range.lowerBound == 0 ? $0 : nil }
       if regex.groupCount > 0 {
-        let group = match.flatMap { $0.captureRange(1) }
+        let group = match.flatMap { $0.captureRange(ofGroup: 1) }
         return group.map { String(decoding: Array(a.utf8)[$0], as: UTF8.self) } ?? ""
       }
       return String(match.map { $0.range.count } ?? 0)
     case "+", "-", "*", "/", "%":
       guard let left = Int64(a), let right = Int64(b) else { throw EvaluationError(message: "non-numeric argument") }
-      if sign == "+" { return String(left &+ right) }
-      if sign == "-" { return String(left &- right) }
-      if sign == "*" { return String(left &* right) }
+      if symbol == "+" { return String(left &+ right) }
+      if symbol == "-" { return String(left &- right) }
+      if symbol == "*" { return String(left &* right) }
       if right == 0 { throw EvaluationError(message: "division by zero") }
       // Dividing `Int64.min` by -1 would overflow.
-      if right == -1 { return String(sign == "/" ? 0 &- left : 0) }
-      return String(sign == "/" ? left / right : left % right)
+      if right == -1 { return String(symbol == "/" ? 0 &- left : 0) }
+      return String(symbol == "/" ? left / right : left % right)
     default:
       let order: Int
       if let left = Int64(a), let right = Int64(b) {
@@ -86,7 +86,7 @@ struct ExprApplet {
         order = if a == b { 0 } else if a.utf8.lexicographicallyPrecedes(b.utf8) { -1 } else { 1 }
       }
       let holds =
-        switch sign {
+        switch symbol {
         case "=", "==": order == 0
         case "!=": order != 0
         case "<": order < 0

@@ -2,164 +2,164 @@ import SimBase
 
 /// Applets that work on files and directories: `mkdir`, `rm`, `cp`, `mv`, `chmod` and others.
 enum FileApplets {
-  static func runMkdir(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runMkdir(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var parents = false
     var mode: UInt16 = 0o755
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "p": parents = true
       case "m": mode = reader.takeOptionValue().flatMap { UInt16($0, radix: 8) } ?? mode
       case "v": break
-      default: return call.fail("unrecognized option: \(option)")
+      default: return invocation.fail("unrecognized option: \(option)")
       }
     }
-    if reader.operands.isEmpty { return call.fail("missing operand") }
-    return forEachOperand(reader.operands, &call) { call, word throws(FileError) in
-      try call.files.makeDirectory(call.absolutePath(word), parents: parents, mode: mode, at: call.now)
-    } complaint: {
+    if reader.operands.isEmpty { return invocation.fail("missing operand") }
+    return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
+      try invocation.files.makeDirectory(invocation.absolutePath(of: word), parents: parents, mode: mode, at: invocation.now)
+    } errorMessage: {
       "can't create directory '\($0)'"
     }
   }
 
-  static func runRm(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runRm(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var isRecursive = false
     var isForced = false
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "r", "R": isRecursive = true
       case "f": isForced = true
       case "i", "v": break
-      default: return call.fail("unrecognized option: \(option)")
+      default: return invocation.fail("unrecognized option: \(option)")
       }
     }
-    if reader.operands.isEmpty { return isForced ? .done(0) : call.fail("missing operand") }
-    return forEachOperand(reader.operands, &call) { call, word throws(FileError) in
-      let path = call.absolutePath(word)
-      if isForced && call.files.entryWithoutFollowingLink(path) == nil { return }
-      if call.files.entryWithoutFollowingLink(path)?.isDirectory == true && !isRecursive { throw .isDirectory }
-      try call.files.remove(path, recursive: isRecursive)
-    } complaint: {
+    if reader.operands.isEmpty { return isForced ? .done(0) : invocation.fail("missing operand") }
+    return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
+      let path = invocation.absolutePath(of: word)
+      if isForced && invocation.files.entryWithoutFollowingLink(path) == nil { return }
+      if invocation.files.entryWithoutFollowingLink(path)?.isDirectory == true && !isRecursive { throw .isDirectory }
+      try invocation.files.remove(path, recursive: isRecursive)
+    } errorMessage: {
       "can't remove '\($0)'"
     }
   }
 
-  static func runRmdir(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    forEachOperand(call.arguments.filter { $0 != "-p" }, &call) { call, word throws(FileError) in
-      let path = call.absolutePath(word)
-      if call.files.entryWithoutFollowingLink(path)?.isDirectory == false { throw .notDirectory }
-      try call.files.remove(path)
-    } complaint: {
+  static func runRmdir(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    forEachOperand(invocation.arguments.filter { $0 != "-p" }, invocation: &invocation) { invocation, word throws(FileError) in
+      let path = invocation.absolutePath(of: word)
+      if invocation.files.entryWithoutFollowingLink(path)?.isDirectory == false { throw .notDirectory }
+      try invocation.files.remove(path)
+    } errorMessage: {
       "'\($0)'"
     }
   }
 
-  static func runTouch(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runTouch(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var creates = true
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "c" { creates = false } }
-    return forEachOperand(reader.operands, &call) { call, word throws(FileError) in
-      let path = call.absolutePath(word)
-      if creates || call.files.exists(path) { try call.files.touch(path, at: call.now) }
-    } complaint: {
+    return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
+      let path = invocation.absolutePath(of: word)
+      if creates || invocation.files.exists(path) { try invocation.files.touch(path, at: invocation.now) }
+    } errorMessage: {
       $0
     }
   }
 
-  static func runCp(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runCp(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var isRecursive = false
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() { if ["r", "R", "a"].contains(option) { isRecursive = true } }
-    return forEachSourceAndTarget(reader.operands, &call) { call, source, target throws(FileError) in
-      try copyEntry(source, to: target, isRecursive: isRecursive, &call)
-    } complaint: { source, target, isReadable in
+    return forEachSourceAndTarget(reader.operands, invocation: &invocation) { invocation, source, target throws(FileError) in
+      try copyEntry(source, to: target, isRecursive: isRecursive, invocation: &invocation)
+    } errorMessage: { source, target, isReadable in
       isReadable ? "can't create '\(target)'" : "can't stat '\(source)'"
     }
   }
 
   private static func copyEntry(
-    _ source: String, to target: String, isRecursive: Bool, _ call: inout Applet.AppletInvocation
+    _ source: String, to target: String, isRecursive: Bool, invocation: inout Applet.AppletInvocation
   ) throws(FileError) {
-    guard let entry = call.files.entry(source) else { throw .notFound }
+    guard let entry = invocation.files.entry(source) else { throw .notFound }
     guard entry.isDirectory else {
-      return try call.files.write(target, try call.files.read(source), mode: entry.mode, at: call.now)
+      return try invocation.files.write(target, contents: try invocation.files.read(source), mode: entry.mode, at: invocation.now)
     }
     if !isRecursive { throw .isDirectory }
     if target.hasPrefix(source + "/") { throw .invalid }
-    if !call.files.isDirectory(target) { try call.files.makeDirectory(target, mode: entry.mode, at: call.now) }
-    for name in try call.files.listDirectory(source) {
-      try copyEntry(source + "/" + name, to: target + "/" + name, isRecursive: true, &call)
+    if !invocation.files.isDirectory(target) { try invocation.files.makeDirectory(target, mode: entry.mode, at: invocation.now) }
+    for name in try invocation.files.listDirectory(source) {
+      try copyEntry(source + "/" + name, to: target + "/" + name, isRecursive: true, invocation: &invocation)
     }
   }
 
-  static func runMv(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var reader = OptionReader(call.arguments)
+  static func runMv(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var reader = OptionReader(invocation.arguments)
     while reader.nextOption() != nil {}
-    return forEachSourceAndTarget(reader.operands, &call) { call, source, target throws(FileError) in
-      try call.files.move(source, to: target)
-    } complaint: { source, _, _ in
+    return forEachSourceAndTarget(reader.operands, invocation: &invocation) { invocation, source, target throws(FileError) in
+      try invocation.files.move(source, to: target)
+    } errorMessage: { source, _, _ in
       "can't rename '\(source)'"
     }
   }
 
-  static func runLn(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runLn(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var isSymbolic = false
     var isForced = false
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       if option == "s" { isSymbolic = true }
       if option == "f" { isForced = true }
     }
-    guard let source = reader.operands.first else { return call.fail("missing operand") }
+    guard let source = reader.operands.first else { return invocation.fail("missing operand") }
     let words = reader.operands.count > 1 ? reader.operands : [source, "."]
-    return forEachSourceAndTarget(words, &call, sourceIsText: true) { call, source, target throws(FileError) in
-      if isForced { try? call.files.remove(target) }
+    return forEachSourceAndTarget(words, invocation: &invocation, keepsSourceUnresolved: true) { invocation, source, target throws(FileError) in
+      if isForced { try? invocation.files.remove(target) }
       if isSymbolic {
-        try call.files.createSymlink(target, to: source, at: call.now)
+        try invocation.files.createSymlink(target, to: source, at: invocation.now)
       } else {
-        if call.files.exists(target) { throw .exists }
-        try call.files.write(target, try call.files.read(call.absolutePath(source)), at: call.now)
+        if invocation.files.exists(target) { throw .exists }
+        try invocation.files.write(target, contents: try invocation.files.read(invocation.absolutePath(of: source)), at: invocation.now)
       }
-    } complaint: { source, target, isReadable in
+    } errorMessage: { source, target, isReadable in
       isSymbolic || isReadable ? target : source
     }
   }
 
-  static func runChmod(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = call.arguments.filter { !recursionFlags.contains($0) }
-    guard words.count > 1 else { return call.fail("missing operand") }
+  static func runChmod(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var words = invocation.arguments.filter { !recursionFlags.contains($0) }
+    guard words.count > 1 else { return invocation.fail("missing operand") }
     let mode = words.removeFirst()
-    if applyingMode(0, mode) == nil { return call.fail("invalid mode '\(mode)'") }
-    return forEachOperand(includingDescendants(words, call), &call) { call, word throws(FileError) in
-      let path = call.absolutePath(word)
-      guard let entry = call.files.entry(path) else { throw .notFound }
-      try call.files.setMode(path, applyingMode(entry.mode, mode) ?? entry.mode)
-    } complaint: {
+    if applyingChmodMode(currentMode: 0, modeText: mode) == nil { return invocation.fail("invalid mode '\(mode)'") }
+    return forEachOperand(includingDescendants(words, invocation: invocation), invocation: &invocation) { invocation, word throws(FileError) in
+      let path = invocation.absolutePath(of: word)
+      guard let entry = invocation.files.entry(path) else { throw .notFound }
+      try invocation.files.setMode(of: path, to: applyingChmodMode(currentMode: entry.mode, modeText: mode) ?? entry.mode)
+    } errorMessage: {
       $0
     }
   }
 
-  static func runChown(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = call.arguments.filter { !recursionFlags.contains($0) }
-    guard words.count > 1 else { return call.fail("missing operand") }
+  static func runChown(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var words = invocation.arguments.filter { !recursionFlags.contains($0) }
+    guard words.count > 1 else { return invocation.fail("missing operand") }
     let names = words.removeFirst().split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(
       String.init)
     var user: UInt32?
     var group: UInt32?
     if !names[0].isEmpty {
-      user = AccountFile.readPasswdFile(call.files).numericID(of: names[0])
-      if user == nil { return call.fail("unknown user \(names[0])") }
+      user = AccountFile.readPasswdFile(in: invocation.files).numericID(of: names[0])
+      if user == nil { return invocation.fail("unknown user \(names[0])") }
     }
     if names.count > 1, !names[1].isEmpty {
-      group = AccountFile.readGroupFile(call.files).numericID(of: names[1])
-      if group == nil { return call.fail("unknown group \(names[1])") }
+      group = AccountFile.readGroupFile(in: invocation.files).numericID(of: names[1])
+      if group == nil { return invocation.fail("unknown group \(names[1])") }
     }
-    return forEachOperand(includingDescendants(words, call), &call) { call, word throws(FileError) in
-      let path = call.absolutePath(word)
-      guard let entry = call.files.entryWithoutFollowingLink(path) else { throw .notFound }
-      try call.files.setOwner(path, user: user ?? entry.user, group: group ?? entry.group)
-    } complaint: {
+    return forEachOperand(includingDescendants(words, invocation: invocation), invocation: &invocation) { invocation, word throws(FileError) in
+      let path = invocation.absolutePath(of: word)
+      guard let entry = invocation.files.entryWithoutFollowingLink(path) else { throw .notFound }
+      try invocation.files.setOwner(of: path, user: user ?? entry.user, group: group ?? entry.group)
+    } errorMessage: {
       $0
     }
   }
@@ -167,18 +167,18 @@ enum FileApplets {
   private static let recursionFlags = ["-R", "-Rf", "-fR", "-hR", "-Rh", "--recursive"]
 
   /// Returns the paths and, if the command has a recursive flag, all their descendants except symbolic links.
-  private static func includingDescendants(_ words: [String], _ call: Applet.AppletInvocation) -> [String] {
-    guard call.arguments.contains(where: { recursionFlags.contains($0) }) else { return words }
-    return words.flatMap { word in
-      let inside = ((try? call.files.listDirectory(call.absolutePath(word))) ?? []).map { "\(word)/\($0)" }
+  private static func includingDescendants(_ paths: [String], invocation: Applet.AppletInvocation) -> [String] {
+    guard invocation.arguments.contains(where: { recursionFlags.contains($0) }) else { return paths }
+    return paths.flatMap { word in
+      let inside = ((try? invocation.files.listDirectory(invocation.absolutePath(of: word))) ?? []).map { "\(word)/\($0)" }
       return [word]
         + includingDescendants(
-          inside.filter { call.files.entryWithoutFollowingLink(call.absolutePath($0))?.isLink == false }, call)
+          inside.filter { invocation.files.entryWithoutFollowingLink(invocation.absolutePath(of: $0))?.isLink == false }, invocation: invocation)
     }
   }
 
   /// Applies a `chmod` mode such as `644`, `+x` or `u+rw,go-w` to permission bits. Returns nil for an invalid mode.
-  fileprivate static func applyingMode(_ mode: UInt16, _ text: String) -> UInt16? {
+  fileprivate static func applyingChmodMode(currentMode mode: UInt16, modeText text: String) -> UInt16? {
     if let number = UInt16(text, radix: 8) { return number }
     var result = mode
     for clause in text.split(separator: ",") {
@@ -203,9 +203,9 @@ enum FileApplets {
     return result
   }
 
-  static func runMktemp(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runMktemp(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var isDirectory = false
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "d" { isDirectory = true } }
     let template = reader.operands.first ?? "/tmp/tmp.XXXXXX"
     var stem = template
@@ -214,34 +214,34 @@ enum FileApplets {
     // The first free number: nothing random, so that a run repeats.
     for number in 1...9_999 {
       let digits = String(number)
-      let path = call.absolutePath(stem + String(repeating: "0", count: max(0, width - digits.count)) + digits)
-      if call.files.exists(path) { continue }
+      let path = invocation.absolutePath(of: stem + String(repeating: "0", count: max(0, width - digits.count)) + digits)
+      if invocation.files.exists(path) { continue }
       do throws(FileError) {
         if isDirectory {
-          try call.files.makeDirectory(path, mode: 0o700, at: call.now)
+          try invocation.files.makeDirectory(path, mode: 0o700, at: invocation.now)
         } else {
-          try call.files.write(path, [], mode: 0o600, at: call.now)
+          try invocation.files.write(path, contents: [], mode: 0o600, at: invocation.now)
         }
       } catch {
-        return call.fail("\(template): \(error.message)")
+        return invocation.fail("\(template): \(error.message)")
       }
-      call.sink.print(path)
+      invocation.sink.print(path)
       return .done(0)
     }
-    return call.fail("\(template): File exists")
+    return invocation.fail("\(template): File exists")
   }
 
-  static func runStat(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runStat(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var format = "%n: %F, %s bytes, mode %a"
     var follows = false
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       if option == "c" { format = reader.takeOptionValue() ?? format }
       if option == "L" { follows = true }
     }
-    return forEachOperand(reader.operands, &call) { call, word throws(FileError) in
-      let path = call.absolutePath(word)
-      guard let entry = follows ? call.files.entry(path) : call.files.entryWithoutFollowingLink(path) else {
+    return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
+      let path = invocation.absolutePath(of: word)
+      guard let entry = follows ? invocation.files.entry(path) : invocation.files.entryWithoutFollowingLink(path) else {
         throw .notFound
       }
       let kind: String
@@ -253,16 +253,16 @@ enum FileApplets {
         kind = "symbolic link"
         quoted = "'\(word)' -> '\(target)'"
       }
-      let seconds = call.zeroSeconds + entry.modified.nanoseconds / 1_000_000_000
+      let seconds = invocation.zeroSeconds + entry.modified.nanoseconds / 1_000_000_000
       var line = format
       for (mark, text) in [
         ("%n", word), ("%s", String(entry.size)), ("%a", String(entry.mode, radix: 8)), ("%F", kind),
-        ("%U", AccountFile.readPasswdFile(call.files).displayName(entry.user)),
-        ("%G", AccountFile.readGroupFile(call.files).displayName(entry.group)), ("%u", String(entry.user)),
+        ("%U", AccountFile.readPasswdFile(in: invocation.files).displayName(forID: entry.user)),
+        ("%G", AccountFile.readGroupFile(in: invocation.files).displayName(forID: entry.group)), ("%u", String(entry.user)),
         ("%g", String(entry.group)), ("%Y", String(seconds)), ("%N", quoted),
       ] { line = line.replacing(mark, with: text) }
-      call.sink.print(line)
-    } complaint: {
+      invocation.sink.print(line)
+    } errorMessage: {
       "can't stat '\($0)'"
     }
   }
@@ -272,12 +272,12 @@ enum FileApplets {
   private typealias OperandAction = (inout Applet.AppletInvocation, String) throws(FileError) -> Void
 
   private static func forEachOperand(
-    _ words: [String], _ call: inout Applet.AppletInvocation, _ action: OperandAction, complaint: (String) -> String
+    _ operands: [String], invocation: inout Applet.AppletInvocation, perform action: OperandAction, errorMessage: (String) -> String
   ) -> Applet.StartResult {
     var status = 0
-    for word in words {
-      do throws(FileError) { try action(&call, word) } catch {
-        call.sink.writeError("\(call.name): \(complaint(word)): \(error.message)")
+    for word in operands {
+      do throws(FileError) { try action(&invocation, word) } catch {
+        invocation.sink.writeError("\(invocation.name): \(errorMessage(word)): \(error.message)")
         status = 1
       }
     }
@@ -288,20 +288,20 @@ enum FileApplets {
 
   /// Runs `action` for each source and target of `cp`, `mv` or `ln`. Several sources need a directory as target.
   private static func forEachSourceAndTarget(
-    _ words: [String], _ call: inout Applet.AppletInvocation, sourceIsText: Bool = false, _ action: TransferAction,
-    complaint: (_ source: String, _ target: String, _ isSourceReadable: Bool) -> String
+    _ operands: [String], invocation: inout Applet.AppletInvocation, keepsSourceUnresolved: Bool = false, perform action: TransferAction,
+    errorMessage: (_ source: String, _ target: String, _ isSourceReadable: Bool) -> String
   ) -> Applet.StartResult {
-    guard words.count > 1, let last = words.last else { return call.fail("missing operand") }
-    let target = call.absolutePath(last)
-    let goesInside = call.files.isDirectory(target)
-    if words.count > 2 && !goesInside { return call.fail("\(last): Not a directory") }
+    guard operands.count > 1, let last = operands.last else { return invocation.fail("missing operand") }
+    let target = invocation.absolutePath(of: last)
+    let goesInside = invocation.files.isDirectory(target)
+    if operands.count > 2 && !goesInside { return invocation.fail("\(last): Not a directory") }
     var status = 0
-    for word in words.dropLast() {
+    for word in operands.dropLast() {
       let name = word.split(separator: "/").last.map(String.init) ?? word
       let path = goesInside ? FileTree.absolutePath(name, from: target) : target
-      do throws(FileError) { try action(&call, sourceIsText ? word : call.absolutePath(word), path) } catch {
-        let isReadable = error != .isDirectory && call.files.allowsAccess(.read, call.absolutePath(word))
-        call.sink.writeError("\(call.name): \(complaint(word, goesInside ? path : last, isReadable)): \(error.message)")
+      do throws(FileError) { try action(&invocation, keepsSourceUnresolved ? word : invocation.absolutePath(of: word), path) } catch {
+        let isReadable = error != .isDirectory && invocation.files.allowsAccess(.read, to: invocation.absolutePath(of: word))
+        invocation.sink.writeError("\(invocation.name): \(errorMessage(word, goesInside ? path : last, isReadable)): \(error.message)")
         status = 1
       }
     }
@@ -312,6 +312,6 @@ enum FileApplets {
 extension FileEntry {
   /// Applies a `chmod` mode to permission bits. Returns nil for an invalid mode.
   public static func parseChmodMode(_ text: String, from mode: UInt16) -> UInt16? {
-    FileApplets.applyingMode(mode, text)
+    FileApplets.applyingChmodMode(currentMode: mode, modeText: text)
   }
 }

@@ -2,8 +2,8 @@ import SimBase
 
 /// The `find` applet, with `-name`, `-path`, `-type`, `-mindepth` and `-maxdepth`.
 enum FindApplet {
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = call.arguments[...]
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var words = invocation.arguments[...]
     var roots: [String] = []
     while let word = words.first, !word.hasPrefix("-") { _ = (words.removeFirst(), roots.append(word)) }
     var name: GlobPattern?
@@ -12,23 +12,23 @@ enum FindApplet {
     var depths = 0...Int.max
     while let word = words.popFirst() {
       if word == "-print" { continue }
-      guard let value = words.popFirst() else { return call.fail("missing argument to '\(word)'") }
+      guard let value = words.popFirst() else { return invocation.fail("missing argument to '\(word)'") }
       switch word {
       case "-name": name = GlobPattern(value)
       case "-path": path = GlobPattern(value)
       case "-type": kind = value
       case "-maxdepth": depths = depths.lowerBound...max(depths.lowerBound, Int(value) ?? 0)
       case "-mindepth": depths = min(Int(value) ?? 0, depths.upperBound)...depths.upperBound
-      default: return call.fail("unrecognized: \(word)")
+      default: return invocation.fail("unrecognized: \(word)")
       }
     }
     var status = 0
     // A stack: the next path to visit is last.
     var waiting = (roots.isEmpty ? ["."] : roots).reversed().map { ($0, 0) }
     while let (word, depth) = waiting.popLast() {
-      let absolute = call.absolutePath(word)
-      guard let entry = call.files.entryWithoutFollowingLink(absolute) else {
-        call.sink.writeError("find: \(word): No such file or directory")
+      let absolute = invocation.absolutePath(of: word)
+      guard let entry = invocation.files.entryWithoutFollowingLink(absolute) else {
+        invocation.sink.writeError("find: \(word): No such file or directory")
         status = 1
         continue
       }
@@ -37,10 +37,10 @@ enum FindApplet {
       if depths.contains(depth), name?.matches(base) ?? true, path?.matches(word) ?? true,
         kind.map({ $0 == letter }) ?? true
       {
-        call.sink.print(word)
+        invocation.sink.print(word)
       }
       if entry.isDirectory && depth < depths.upperBound {
-        let names = (try? call.files.listDirectory(absolute)) ?? []
+        let names = (try? invocation.files.listDirectory(absolute)) ?? []
         waiting += names.reversed().map { ((word.hasSuffix("/") ? word : word + "/") + $0, depth + 1) }
       }
     }

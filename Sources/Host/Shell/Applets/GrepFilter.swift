@@ -21,19 +21,19 @@ struct GrepFilter: LineFilter {
   private var hits = 0
   private var hasMatched = false
   /// Recent lines, buffered as leading context for the next match (`-B`).
-  private var waiting: [(number: Int, bytes: [UInt8])] = []
+  private var leadingContext: [(number: Int, bytes: [UInt8])] = []
   private var trailing = 0
   private var lastShown = 0
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = GrepFilter()
     var texts: [String] = []
-    var isExtended = call.name == "egrep"
-    var isFixed = call.name == "fgrep"
+    var isExtended = invocation.name == "egrep"
+    var isFixed = invocation.name == "fgrep"
     var ignoresCase = false
     var isRecursive = false
     var names: Bool?
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "v": filter.inverts = true
@@ -62,12 +62,12 @@ struct GrepFilter: LineFilter {
         filter.before = filter.after
       default:
         if option.hasPrefix("--color") { continue }
-        return call.fail("unrecognized option: \(option)", 2)
+        return invocation.fail("unrecognized option: \(option)", exitStatus: 2)
       }
     }
     var operands = reader.operands
     if texts.isEmpty {
-      if operands.isEmpty { return call.fail("missing pattern", 2) }
+      if operands.isEmpty { return invocation.fail("missing pattern", exitStatus: 2) }
       texts = operands.removeFirst().split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     }
     do throws(PosixRegex.CompileError) {
@@ -78,10 +78,10 @@ struct GrepFilter: LineFilter {
             : try PosixRegex(text, isExtended: isExtended, ignoresCase: ignoresCase))
       }
     } catch {
-      return call.fail("bad regex '\(texts.joined(separator: "\n"))': \(error.message)", 2)
+      return invocation.fail("bad regex '\(texts.joined(separator: "\n"))': \(error.message)", exitStatus: 2)
     }
     if isRecursive {
-      operands = (operands.isEmpty ? ["."] : operands).flatMap { call.files.filesBelow($0, from: call.directory) }
+      operands = (operands.isEmpty ? ["."] : operands).flatMap { invocation.files.filesBelow($0, from: invocation.directory) }
     }
     filter.showsName = names ?? (isRecursive || operands.count > 1)
     if isRecursive && operands.isEmpty { return .done(1) }
@@ -92,28 +92,28 @@ struct GrepFilter: LineFilter {
     (isQuiet && hasMatched) || (most.map { hits >= $0 } ?? false && trailing == 0 && !counts && !listsNames)
   }
 
-  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginInputFile(named source: String, into output: inout AppletOutput) {
     self.source = source == "-" ? "(standard input)" : source
     number = 0
     hits = 0
-    waiting = []
+    leadingContext = []
     trailing = 0
     lastShown = 0
   }
 
-  var bufferedByteCount: Int { waiting.reduce(pendingInput.count) { $0 + $1.bytes.count } }
+  var bufferedByteCount: Int { leadingContext.reduce(pendingInput.count) { $0 + $1.bytes.count } }
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
     number += 1
     let bytes = Array(line)
-    let found = matchingRanges(bytes)
+    let found = matchingRanges(in: bytes)
     guard found.isEmpty == inverts, most.map({ hits < $0 }) ?? true else {
       if trailing > 0 {
         trailing -= 1
-        printLine(number, bytes, "-", &sink)
+        printLine(number: number, bytes: bytes, separator: "-", into: &output)
       } else if before > 0 {
-        waiting.append((number, bytes))
-        if waiting.count > before { waiting.removeFirst() }
+        leadingContext.append((number, bytes))
+        if leadingContext.count > before { leadingContext.removeFirst() }
       }
       return
     }
@@ -121,17 +121,17 @@ struct GrepFilter: LineFilter {
     hasMatched = true
     if isQuiet || counts || listsNames { return }
     if onlyMatches {
-      if !inverts { for range in found where !range.isEmpty { printLine(number, Array(bytes[range]), ":", &sink) } }
+      if !inverts { for range in found where !range.isEmpty { printLine(number: number, bytes: Array(bytes[range]), separator: ":", into: &output) } }
       return
     }
-    for (number, bytes) in waiting { printLine(number, bytes, "-", &sink) }
-    waiting = []
+    for (number, bytes) in leadingContext { printLine(number: number, bytes: bytes, separator: "-", into: &output) }
+    leadingContext = []
     trailing = after
-    printLine(number, bytes, ":", &sink)
+    printLine(number: number, bytes: bytes, separator: ":", into: &output)
   }
 
   /// Returns the ranges that match in a line. If the options need no positions, a match is one empty range.
-  private func matchingRanges(_ bytes: [UInt8]) -> [Range<Int>] {
+  private func matchingRanges(in bytes: [UInt8]) -> [Range<Int>] {
     var found: [Range<Int>] = []
     for pattern in patterns {
       if !onlyMatches && !wholeLine && !wholeWord {
@@ -141,7 +141,7 @@ struct GrepFilter: LineFilter {
       for match in pattern.allMatches(in: bytes) {
         if wholeLine && match.range != 0..<bytes.count { continue }
         if wholeWord
-          && (isWordCharacter(bytes, match.range.lowerBound - 1) || isWordCharacter(bytes, match.range.upperBound))
+          && (isWordCharacter(in: bytes, at: match.range.lowerBound - 1) || isWordCharacter(in: bytes, at: match.range.upperBound))
         {
           continue
         }
@@ -151,27 +151,27 @@ struct GrepFilter: LineFilter {
     return found.sorted { $0.lowerBound < $1.lowerBound }
   }
 
-  private func isWordCharacter(_ bytes: [UInt8], _ at: Int) -> Bool {
-    bytes.indices.contains(at) && isNameByte(bytes[at])
+  private func isWordCharacter(in bytes: [UInt8], at offset: Int) -> Bool {
+    bytes.indices.contains(offset) && isNameByte(bytes[offset])
   }
 
-  private mutating func printLine(_ number: Int, _ bytes: [UInt8], _ sign: String, _ sink: inout AppletOutput) {
-    if before > 0 || after > 0, lastShown > 0, number > lastShown + 1 { sink.print("--") }
+  private mutating func printLine(number: Int, bytes: [UInt8], separator: String, into output: inout AppletOutput) {
+    if before > 0 || after > 0, lastShown > 0, number > lastShown + 1 { output.print("--") }
     lastShown = number
-    let head = (showsName ? source + sign : "") + (numbers ? "\(number)\(sign)" : "")
-    sink.out += Array(head.utf8)
-    sink.print(bytes)
+    let head = (showsName ? source + separator : "") + (numbers ? "\(number)\(separator)" : "")
+    output.out += Array(head.utf8)
+    output.print(bytes)
   }
 
-  mutating func endSource(_ sink: inout AppletOutput) {
-    if !pendingInput.isEmpty { processLine(pendingInput.takeAll()[...], hasEnd: false, &sink) }
+  mutating func endInputFile(into output: inout AppletOutput) {
+    if !pendingInput.isEmpty { processLine(pendingInput.takeAll()[...], hasNewline: false, into: &output) }
     if isQuiet { return }
     if listsNames {
-      if hits > 0 { sink.print(source) }
+      if hits > 0 { output.print(source) }
     } else if counts {
-      sink.print((showsName ? source + ":" : "") + String(hits))
+      output.print((showsName ? source + ":" : "") + String(hits))
     }
   }
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? { hasMatched ? 0 : 1 }
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? { hasMatched ? 0 : 1 }
 }

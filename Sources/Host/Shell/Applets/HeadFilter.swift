@@ -8,9 +8,9 @@ struct HeadFilter: StreamFilter {
   private var showsNames = false
   private var hasShown = false
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = HeadFilter()
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     var isQuiet = false
     var digits = ""
     while let option = reader.nextOption() {
@@ -18,7 +18,7 @@ struct HeadFilter: StreamFilter {
       case "n", "c":
         filter.countsBytes = option == "c"
         guard let text = reader.takeOptionValue(), let count = Applet.parseByteCount(text) else {
-          return call.fail("invalid number")
+          return invocation.fail("invalid number")
         }
         if count < 0 {
           return .filter(
@@ -28,7 +28,7 @@ struct HeadFilter: StreamFilter {
         filter.count = count
       case "q": isQuiet = true
       default:
-        guard Int(option) != nil else { return call.fail("unrecognized option: \(option)") }
+        guard Int(option) != nil else { return invocation.fail("unrecognized option: \(option)") }
         digits += option
       }
     }
@@ -42,24 +42,24 @@ struct HeadFilter: StreamFilter {
   var needsNoMoreInput: Bool { left <= 0 && !showsNames && !hasSeveral }
   private var hasSeveral = false
 
-  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginInputFile(named source: String, into output: inout AppletOutput) {
     left = count
     if showsNames {
-      sink.print((hasShown ? "\n" : "") + "==> \(source == "-" ? "standard input" : source) <==")
+      output.print((hasShown ? "\n" : "") + "==> \(source == "-" ? "standard input" : source) <==")
       hasShown = true
     }
   }
 
-  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
+  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
     var start = 0
     if countsBytes {
-      sink.out += bytes.prefix(left)
+      output.out += bytes.prefix(left)
       left -= min(left, bytes.count)
       return
     }
     while left > 0, start < bytes.count {
       let end = bytes.firstLineFeed(in: start..<bytes.count).map { $0 + 1 } ?? bytes.count
-      sink.out += bytes[start..<end]
+      output.out += bytes[start..<end]
       if bytes[end - 1] == newlineByte { left -= 1 }
       start = end
     }
@@ -82,10 +82,10 @@ struct DropLastFilter: StreamFilter {
 
   var bufferedByteCount: Int { ending.bytes.count }
 
-  mutating func processInput(_ more: [UInt8], _ sink: inout AppletOutput) { sink.out += ending.append(more) }
+  mutating func processInput(_ more: [UInt8], into output: inout AppletOutput) { output.out += ending.append(more) }
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
-    sink.out += ending.bytes[..<ending.start]
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+    output.out += ending.bytes[..<ending.start]
     return 0
   }
 }

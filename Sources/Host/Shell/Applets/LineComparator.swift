@@ -39,7 +39,7 @@ struct LineComparator: Sendable {
   var order = SortOptions()
   var separator: UInt8?
   /// Whether lines with equal keys compare equal, with no fallback to comparing the whole lines.
-  var onlyKeysCount = false
+  var comparesOnlyKeys = false
 
   /// Parses a sort key such as `2,3nr`. Returns nil for invalid text.
   static func parseKey(_ text: String) -> SortKey? {
@@ -64,25 +64,25 @@ struct LineComparator: Sendable {
   func compare(_ a: Line, _ b: Line) -> Int {
     let order = compareKeys(a, b)
     // Like `sort`, break ties by comparing the whole lines, unless only the keys count.
-    if order != 0 || onlyKeysCount { return order }
+    if order != 0 || comparesOnlyKeys { return order }
     let whole = compareBytes(a, b)
     return self.order.isReversed ? -whole : whole
   }
 
   func compareKeys(_ a: Line, _ b: Line) -> Int {
-    if keys.isEmpty { return compare(a, b, order) }
+    if keys.isEmpty { return compare(a, b, options: order) }
     for key in keys {
-      let result = compare(extractSortKey(a, key), extractSortKey(b, key), key.order.isSet ? key.order : order)
+      let result = compare(extractSortKey(from: a, key: key), extractSortKey(from: b, key: key), options: key.order.isSet ? key.order : order)
       if result != 0 { return result }
     }
     return 0
   }
 
-  private func compare(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>, _ order: SortOptions) -> Int {
+  private func compare(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>, options order: SortOptions) -> Int {
     var result: Int
     if order.isNumeric || order.isHuman {
-      let one = parseSortNumber(a, order)
-      let other = parseSortNumber(b, order)
+      let one = parseSortNumber(a, options: order)
+      let other = parseSortNumber(b, options: order)
       result = if one < other { -1 } else if one == other { 0 } else { 1 }
     } else if order.isVersion {
       result = compareVersions(a, b)
@@ -127,7 +127,7 @@ struct LineComparator: Sendable {
     return other.isEmpty ? 0 : -1
   }
 
-  private func parseSortNumber(_ text: ArraySlice<UInt8>, _ order: SortOptions) -> Double {
+  private func parseSortNumber(_ text: ArraySlice<UInt8>, options order: SortOptions) -> Double {
     let bare = text.drop { $0 == 32 || $0 == 9 }
     let digits = bare.prefix { isDigit($0) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "-") }
     var value = Double(String(decoding: digits, as: UTF8.self)) ?? 0
@@ -139,7 +139,7 @@ struct LineComparator: Sendable {
     return value
   }
 
-  private func extractSortKey(_ line: Line, _ key: SortKey) -> Line {
+  private func extractSortKey(from line: Line, key: SortKey) -> Line {
     var bounds: [Range<Int>] = []
     if let separator {
       bounds = line.split(separator: separator, omittingEmptySubsequences: false).map { $0.startIndex..<$0.endIndex }

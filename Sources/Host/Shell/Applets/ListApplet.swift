@@ -16,9 +16,9 @@ enum ListApplet {
     var showsNumbers = false
   }
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var options = Options()
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "l", "g", "o": options.isLong = true
@@ -38,7 +38,7 @@ enum ListApplet {
       case "h": options.isHuman = true
       case "1", "i", "s", "c", "C", "x": break
       default:
-        if !option.hasPrefix("--color") { return call.fail("unrecognized option: \(option)") }
+        if !option.hasPrefix("--color") { return invocation.fail("unrecognized option: \(option)") }
       }
     }
     let words = reader.operands.isEmpty ? ["."] : reader.operands.sorted()
@@ -47,62 +47,62 @@ enum ListApplet {
     var directories: [String] = []
     for word in words {
       guard
-        let entry = call.files.entry(call.absolutePath(word))
-          ?? call.files.entryWithoutFollowingLink(call.absolutePath(word))
+        let entry = invocation.files.entry(invocation.absolutePath(of: word))
+          ?? invocation.files.entryWithoutFollowingLink(invocation.absolutePath(of: word))
       else {
-        call.sink.writeError("ls: \(word): No such file or directory")
+        invocation.sink.writeError("ls: \(word): No such file or directory")
         status = 1
         continue
       }
       if !entry.isDirectory || !options.listsDirectories {
         files.append(word)
-      } else if call.files.allowsAccess(.read, call.absolutePath(word)) {
+      } else if invocation.files.allowsAccess(.read, to: invocation.absolutePath(of: word)) {
         directories.append(word)
       } else {
-        call.sink.writeError("ls: can't open '\(word)': \(FileError.denied.message)")
+        invocation.sink.writeError("ls: can't open '\(word)': \(FileError.denied.message)")
         status = 1
       }
     }
-    printEntries(files.map { ($0, call.absolutePath($0)) }, options, &call)
+    printEntries(files.map { ($0, invocation.absolutePath(of: $0)) }, options: options, invocation: &invocation)
     let showsNames = words.count > 1 || options.isRecursive
     var isFirst = files.isEmpty
-    for word in directories { listDirectory(word, options, showsNames: showsNames, &isFirst, &call) }
+    for word in directories { listDirectory(word, options: options, showsNames: showsNames, isFirstListing: &isFirst, invocation: &invocation) }
     return .done(status)
   }
 
   private static func listDirectory(
-    _ word: String, _ options: Options, showsNames: Bool, _ isFirst: inout Bool, _ call: inout Applet.AppletInvocation
+    _ pathArgument: String, options: Options, showsNames: Bool, isFirstListing isFirst: inout Bool, invocation: inout Applet.AppletInvocation
   ) {
-    let path = call.absolutePath(word)
+    let path = invocation.absolutePath(of: pathArgument)
     if showsNames {
-      call.sink.print((isFirst ? "" : "\n") + "\(word):")
+      invocation.sink.print((isFirst ? "" : "\n") + "\(pathArgument):")
       isFirst = false
     }
-    let names = ((try? call.files.listDirectory(path)) ?? []).filter { options.showsHidden || !$0.hasPrefix(".") }
+    let names = ((try? invocation.files.listDirectory(path)) ?? []).filter { options.showsHidden || !$0.hasPrefix(".") }
     var rows = names.map { ($0, FileTree.absolutePath($0, from: path)) }
     if options.isLong {
-      call.sink.print(
-        "total \(names.reduce(0) { $0 + diskUsageInKilobytes(call.files.entryWithoutFollowingLink(FileTree.absolutePath($1, from: path))) })"
+      invocation.sink.print(
+        "total \(names.reduce(0) { $0 + diskUsageInKilobytes(of: invocation.files.entryWithoutFollowingLink(FileTree.absolutePath($1, from: path))) })"
       )
     }
     if options.showsDots { rows = [(".", path), ("..", FileTree.absolutePath("..", from: path))] + rows }
-    printEntries(rows, options, &call)
+    printEntries(rows, options: options, invocation: &invocation)
     guard options.isRecursive else { return }
     for name in names
-    where call.files.entryWithoutFollowingLink(FileTree.absolutePath(name, from: path))?.isDirectory == true {
-      listDirectory(word + "/" + name, options, showsNames: true, &isFirst, &call)
+    where invocation.files.entryWithoutFollowingLink(FileTree.absolutePath(name, from: path))?.isDirectory == true {
+      listDirectory(pathArgument + "/" + name, options: options, showsNames: true, isFirstListing: &isFirst, invocation: &invocation)
     }
   }
 
-  private static func diskUsageInKilobytes(_ entry: FileEntry?) -> Int {
+  private static func diskUsageInKilobytes(of entry: FileEntry?) -> Int {
     guard let entry, !entry.isLink else { return 0 }
     return (entry.size + 4095) / 4096 * 4
   }
 
   private static func printEntries(
-    _ rows: [(name: String, path: String)], _ options: Options, _ call: inout Applet.AppletInvocation
+    _ rows: [(name: String, path: String)], options: Options, invocation: inout Applet.AppletInvocation
   ) {
-    var sorted = rows.compactMap { row in call.files.entryWithoutFollowingLink(row.path).map { (row.name, $0) } }
+    var sorted = rows.compactMap { row in invocation.files.entryWithoutFollowingLink(row.path).map { (row.name, $0) } }
     if options.byTime { sorted.sort { ($1.1.modified, $0.0) < ($0.1.modified, $1.0) } }
     if options.bySize { sorted.sort { ($1.1.size, $0.0) < ($0.1.size, $1.0) } }
     if options.isReversed { sorted.reverse() }
@@ -111,28 +111,28 @@ enum ListApplet {
     for (place, (name, entry)) in sorted.enumerated() {
       let shown = name + (options.marks && entry.isDirectory ? "/" : "")
       guard options.isLong else {
-        call.sink.print(shown)
+        invocation.sink.print(shown)
         continue
       }
       var target = ""
       if case .link(let path) = entry.content { target = " -> " + path }
       let size = String(repeating: " ", count: max(0, width - sizes[place].count)) + sizes[place]
       let links = entry.isDirectory ? 2 : 1
-      let owners = [(entry.user, AccountFile.readPasswdFile(call.files)), (entry.group, .readGroupFile(call.files))].map
+      let owners = [(entry.user, AccountFile.readPasswdFile(in: invocation.files)), (entry.group, .readGroupFile(in: invocation.files))].map
       {
         number, file in
-        (options.showsNumbers ? String(number) : file.displayName(number)).padded(to: 8)
+        (options.showsNumbers ? String(number) : file.displayName(forID: number)).padded(to: 8)
       }.joined(separator: " ")
-      call.sink.print(
-        "\(formatPermissions(entry))   \(rightAlignedNumber(links, 2)) \(owners) \(size) \(formatModificationTime(entry, call)) \(shown)\(target)"
+      invocation.sink.print(
+        "\(formatPermissions(entry))   \(rightAlignedNumber(links, width: 2)) \(owners) \(size) \(formatModificationTime(entry, invocation: invocation)) \(shown)\(target)"
       )
     }
   }
 
   /// Formats a modification time: with the time of day if it is recent, otherwise with the year.
-  private static func formatModificationTime(_ entry: FileEntry, _ call: Applet.AppletInvocation) -> String {
-    let seconds = call.zeroSeconds + entry.modified.nanoseconds / 1_000_000_000
-    let age = (call.now - entry.modified).seconds
+  private static func formatModificationTime(_ entry: FileEntry, invocation: Applet.AppletInvocation) -> String {
+    let seconds = invocation.zeroSeconds + entry.modified.nanoseconds / 1_000_000_000
+    let age = (invocation.now - entry.modified).seconds
     let moment = UTCDateTime(unixSeconds: seconds, nanosecond: 0)
     return moment.formatted(age > 15_552_000 ? "%b %e  %Y" : "%b %e %H:%M")
   }

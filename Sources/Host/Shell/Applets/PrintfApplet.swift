@@ -2,11 +2,11 @@ import SimBase
 
 /// The `printf` applet. The format is reused until all arguments are consumed.
 enum PrintfApplet {
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = call.arguments[...]
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var words = invocation.arguments[...]
     if words.first == "--" { words.removeFirst() }
     guard let format = words.popFirst() else {
-      call.sink.writeError("usage: printf FORMAT [ARG]...")
+      invocation.sink.writeError("usage: printf FORMAT [ARG]...")
       return .done(2)
     }
     var status = 0
@@ -15,10 +15,10 @@ enum PrintfApplet {
       let before = words.count
       for piece in pieces.pieces {
         switch piece {
-        case .text(let bytes): call.sink.out += bytes
+        case .text(let bytes): invocation.sink.out += bytes
         case .cut: return .done(status)
         case .conversion(let conversion):
-          guard writeConversion(conversion, &words, &call, &status) else { return .done(status) }
+          guard writeConversion(conversion, arguments: &words, invocation: &invocation, exitStatus: &status) else { return .done(status) }
         }
       }
       // A format that consumes no arguments is written once.
@@ -29,42 +29,42 @@ enum PrintfApplet {
 
   /// Writes one conversion. Returns false when `\c` in a `%b` argument stops all output.
   private static func writeConversion(
-    _ conversion: PrintfFormat.Conversion, _ words: inout ArraySlice<String>, _ call: inout Applet.AppletInvocation,
-    _ status: inout Int
+    _ conversion: PrintfFormat.Conversion, arguments: inout ArraySlice<String>, invocation: inout Applet.AppletInvocation,
+    exitStatus status: inout Int
   ) -> Bool {
     var spec = conversion
-    if spec.widthIsWord { spec.setWidth(words.popFirst().flatMap { Int($0) } ?? 0) }
-    if spec.precisionIsWord { spec.setPrecision(words.popFirst().flatMap { Int($0) } ?? 0) }
+    if spec.widthIsWord { spec.setWidth(arguments.popFirst().flatMap { Int($0) } ?? 0) }
+    if spec.precisionIsWord { spec.setPrecision(arguments.popFirst().flatMap { Int($0) } ?? 0) }
     switch spec.letter {
     case "b":
-      let resolved = BackslashEscapes.unescape(Array((words.popFirst() ?? "").utf8), octalNeedsZero: true)
-      call.sink.out += spec.padToWidth(resolved.bytes)
+      let resolved = BackslashEscapes.unescape(Array((arguments.popFirst() ?? "").utf8), octalNeedsZero: true)
+      invocation.sink.out += spec.padToWidth(resolved.bytes)
       return !resolved.isCut
-    case "s": call.sink.out += spec.formatString(words.popFirst() ?? "")
-    case "q": call.sink.out += spec.formatString(shellQuoted(words.popFirst() ?? ""))
-    case "c": call.sink.out += spec.padToWidth(Array(String((words.popFirst() ?? "").prefix(1)).utf8))
+    case "s": invocation.sink.out += spec.formatString(arguments.popFirst() ?? "")
+    case "q": invocation.sink.out += spec.formatString(shellQuoted(arguments.popFirst() ?? ""))
+    case "c": invocation.sink.out += spec.padToWidth(Array(String((arguments.popFirst() ?? "").prefix(1)).utf8))
     case "d", "i", "u", "o", "x", "X":
-      let word = words.popFirst() ?? "0"
+      let word = arguments.popFirst() ?? "0"
       var value = parseIntegerArgument(word)
       if value == nil {
-        call.sink.writeError("sh: \(word): invalid number")
+        invocation.sink.writeError("sh: \(word): invalid number")
         status = 1
         value = 0
       }
-      call.sink.out += spec.formatInteger(value ?? 0)
+      invocation.sink.out += spec.formatInteger(value ?? 0)
     default:
-      let word = words.popFirst() ?? "0"
+      let word = arguments.popFirst() ?? "0"
       if Double(word) == nil && !word.isEmpty {
-        call.sink.writeError("sh: \(word): invalid number")
+        invocation.sink.writeError("sh: \(word): invalid number")
         status = 1
       }
-      call.sink.out += spec.formatFloat(Double(word) ?? 0)
+      invocation.sink.out += spec.formatFloat(Double(word) ?? 0)
     }
     return true
   }
 
-  private static func parseIntegerArgument(_ word: String) -> Int64? {
-    let text = word.trimmed()
+  private static func parseIntegerArgument(_ argument: String) -> Int64? {
+    let text = argument.trimmed()
     if text.isEmpty { return 0 }
     if let quote = text.first, quote == "'" || quote == "\"" {
       return text.dropFirst().unicodeScalars.first.map { Int64($0.value) } ?? 0

@@ -17,7 +17,7 @@ struct RunningFilter: Sendable {
   var isAtEnd = false
   var status = 0
   /// The number of input files that were opened successfully.
-  var opened = 0
+  var openedSourceCount = 0
   /// The number of bytes read from each source, in order; nil for a source that is not a regular file.
   var lengths: [Int?] = []
   /// The source that most recently supplied bytes.
@@ -30,20 +30,20 @@ struct RunningFilter: Sendable {
   }
 
   /// Feeds buffered input to the filter until it exhausts its work budget or needs more input.
-  fileprivate mutating func feedFilter(_ sink: inout AppletOutput) {
-    while !filter.needsNoMoreInput, !sink.isOverBudget {
+  fileprivate mutating func feedFilter(into output: inout AppletOutput) {
+    while !filter.needsNoMoreInput, !output.isOverBudget {
       if filter.hasPendingInput {
-        filter.resume(&sink)
+        filter.resumePendingInput(into: &output)
       } else if !unread.isEmpty {
         let piece = unread.take(atMost: WorkBudget.timeSlice)
-        sink.work += WorkBudget.copyCost(piece.count)
-        filter.processInput(piece, &sink)
+        output.work += WorkBudget.copyCost(byteCount: piece.count)
+        filter.processInput(piece, into: &output)
       } else {
         break
       }
     }
     guard isAtEnd, filter.needsNoMoreInput || unread.isEmpty && !filter.hasPendingInput else { return }
-    filter.endSource(&sink)
+    filter.endInputFile(into: &output)
     unread = ByteQueue()
     hasBegun = false
     isAtEnd = false
@@ -53,19 +53,19 @@ struct RunningFilter: Sendable {
 
 extension ShellProcess {
   /// Starts the applet named by the first argument. Returns false if there is no such applet.
-  mutating func startApplet(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) -> Bool {
+  mutating func startApplet(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Bool {
     guard let applet = findApplet(named: arguments[0]) else { return false }
     var call = Applet.AppletInvocation(
       name: arguments[0], arguments: Array(arguments.dropFirst()), directory: task.directory,
-      variables: task.variables, now: context.now, zeroSeconds: configuration.zeroSeconds, user: configuration.user,
+      variables: task.variables, now: context.now, zeroSeconds: configuration.startUnixSeconds, user: configuration.user,
       files: FileTree.none, terminals: configuration.hasTerminal ? terminalDescriptors(of: task) : [])
     swap(&call.files, &context.files)
     let start = applet.start(&call)
     swap(&call.files, &context.files)
-    let isWritten = flushAppletOutput(call.sink, of: arguments[0], &task, &context)
+    let isWritten = flushAppletOutput(call.sink, appletName: arguments[0], task: &task, context: &context)
     if case .ended? = task.wait { return true }
     switch start {
-    case .done(let status): completeCommand(&task, isWritten ? status : max(status, 1), &context)
+    case .done(let status): completeCommand(&task, exitStatus: isWritten ? status : max(status, 1), context: &context)
     case .filter(let filter, let sources):
       task.filter = RunningFilter(name: arguments[0], filter, sources: sources)
       task.frames.append(.filter)
@@ -74,9 +74,9 @@ extension ShellProcess {
       for (descriptor, place) in [(0, source), (1, target)] {
         guard let place else { continue }
         let file =
-          openDevice(place.path, task)
-          ?? openFiles.add(.file(path: place.path, offset: place.offset, appends: false))
-        replaceDescriptor(descriptor, file, &task, &saved)
+          openDevice(place.path, task: task)
+          ?? openFiles.addOpenFile(.file(path: place.path, offset: place.offset, appends: false))
+        replaceDescriptor(descriptor, with: file, task: &task, savingPreviousIn: &saved)
       }
       task.frames.append(.restoreDescriptors(saved))
       task.filter = RunningFilter(name: arguments[0], filter, sources: [])
@@ -107,22 +107,22 @@ extension ShellProcess {
   }
 
   /// Runs the task's filter for one time slice, reading more input if needed, and writes its output.
-  mutating func continueFilter(_ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func continueFilter(_ task: inout ShellTask, context: inout ShellStepContext) {
     guard var run = task.filter else { return }
     task.filter = nil
     var sink = AppletOutput()
     var wait: ShellTask.TaskWaitCondition?
     var status: Int?
     let hasReadAll = run.next == run.sources.count
-    if hasReadAll, run.filter.followsFiles(afterOpening: run.opened) {
-      pollFollowedFiles(&run, task, context, &sink)
+    if hasReadAll, run.filter.followsFiles(openedFileCount: run.openedSourceCount) {
+      pollFollowedFiles(&run, task: task, context: context, into: &sink)
       let hasFiles = run.lengths.contains { $0 != nil }
       wait = .until(hasFiles ? context.now + .seconds(1) : .distantFuture)
     } else if run.filter.needsNoMoreInput || hasReadAll {
-      closeDevice(&run)
-      if run.opened == 0, run.name == "tail" { sink.writeError("tail: no files") }
-      status = run.filter.finish(&sink).map { max($0, run.status) }
-    } else if let file = readFilterInput(&run, task, &context, &sink) {
+      closeDevice(of: &run)
+      if run.openedSourceCount == 0, run.name == "tail" { sink.writeError("tail: no files") }
+      status = run.filter.finishOutput(into: &sink).map { max($0, run.status) }
+    } else if let file = readFilterInput(&run, task: task, context: &context, into: &sink) {
       wait = .readable(file)
     }
     let commands = run.filter.takeCommands(isLast: status != nil)
@@ -132,136 +132,136 @@ extension ShellProcess {
       task.frames.append(.filter)
       task.wait = wait
     }
-    guard flushAppletOutput(sink, of: name, &task, &context) else {
-      if status == nil && commands.isEmpty { unwindFrames(&task, to: task.frames.count - 1) }
+    guard flushAppletOutput(sink, appletName: name, task: &task, context: &context) else {
+      if status == nil && commands.isEmpty { unwindFrames(&task, toCount: task.frames.count - 1) }
       task.wait = nil
-      return completeCommand(&task, 1, &context)
+      return completeCommand(&task, exitStatus: 1, context: &context)
     }
     if case .ended? = task.wait { return }
     if !commands.isEmpty {
       task.frames.append(.xargs(XargsBatch(commands, of: run, readsOn: status == nil)))
     } else if let status {
-      completeCommand(&task, status, &context)
+      completeCommand(&task, exitStatus: status, context: &context)
     }
   }
 
   /// Passes the next input to a filter. If no input is available yet, returns the ID of the open file to wait for.
   private mutating func readFilterInput(
-    _ run: inout RunningFilter, _ task: ShellTask, _ context: inout ShellContext, _ sink: inout AppletOutput
+    _ filter: inout RunningFilter, task: ShellTask, context: inout ShellStepContext, into output: inout AppletOutput
   ) -> Int? {
-    let source = run.sources[run.next]
-    if run.filter.hasPendingInput || !run.unread.isEmpty || run.isAtEnd {
-      run.feedFilter(&sink)
+    let source = filter.sources[filter.next]
+    if filter.filter.hasPendingInput || !filter.unread.isEmpty || filter.isAtEnd {
+      filter.feedFilter(into: &output)
       return nil
     }
-    if !run.hasBegun, source.hasPrefix("/dev/") { run.device = openDevice(source, task) }
-    guard source == "-" || run.device != nil else {
-      openFilterSource(source, &run, task, context, &sink)
+    if !filter.hasBegun, source.hasPrefix("/dev/") { filter.device = openDevice(source, task: task) }
+    guard source == "-" || filter.device != nil else {
+      openFilterSource(source, filter: &filter, task: task, context: context, into: &output)
       return nil
     }
-    if !run.hasBegun {
-      run.filter.beginSource(source, &sink)
-      run.opened += 1
+    if !filter.hasBegun {
+      filter.filter.beginInputFile(named: source, into: &output)
+      filter.openedSourceCount += 1
     }
-    run.hasBegun = true
-    let file = run.device ?? task.descriptors[0]
+    filter.hasBegun = true
+    let file = filter.device ?? task.descriptors[0]
     switch file.map({ openFiles.read($0, files: context.files, rng: &context.rng) }) ?? .end {
     case .bytes(let bytes):
-      run.unread = ByteQueue(bytes)
-      run.feedFilter(&sink)
+      filter.unread = ByteQueue(bytes)
+      filter.feedFilter(into: &output)
     case .nothingYet: return file
     case .end:
-      run.isAtEnd = true
-      run.feedFilter(&sink)
-      closeDevice(&run)
+      filter.isAtEnd = true
+      filter.feedFilter(into: &output)
+      closeDevice(of: &filter)
     }
     return nil
   }
 
-  private mutating func closeDevice(_ run: inout RunningFilter) {
-    if let device = run.device { openFiles.release(device) }
-    run.device = nil
+  private mutating func closeDevice(of filter: inout RunningFilter) {
+    if let device = filter.device { openFiles.releaseOpenFile(device) }
+    filter.device = nil
   }
 
   /// Opens and reads an input file. An unreadable file is reported on standard error and skipped.
   private func openFilterSource(
-    _ source: String, _ run: inout RunningFilter, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput
+    _ source: String, filter: inout RunningFilter, task: ShellTask, context: ShellStepContext, into output: inout AppletOutput
   ) {
     do throws(FileError) {
-      let bytes = try context.files.read(task.absolutePath(source))
-      run.filter.beginSource(source, &sink)
-      run.opened += 1
-      run.last = source
-      run.unread = ByteQueue(bytes)
-      run.hasBegun = true
-      run.isAtEnd = true
-      run.feedFilter(&sink)
+      let bytes = try context.files.read(task.absolutePath(of: source))
+      filter.filter.beginInputFile(named: source, into: &output)
+      filter.openedSourceCount += 1
+      filter.last = source
+      filter.unread = ByteQueue(bytes)
+      filter.hasBegun = true
+      filter.isAtEnd = true
+      filter.feedFilter(into: &output)
     } catch {
-      let opens = run.name == "cat" || run.name == "tail"
+      let opens = filter.name == "cat" || filter.name == "tail"
       let what = opens ? "can't open '\(source)'" : source
-      sink.writeError("\(run.name): \(error == .isDirectory && opens ? "read error" : what): \(error.message)")
-      run.status = run.name == "grep" || run.name == "sort" ? 2 : 1
-      run.next += 1
+      output.writeError("\(filter.name): \(error == .isDirectory && opens ? "read error" : what): \(error.message)")
+      filter.status = filter.name == "grep" || filter.name == "sort" ? 2 : 1
+      filter.next += 1
     }
   }
 
   /// Passes newly appended bytes of followed files to the filter. A truncated file is read again from the start.
   private func pollFollowedFiles(
-    _ run: inout RunningFilter, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput
+    _ filter: inout RunningFilter, task: ShellTask, context: ShellStepContext, into output: inout AppletOutput
   ) {
-    let isFirst = run.lengths.isEmpty
-    if isFirst { run.lengths = run.sources.map { $0 == "-" || $0.hasPrefix("/dev/") ? nil : 0 } }
-    for (place, source) in run.sources.enumerated() {
-      guard let known = run.lengths[place] else { continue }
-      let bytes = (try? context.files.read(task.absolutePath(source))) ?? []
-      run.lengths[place] = bytes.count
+    let isFirst = filter.lengths.isEmpty
+    if isFirst { filter.lengths = filter.sources.map { $0 == "-" || $0.hasPrefix("/dev/") ? nil : 0 } }
+    for (place, source) in filter.sources.enumerated() {
+      guard let known = filter.lengths[place] else { continue }
+      let bytes = (try? context.files.read(task.absolutePath(of: source))) ?? []
+      filter.lengths[place] = bytes.count
       if isFirst || bytes.count == known { continue }
       let added = Array(bytes.count < known ? bytes[...] : bytes[known...])
-      run.filter.processAppendedBytes(added, of: source, isNext: run.last != source, &sink)
-      run.last = source
+      filter.filter.processAppendedBytes(added, of: source, isDifferentFile: filter.last != source, into: &output)
+      filter.last = source
     }
   }
 
   /// Writes an applet's collected output. Reports an error and returns false if the disk is full.
   private mutating func flushAppletOutput(
-    _ sink: AppletOutput, of name: String, _ task: inout ShellTask, _ context: inout ShellContext
+    _ output: AppletOutput, appletName name: String, task: inout ShellTask, context: inout ShellStepContext
   ) -> Bool {
-    context.work += sink.work
+    context.work += output.work
     var isWritten = true
-    for addition in sink.additions {
-      context.work += WorkBudget.copyCost(addition.bytes.count)
+    for addition in output.fileWrites {
+      context.work += WorkBudget.copyCost(byteCount: addition.bytes.count)
       do throws(FileError) {
-        if addition.empties {
-          try context.files.write(addition.path, addition.bytes, at: context.now)
+        if addition.truncates {
+          try context.files.write(addition.path, contents: addition.bytes, at: context.now)
         } else {
-          try context.files.append(addition.path, addition.bytes, at: context.now)
+          try context.files.append(addition.path, contents: addition.bytes, at: context.now)
         }
       } catch {
         if error == .noSpace { isWritten = false }
       }
     }
-    write(sink.err, to: 2, &task, &context)
-    if !write(sink.out, to: 1, &task, &context) { isWritten = false }
-    if !isWritten { reportDiskFull(name, &task, &context) }
+    write(output.err, to: 2, task: &task, context: &context)
+    if !write(output.out, to: 1, task: &task, context: &context) { isWritten = false }
+    if !isWritten { reportDiskFull(commandName: name, task: &task, context: &context) }
     return isWritten
   }
 
   /// Runs the commands of `xargs` in order, then resumes reading its input. Any failure makes the exit status 123.
-  mutating func continueXargs(_ run: XargsBatch, _ task: inout ShellTask, _ context: inout ShellContext) {
-    var run = run
-    if run.next > 0 && task.status != 0 { run.hasFailed = true }
-    if run.next > 0 && task.status == 127 { return completeCommand(&task, 127, &context) }
-    if run.next < run.commands.count {
-      let command = run.commands[run.next]
-      run.next += 1
-      task.frames.append(.xargs(run))
+  mutating func continueXargs(_ batch: XargsBatch, task: inout ShellTask, context: inout ShellStepContext) {
+    var batch = batch
+    if batch.next > 0 && task.status != 0 { batch.hasFailed = true }
+    if batch.next > 0 && task.status == 127 { return completeCommand(&task, exitStatus: 127, context: &context) }
+    if batch.next < batch.commands.count {
+      let command = batch.commands[batch.next]
+      batch.next += 1
+      task.frames.append(.xargs(batch))
       task.frames.append(.dispatch(command))
-    } else if let before = run.before {
+    } else if let before = batch.suspendedFilter {
       task.filter = before.value
-      if run.hasFailed { task.filter?.status = XargsBatch.failure }
+      if batch.hasFailed { task.filter?.status = XargsBatch.failure }
       task.frames.append(.filter)
     } else {
-      completeCommand(&task, run.hasFailed ? XargsBatch.failure : 0, &context)
+      completeCommand(&task, exitStatus: batch.hasFailed ? XargsBatch.failure : 0, context: &context)
     }
   }
 }
@@ -272,12 +272,12 @@ struct XargsBatch: Sendable {
   var next = 0
   var hasFailed: Bool
   /// The `xargs` filter to resume after this batch, if it has more input to read.
-  var before: Shared<RunningFilter>?
+  var suspendedFilter: Shared<RunningFilter>?
 
   init(_ commands: [[String]], of run: RunningFilter, readsOn: Bool) {
     self.commands = commands
     hasFailed = run.status == XargsBatch.failure
-    before = readsOn ? Shared(run) : nil
+    suspendedFilter = readsOn ? Shared(run) : nil
   }
 
   /// The exit status of `xargs` when any of its commands failed.

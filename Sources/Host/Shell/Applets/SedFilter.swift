@@ -65,20 +65,20 @@ struct SedFilter: LineFilter {
   private var hasQuit = false
   private var status = 0
   /// The line read last. It is processed when the next line arrives, so that `$` can recognise the last line.
-  private var waiting: (bytes: [UInt8], hasEnd: Bool)?
+  private var lookaheadLine: (bytes: [UInt8], hasEnd: Bool)?
   /// Where the script resumes after `n` or `N` has read the next line: the command's index and, for `N`, the pattern
   /// space to append to.
   private var resumption: (space: [UInt8]?, at: Int)?
   /// The line that the script is currently processing.
-  private var working: LineState?
+  private var currentLineState: LineState?
   /// With `-i`, the initial state of the commands, which is restored for each file.
-  private var fresh: [Command]?
+  private var initialCommands: [Command]?
   private let directory: String
   private var file = ""
   private var edited: [UInt8] = []
 
   /// The cost of the regular expression searches that has not yet been charged to the work budget.
-  private var searched = 0
+  private var unchargedSearchCost = 0
 
   private struct LineState: Sendable {
     var space: [UInt8]
@@ -91,15 +91,15 @@ struct SedFilter: LineFilter {
     self.commands = commands
     self.isQuiet = isQuiet
     self.directory = directory
-    if isInPlace { fresh = commands }
+    if isInPlace { initialCommands = commands }
   }
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var scripts: [String] = []
     var isQuiet = false
     var isExtended = false
     var isInPlace = false
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "n": isQuiet = true
@@ -107,42 +107,42 @@ struct SedFilter: LineFilter {
       case "e": scripts.append(reader.takeOptionValue() ?? "")
       case "f":
         let path = reader.takeOptionValue() ?? ""
-        guard let text = call.files.readText(call.absolutePath(path)) else {
-          return call.fail("\(path): No such file or directory")
+        guard let text = invocation.files.readText(invocation.absolutePath(of: path)) else {
+          return invocation.fail("\(path): No such file or directory")
         }
         scripts.append(text)
       case "i", "--in-place": isInPlace = true
       case "s", "u", "z": break
-      default: return call.fail("unrecognized option: \(option)")
+      default: return invocation.fail("unrecognized option: \(option)")
       }
     }
     var operands = reader.operands
     if scripts.isEmpty {
-      if operands.isEmpty { return call.fail("no script given") }
+      if operands.isEmpty { return invocation.fail("no script given") }
       scripts.append(operands.removeFirst())
     }
     do throws(SedParser.ParseError) {
-      var script = SedParser(scripts.joined(separator: "\n"), isExtended: isExtended, directory: call.directory)
-      if isInPlace && operands.isEmpty { return call.fail("no input files") }
+      var script = SedParser(scripts.joined(separator: "\n"), isExtended: isExtended, directory: invocation.directory)
+      if isInPlace && operands.isEmpty { return invocation.fail("no input files") }
       let commands = try script.parseCommands()
-      let sed = SedFilter(commands: commands, isQuiet: isQuiet, isInPlace: isInPlace, directory: call.directory)
+      let sed = SedFilter(commands: commands, isQuiet: isQuiet, isInPlace: isInPlace, directory: invocation.directory)
       return .filter(sed, operands)
     } catch {
-      return call.fail(error.message)
+      return invocation.fail(error.message)
     }
   }
 
   // MARK: Lines
 
-  var needsNoMoreInput: Bool { hasQuit && fresh == nil }
-  var hasPendingInput: Bool { working != nil || pendingInput.mayHaveLine }
+  var needsNoMoreInput: Bool { hasQuit && initialCommands == nil }
+  var hasPendingInput: Bool { currentLineState != nil || pendingInput.mayHaveLine }
   var bufferedByteCount: Int {
-    pendingInput.count + hold.count + edited.count + (working?.space.count ?? 0) + (resumption?.space?.count ?? 0)
+    pendingInput.count + hold.count + edited.count + (currentLineState?.space.count ?? 0) + (resumption?.space?.count ?? 0)
   }
 
   /// With `-i`, resets the script's state, so that each file is edited independently.
-  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
-    guard let fresh else { return }
+  mutating func beginInputFile(named source: String, into output: inout AppletOutput) {
+    guard let fresh = initialCommands else { return }
     commands = fresh
     file = FileTree.absolutePath(source, from: directory)
     number = 0
@@ -153,13 +153,13 @@ struct SedFilter: LineFilter {
     edited = []
   }
 
-  mutating func resume(_ sink: inout AppletOutput) {
-    while !needsNoMoreInput, !sink.isOverBudget {
-      if working != nil {
-        runScriptOnLine(&sink)
+  mutating func resumePendingInput(into output: inout AppletOutput) {
+    while !needsNoMoreInput, !output.isOverBudget {
+      if currentLineState != nil {
+        runScriptOnLine(into: &output)
       } else if let next = pendingInput.takeLine() {
-        sink.work += WorkBudget.perLine + next.count
-        processLine(next, hasEnd: true, &sink)
+        output.work += WorkBudget.perLine + next.count
+        processLine(next, hasNewline: true, into: &output)
       } else {
         break
       }
@@ -167,91 +167,91 @@ struct SedFilter: LineFilter {
     if needsNoMoreInput { pendingInput = ByteQueue() }
   }
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
-    if let (bytes, hadEnd) = waiting { startCycle(bytes, hasEnd: hadEnd, isLast: false, &sink) }
-    waiting = (Array(line), hasEnd)
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
+    if let (bytes, hadEnd) = lookaheadLine { startCycle(bytes, hasNewline: hadEnd, isLast: false, into: &output) }
+    lookaheadLine = (Array(line), hasNewline)
   }
 
-  mutating func endSource(_ sink: inout AppletOutput) {
-    if !pendingInput.isEmpty { processLine(pendingInput.takeAll()[...], hasEnd: false, &sink) }
-    if fresh == nil { return }
+  mutating func endInputFile(into output: inout AppletOutput) {
+    if !pendingInput.isEmpty { processLine(pendingInput.takeAll()[...], hasNewline: false, into: &output) }
+    if initialCommands == nil { return }
     // The file is written now, so a script that never ends its last line is cut off.
     for _ in 0..<8 {
       var more = AppletOutput()
-      let status = finish(&more)
-      sink.additions += more.additions
+      let status = finishOutput(into: &more)
+      output.fileWrites += more.fileWrites
       if status != nil { break }
     }
-    working = nil
-    waiting = nil
-    sink.additions.append(FileWrite(path: file, bytes: edited, empties: true))
+    currentLineState = nil
+    lookaheadLine = nil
+    output.fileWrites.append(FileWrite(path: file, bytes: edited, truncates: true))
     edited = []
   }
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
-    if working != nil { runScriptOnLine(&sink) }
-    if working != nil { return nil }
-    if let (bytes, hadEnd) = waiting {
-      waiting = nil
-      startCycle(bytes, hasEnd: hadEnd, isLast: true, &sink)
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+    if currentLineState != nil { runScriptOnLine(into: &output) }
+    if currentLineState != nil { return nil }
+    if let (bytes, hadEnd) = lookaheadLine {
+      lookaheadLine = nil
+      startCycle(bytes, hasNewline: hadEnd, isLast: true, into: &output)
     }
-    return working == nil ? status : nil
+    return currentLineState == nil ? status : nil
   }
 
-  private mutating func startCycle(_ bytes: [UInt8], hasEnd: Bool, isLast: Bool, _ sink: inout AppletOutput) {
+  private mutating func startCycle(_ bytes: [UInt8], hasNewline: Bool, isLast: Bool, into output: inout AppletOutput) {
     if hasQuit { return }
     number += 1
-    var next = LineState(space: bytes, at: 0, hasEnd: hasEnd, isLast: isLast)
+    var next = LineState(space: bytes, at: 0, hasEnd: hasNewline, isLast: isLast)
     if let at = resumption?.at {
       // Append to the pattern space in place, because scripts that accumulate all lines are common.
       var before = resumption?.space
       resumption = nil
       before?.append(newlineByte)
       before?.append(contentsOf: bytes)
-      next = LineState(space: before ?? bytes, at: at, hasEnd: hasEnd, isLast: isLast)
+      next = LineState(space: before ?? bytes, at: at, hasEnd: hasNewline, isLast: isLast)
     } else {
       hasChanged = false
     }
-    working = next
-    runScriptOnLine(&sink)
+    currentLineState = next
+    runScriptOnLine(into: &output)
   }
 
   /// Runs the script on the current line until the script ends or the work budget is exhausted.
-  private mutating func runScriptOnLine(_ sink: inout AppletOutput) {
-    guard var line = working else { return }
-    working = nil
+  private mutating func runScriptOnLine(into output: inout AppletOutput) {
+    guard var line = currentLineState else { return }
+    currentLineState = nil
     var printed = AppletOutput()
-    if fresh != nil { swap(&printed.out, &sink.out) }
+    if initialCommands != nil { swap(&printed.out, &output.out) }
     defer {
-      if fresh != nil {
-        swap(&printed.out, &sink.out)
+      if initialCommands != nil {
+        swap(&printed.out, &output.out)
         edited += printed.out
-        sink.work += WorkBudget.copyCost(printed.out.count)
+        output.work += WorkBudget.copyCost(byteCount: printed.out.count)
       }
     }
     var shows = !isQuiet
     script: while line.at < commands.count {
-      if sink.isOverBudget {
-        working = line
+      if output.isOverBudget {
+        currentLineState = line
         return
       }
-      sink.work += 20 + searched
-      searched = 0
+      output.work += 20 + unchargedSearchCost
+      unchargedSearchCost = 0
       let place = line.at
       line.at += 1
-      let isChosen = commandApplies(place, line.space, isLast: line.isLast)
+      let isChosen = commandApplies(at: place, patternSpace: line.space, isLast: line.isLast)
       let action = commands[place].action
       guard isChosen else {
-        if case .open = action { line.at = indexAfterBlock(of: place) }
+        if case .open = action { line.at = indexAfterBlock(openedAt: place) }
         continue
       }
       switch action {
       case .substitute(let substitution):
-        if applySubstitution(substitution, &line.space) {
+        if applySubstitution(substitution, to: &line.space) {
           hasChanged = true
-          if substitution.prints { sink.print(line.space) }
+          if substitution.prints { output.print(line.space) }
           if let file = substitution.file {
-            sink.additions.append(FileWrite(path: file, bytes: line.space + [newlineByte]))
+            output.fileWrites.append(FileWrite(path: file, bytes: line.space + [newlineByte]))
           }
         }
       case .delete:
@@ -264,25 +264,25 @@ struct SedFilter: LineFilter {
         }
         line.space.removeSubrange(...end)
         line.at = 0
-      case .print: sink.print(line.space)
-      case .printFirst: sink.print(line.space.prefix { $0 != newlineByte })
-      case .printNumber: sink.print(String(number))
+      case .print: output.print(line.space)
+      case .printFirst: output.print(line.space.prefix { $0 != newlineByte })
+      case .printNumber: output.print(String(number))
       case .quit(let code, let prints):
         hasQuit = true
         status = code
         if !prints { shows = false }
         break script
       case .append(let text): appended.append(Array(text.utf8))
-      case .insert(let text): sink.print(text)
+      case .insert(let text): output.print(text)
       case .change(let text):
-        if commands[place].second == nil || !commands[place].isInRange { sink.print(text) }
+        if commands[place].second == nil || !commands[place].isInRange { output.print(text) }
         shows = false
         break script
       case .next:
         if line.isLast { break script }
-        if !isQuiet { sink.print(line.space) }
+        if !isQuiet { output.print(line.space) }
         resumption = (nil, line.at)
-        flushAppendedText(&sink)
+        flushAppendedText(into: &output)
         return
       case .appendNext:
         if line.isLast { break script }
@@ -299,22 +299,22 @@ struct SedFilter: LineFilter {
       case .branchIfChanged(let label):
         if hasChanged { line.at = indexOfLabel(label) }
         hasChanged = false
-      case .write(let path): sink.additions.append(FileWrite(path: path, bytes: line.space + [newlineByte]))
+      case .write(let path): output.fileWrites.append(FileWrite(path: path, bytes: line.space + [newlineByte]))
       }
     }
     if shows {
-      sink.out += line.space
-      if line.hasEnd || !line.isLast { sink.out.append(newlineByte) }
+      output.out += line.space
+      if line.hasEnd || !line.isLast { output.out.append(newlineByte) }
     }
-    flushAppendedText(&sink)
+    flushAppendedText(into: &output)
   }
 
-  private mutating func flushAppendedText(_ sink: inout AppletOutput) {
-    for text in appended { sink.print(text) }
+  private mutating func flushAppendedText(into output: inout AppletOutput) {
+    for text in appended { output.print(text) }
     appended = []
   }
 
-  private func indexAfterBlock(of open: Int) -> Int {
+  private func indexAfterBlock(openedAt open: Int) -> Int {
     var depth = 0
     for place in open..<commands.count {
       switch commands[place].action {
@@ -336,44 +336,44 @@ struct SedFilter: LineFilter {
 
   // MARK: Addresses
 
-  private mutating func commandApplies(_ place: Int, _ space: [UInt8], isLast: Bool) -> Bool {
-    guard let first = commands[place].first else { return true }
+  private mutating func commandApplies(at index: Int, patternSpace: [UInt8], isLast: Bool) -> Bool {
+    guard let first = commands[index].first else { return true }
     let isIn: Bool
-    if let second = commands[place].second {
-      isIn = updateAddressRange(place, first, second, space, isLast: isLast)
+    if let second = commands[index].second {
+      isIn = updateAddressRange(ofCommandAt: index, start: first, end: second, patternSpace: patternSpace, isLast: isLast)
     } else {
-      isIn = addressMatches(first, space, isLast: isLast)
+      isIn = addressMatches(first, patternSpace: patternSpace, isLast: isLast)
     }
-    return isIn != commands[place].isNegated
+    return isIn != commands[index].isNegated
   }
 
   private mutating func updateAddressRange(
-    _ place: Int, _ first: Address, _ second: Address, _ space: [UInt8], isLast: Bool
+    ofCommandAt index: Int, start first: Address, end second: Address, patternSpace: [UInt8], isLast: Bool
   )
     -> Bool
   {
-    if commands[place].isInRange {
+    if commands[index].isInRange {
       switch second {
       case .line(let end):
-        commands[place].isInRange = number < end
+        commands[index].isInRange = number < end
         return number <= end
-      case .following: commands[place].isInRange = number < commands[place].rangeEnd
-      default: commands[place].isInRange = !addressMatches(second, space, isLast: isLast)
+      case .following: commands[index].isInRange = number < commands[index].rangeEnd
+      default: commands[index].isInRange = !addressMatches(second, patternSpace: patternSpace, isLast: isLast)
       }
       return true
     }
-    guard addressMatches(first, space, isLast: isLast) else { return false }
+    guard addressMatches(first, patternSpace: patternSpace, isLast: isLast) else { return false }
     switch second {
-    case .line(let end): commands[place].isInRange = end > number
+    case .line(let end): commands[index].isInRange = end > number
     case .following(let count):
-      commands[place].rangeEnd = number + min(count, .max - number)
-      commands[place].isInRange = count > 0
-    default: commands[place].isInRange = !isLast
+      commands[index].rangeEnd = number + min(count, .max - number)
+      commands[index].isInRange = count > 0
+    default: commands[index].isInRange = !isLast
     }
     return true
   }
 
-  private mutating func addressMatches(_ address: Address, _ space: [UInt8], isLast: Bool) -> Bool {
+  private mutating func addressMatches(_ address: Address, patternSpace: [UInt8], isLast: Bool) -> Bool {
     switch address {
     case .line(let wanted): return number == wanted
     case .last: return isLast
@@ -381,33 +381,33 @@ struct SedFilter: LineFilter {
     case .following: return false
     case .regex(let regex):
       if let regex { lastRegex = regex }
-      searched += WorkBudget.perLine + space.count * 8
-      return lastRegex?.matches(space) ?? false
+      unchargedSearchCost += WorkBudget.perLine + patternSpace.count * 8
+      return lastRegex?.matches(patternSpace) ?? false
     }
   }
 
   // MARK: s///
 
-  private mutating func applySubstitution(_ substitution: Substitution, _ space: inout [UInt8]) -> Bool {
+  private mutating func applySubstitution(_ substitution: Substitution, to patternSpace: inout [UInt8]) -> Bool {
     if let regex = substitution.regex { lastRegex = regex }
     guard let regex = lastRegex else { return false }
-    searched += WorkBudget.perLine + space.count * 8
-    var matches = regex.allMatches(in: space)
+    unchargedSearchCost += WorkBudget.perLine + patternSpace.count * 8
+    var matches = regex.allMatches(in: patternSpace)
     matches.removeFirst(min(substitution.occurrence - 1, matches.count))
     if !substitution.isGlobal { matches = Array(matches.prefix(1)) }
     if matches.isEmpty { return false }
     var result: [UInt8] = []
     var at = 0
     for match in matches {
-      result += space[at..<match.range.lowerBound]
-      result += expandReplacement(substitution.replacement, match, space)
+      result += patternSpace[at..<match.range.lowerBound]
+      result += expandReplacement(substitution.replacement, match: match, patternSpace: patternSpace)
       at = match.range.upperBound
     }
-    space = result + space[at...]
+    patternSpace = result + patternSpace[at...]
     return true
   }
 
-  private func expandReplacement(_ pieces: [ReplacementPiece], _ match: PosixRegex.Match, _ space: [UInt8]) -> [UInt8] {
+  private func expandReplacement(_ pieces: [ReplacementPiece], match: PosixRegex.Match, patternSpace: [UInt8]) -> [UInt8] {
     var result: [UInt8] = []
     var lasting = CaseChange.end
     var once = CaseChange.end
@@ -415,7 +415,7 @@ struct SedFilter: LineFilter {
       var bytes: [UInt8] = []
       switch piece {
       case .text(let text): bytes = text
-      case .group(let number): bytes = match.captureRange(number).map { Array(space[$0]) } ?? []
+      case .group(let number): bytes = match.captureRange(ofGroup: number).map { Array(patternSpace[$0]) } ?? []
       case .change(let change):
         switch change {
         case .upperNext, .lowerNext: once = change

@@ -73,7 +73,7 @@ struct SedParser {
       if peek == UInt8(ascii: "\\") { at += 1 }
       let delimiter = bytes[min(at, bytes.count - 1)]
       at += 1
-      let text = try readDelimited(delimiter, isRegex: true)
+      let text = try readUntilDelimiter(delimiter, isRegex: true)
       let ignoresCase = peek == UInt8(ascii: "I")
       if ignoresCase { at += 1 }
       return .regex(text.isEmpty ? nil : try compileRegex(text, ignoresCase: ignoresCase))
@@ -123,7 +123,7 @@ struct SedParser {
 
   private var peek: UInt8? { at < bytes.count ? bytes[at] : nil }
 
-  private mutating func skipWhile(_ takes: (UInt8) -> Bool) { while let byte = peek, takes(byte) { at += 1 } }
+  private mutating func skipWhile(_ predicate: (UInt8) -> Bool) { while let byte = peek, predicate(byte) { at += 1 } }
   private mutating func skipBlanks() { skipWhile { $0 == 32 || $0 == 9 } }
 
   private mutating func parseNumber() -> Int? {
@@ -157,7 +157,7 @@ struct SedParser {
   }
 
   /// Reads up to the delimiter and consumes it. A backslash before the delimiter is dropped.
-  private mutating func readDelimited(_ delimiter: UInt8, isRegex: Bool) throws(ParseError) -> [UInt8] {
+  private mutating func readUntilDelimiter(_ delimiter: UInt8, isRegex: Bool) throws(ParseError) -> [UInt8] {
     var text: [UInt8] = []
     var isInBracket = false
     while let byte = peek, byte != delimiter || isInBracket {
@@ -194,8 +194,8 @@ struct SedParser {
   private mutating func parseSubstitution() throws(ParseError) -> SedFilter.Substitution {
     guard let delimiter = peek else { throw ParseError(message: "bad option in substitution expression") }
     at += 1
-    let pattern = try readDelimited(delimiter, isRegex: true)
-    let replacement = try readDelimited(delimiter, isRegex: false)
+    let pattern = try readUntilDelimiter(delimiter, isRegex: true)
+    let replacement = try readUntilDelimiter(delimiter, isRegex: false)
     var substitution = SedFilter.Substitution(regex: nil, replacement: SedParser.parseReplacement(replacement))
     var ignoresCase = false
     flags: while let byte = peek {
@@ -261,8 +261,8 @@ struct SedParser {
   private mutating func parseTranslation() throws(ParseError) -> [UInt8: [UInt8]] {
     guard let delimiter = peek else { throw ParseError(message: "strings for y command are different lengths") }
     at += 1
-    let from = Array(String(decoding: try readDelimited(delimiter, isRegex: false), as: UTF8.self).unicodeScalars)
-    let to = Array(String(decoding: try readDelimited(delimiter, isRegex: false), as: UTF8.self).unicodeScalars)
+    let from = Array(String(decoding: try readUntilDelimiter(delimiter, isRegex: false), as: UTF8.self).unicodeScalars)
+    let to = Array(String(decoding: try readUntilDelimiter(delimiter, isRegex: false), as: UTF8.self).unicodeScalars)
     guard from.count == to.count, from.allSatisfy(\.isASCII) else {
       throw ParseError(message: "strings for y command are different lengths")
     }

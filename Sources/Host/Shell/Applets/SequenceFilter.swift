@@ -10,8 +10,8 @@ struct SequenceFilter: StreamFilter {
   private var next: Int?
   private var hasPrinted = false
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = call.arguments
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var words = invocation.arguments
     var separator = "\n"
     var isPadded = false
     while let first = words.first, first.hasPrefix("-"), Int(first) == nil {
@@ -25,15 +25,15 @@ struct SequenceFilter: StreamFilter {
     let numbers = words.compactMap { Int($0) }
     guard numbers.count == words.count, (1...3).contains(numbers.count) else {
       let bad = words.first { Int($0) == nil }
-      return bad.map { call.fail("invalid number '\($0)'") } ?? call.fail("missing operand")
+      return bad.map { invocation.fail("invalid number '\($0)'") } ?? invocation.fail("missing operand")
     }
     let first = numbers.count > 1 ? numbers[0] : 1
     let step = numbers.count == 3 ? numbers[1] : 1
-    if step == 0 { return call.fail("increment is 0") }
+    if step == 0 { return invocation.fail("increment is 0") }
     var sequence = SequenceFilter(
       from: first, to: numbers[numbers.count - 1], by: step, separator: Array(separator.utf8), isPadded: isPadded)
     // Most sequences are short enough to finish immediately.
-    if let status = sequence.finish(&call.sink) { return .done(status) }
+    if let status = sequence.finishOutput(into: &invocation.sink) { return .done(status) }
     return .filter(sequence, [])
   }
 
@@ -51,21 +51,21 @@ struct SequenceFilter: StreamFilter {
 
   /// Always true: `seq` reads no input and prints all its numbers in `finishOutput`.
   var needsNoMoreInput: Bool { true }
-  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {}
+  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {}
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
     while let value = next {
-      if sink.isOverBudget { return nil }
-      if hasPrinted { sink.out += separator }
+      if output.isOverBudget { return nil }
+      if hasPrinted { output.out += separator }
       hasPrinted = true
       let digits = String(value)
-      sink.out += [UInt8](repeating: 48, count: max(0, width - digits.utf8.count))
-      sink.out += digits.utf8
-      sink.work += 50
+      output.out += [UInt8](repeating: 48, count: max(0, width - digits.utf8.count))
+      output.out += digits.utf8
+      output.work += 50
       let (following, isTooLarge) = value.addingReportingOverflow(step)
       next = isTooLarge || (step > 0 ? following > last : following < last) ? nil : following
     }
-    if hasPrinted { sink.out.append(newlineByte) }
+    if hasPrinted { output.out.append(newlineByte) }
     return 0
   }
 }

@@ -4,26 +4,26 @@ import SimBase
 struct TeeFilter: StreamFilter {
   private var paths: [String] = []
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = TeeFilter()
     var appends = false
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "a" { appends = true } }
     for word in reader.operands {
-      let path = call.absolutePath(word)
+      let path = invocation.absolutePath(of: word)
       do throws(FileError) {
-        if !appends || !call.files.exists(path) { try call.files.write(path, [], at: call.now) }
+        if !appends || !invocation.files.exists(path) { try invocation.files.write(path, contents: [], at: invocation.now) }
         filter.paths.append(path)
       } catch {
-        call.sink.writeError("tee: \(word): \(error.message)")
+        invocation.sink.writeError("tee: \(word): \(error.message)")
       }
     }
     return .filter(filter, [])
   }
 
-  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
-    sink.out += bytes
-    for path in paths { sink.additions.append(FileWrite(path: path, bytes: bytes)) }
+  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
+    output.out += bytes
+    for path in paths { output.fileWrites.append(FileWrite(path: path, bytes: bytes)) }
   }
 }
 
@@ -31,9 +31,9 @@ struct TeeFilter: StreamFilter {
 struct ReverseFilter: LineFilter {
   var pendingInput = ByteQueue()
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
-    sink.out += Array(String(String(decoding: line, as: UTF8.self).reversed()).utf8)
-    if hasEnd { sink.out.append(newlineByte) }
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
+    output.out += Array(String(String(decoding: line, as: UTF8.self).reversed()).utf8)
+    if hasNewline { output.out.append(newlineByte) }
   }
 }
 
@@ -44,10 +44,10 @@ struct TacFilter: LineFilter {
 
   var bufferedByteCount: Int { pendingInput.count + kept.bufferedByteCount }
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) { kept.append(line) }
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) { kept.append(line) }
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
-    while !sink.isOverBudget, let line = kept.takeLast() { sink.print(line) }
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+    while !output.isOverBudget, let line = kept.takeLast() { output.print(line) }
     return kept.lines.isEmpty ? 0 : nil
   }
 }
@@ -58,20 +58,20 @@ struct LineNumberFilter: LineFilter {
   private var countsAll = false
   private var number = 0
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = LineNumberFilter()
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "b" { filter.countsAll = reader.takeOptionValue() == "a" } }
     return .filter(filter, reader.operands)
   }
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
     if line.isEmpty && !countsAll {
-      sink.print("       ")
+      output.print("       ")
       return
     }
     number += 1
-    sink.print(Array((rightAlignedNumber(number, 6) + "\t").utf8) + line)
+    output.print(Array((rightAlignedNumber(number, width: 6) + "\t").utf8) + line)
   }
 }
 
@@ -81,31 +81,31 @@ struct CatFilter: LineFilter {
   private var isNumbered = false
   private var number = 0
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = CatFilter()
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "n" { filter.isNumbered = true } }
     return .filter(filter, reader.operands)
   }
 
-  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
+  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
     if !isNumbered {
-      sink.out += bytes
+      output.out += bytes
       return
     }
     pendingInput.append(bytes)
-    resume(&sink)
+    resumePendingInput(into: &output)
   }
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
     number += 1
-    sink.out += Array((rightAlignedNumber(number, 6) + "\t").utf8) + line
-    if hasEnd { sink.out.append(newlineByte) }
+    output.out += Array((rightAlignedNumber(number, width: 6) + "\t").utf8) + line
+    if hasNewline { output.out.append(newlineByte) }
   }
 }
 
 /// Right-aligns a number in a column of the given width.
-func rightAlignedNumber(_ number: Int, _ width: Int) -> String {
+func rightAlignedNumber(_ number: Int, width: Int) -> String {
   let text = String(number)
   return String(repeating: " ", count: max(0, width - text.count)) + text
 }

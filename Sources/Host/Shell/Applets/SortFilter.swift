@@ -13,7 +13,7 @@ struct SortFilter: LineFilter {
   private var onlyChecks = false
   private var target: String?
   /// The unsorted lines of the current run, in input order.
-  private var fresh = BufferedLines()
+  private var unsortedLines = BufferedLines()
   private var runs: [[Line]] = []
   private var heldInRuns = 0
   private var merge: SortedRunMerger?
@@ -22,39 +22,39 @@ struct SortFilter: LineFilter {
   private var number = 0
   private var disorder: String?
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = SortFilter()
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "u":
         filter.isUnique = true
-        filter.order.onlyKeysCount = true
-      case "s": filter.order.onlyKeysCount = true
+        filter.order.comparesOnlyKeys = true
+      case "s": filter.order.comparesOnlyKeys = true
       case "m": break
       case "c": filter.onlyChecks = true
       case "k":
         guard let key = LineComparator.parseKey(reader.takeOptionValue() ?? "") else {
-          return call.fail("bad field specification", 2)
+          return invocation.fail("bad field specification", exitStatus: 2)
         }
         filter.order.keys.append(key)
       case "t":
         let text = reader.takeOptionValue() ?? ""
         filter.order.separator = text == "\\t" ? 9 : text.utf8.first
-      case "o": filter.target = reader.takeOptionValue().map(call.absolutePath)
+      case "o": filter.target = reader.takeOptionValue().map(invocation.absolutePath)
       default:
-        if !filter.order.order.applyOption(option) { return call.fail("invalid option -- '\(option)'", 2) }
+        if !filter.order.order.applyOption(option) { return invocation.fail("invalid option -- '\(option)'", exitStatus: 2) }
       }
     }
     return .filter(filter, reader.operands)
   }
 
-  var bufferedByteCount: Int { pendingInput.count + fresh.bufferedByteCount + heldInRuns }
+  var bufferedByteCount: Int { pendingInput.count + unsortedLines.bufferedByteCount + heldInRuns }
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
     if !onlyChecks {
-      fresh.append(line)
-      if fresh.lines.count == SortFilter.runLength { sortBufferedLines(&sink) }
+      unsortedLines.append(line)
+      if unsortedLines.lines.count == SortFilter.runLength { sortBufferedLines(into: &output) }
       return
     }
     number += 1
@@ -66,26 +66,26 @@ struct SortFilter: LineFilter {
 
   private static var runLength: Int { 2_048 }
 
-  private mutating func sortBufferedLines(_ sink: inout AppletOutput) {
+  private mutating func sortBufferedLines(into output: inout AppletOutput) {
     // Input position breaks ties, so that the sort is stable on every platform.
-    let sorted = fresh.lines.enumerated().sorted { a, b in
+    let sorted = unsortedLines.lines.enumerated().sorted { a, b in
       let order = order.compare(a.element, b.element)
       return order != 0 ? order < 0 : a.offset < b.offset
     }
     runs.append(sorted.map(\.element))
-    heldInRuns += fresh.bufferedByteCount
-    sink.work += sorted.count * WorkBudget.perLine * 4
-    fresh = BufferedLines()
+    heldInRuns += unsortedLines.bufferedByteCount
+    output.work += sorted.count * WorkBudget.perLine * 4
+    unsortedLines = BufferedLines()
   }
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
     if onlyChecks {
-      if let disorder { sink.writeError(disorder) }
+      if let disorder { output.writeError(disorder) }
       return disorder == nil ? 0 : 1
     }
     let isFirst = merge == nil
     if isFirst {
-      sortBufferedLines(&sink)
+      sortBufferedLines(into: &output)
       merge = SortedRunMerger(runs, order)
       runs = []
     }
@@ -98,11 +98,11 @@ struct SortFilter: LineFilter {
       out += line
       out.append(newlineByte)
     }
-    sink.work += work
+    output.work += work
     if let target {
-      sink.additions.append(FileWrite(path: target, bytes: out, empties: isFirst))
+      output.fileWrites.append(FileWrite(path: target, bytes: out, truncates: isFirst))
     } else {
-      sink.out += out
+      output.out += out
     }
     return merge?.isEmpty ?? true ? 0 : nil
   }
@@ -119,7 +119,7 @@ private struct SortedRunMerger: Sendable {
     self.runs = runs
     self.order = order
     heads = runs.indices.compactMap { runs[$0].isEmpty ? nil : ($0, 0) }
-    for place in heads.indices.reversed() { siftDown(place) }
+    for place in heads.indices.reversed() { siftDown(from: place) }
   }
 
   var isEmpty: Bool { heads.isEmpty }
@@ -132,16 +132,16 @@ private struct SortedRunMerger: Sendable {
       heads.swapAt(0, heads.count - 1)
       heads.removeLast()
     }
-    siftDown(0)
+    siftDown(from: 0)
     return runs[first.run][first.next]
   }
 
   /// Moves a heap entry down until the heap order is restored.
-  private mutating func siftDown(_ start: Int) {
+  private mutating func siftDown(from start: Int) {
     var place = start
     while true {
       var least = place
-      for child in [2 * place + 1, 2 * place + 2] where child < heads.count && isOrdered(child, before: least) {
+      for child in [2 * place + 1, 2 * place + 2] where child < heads.count && isHeapEntryOrdered(child, before: least) {
         least = child
       }
       if least == place { return }
@@ -150,7 +150,7 @@ private struct SortedRunMerger: Sendable {
     }
   }
 
-  private func isOrdered(_ a: Int, before b: Int) -> Bool {
+  private func isHeapEntryOrdered(_ a: Int, before b: Int) -> Bool {
     let one = heads[a]
     let other = heads[b]
     let order = order.compare(runs[one.run][one.next], runs[other.run][other.next])

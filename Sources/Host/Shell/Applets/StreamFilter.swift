@@ -5,12 +5,12 @@ struct AppletOutput: Sendable {
   var out: [UInt8] = []
   var err: [UInt8] = []
   /// Pending writes to files, from `tee`, `sort -o`, the `w` command of `sed`, and `>` in `awk`.
-  var additions: [FileWrite] = []
+  var fileWrites: [FileWrite] = []
   /// The estimated CPU cost of the applet's work apart from printing, in nanoseconds (see `WorkBudget`).
   var work = 0
 
   /// Whether the applet has used up its work budget and must yield until its next time slice.
-  var isOverBudget: Bool { work + WorkBudget.copyCost(out.count) >= WorkBudget.timeSlice }
+  var isOverBudget: Bool { work + WorkBudget.copyCost(byteCount: out.count) >= WorkBudget.timeSlice }
 
   mutating func print(_ bytes: some Sequence<UInt8>) {
     out.append(contentsOf: bytes)
@@ -27,7 +27,7 @@ struct FileWrite: Sendable {
   var path: String
   var bytes: [UInt8]
   /// Whether the file is truncated first.
-  var empties = false
+  var truncates = false
 }
 
 /// An applet (built-in utility) that processes a stream of input bytes incrementally.
@@ -41,18 +41,18 @@ protocol StreamFilter: Sendable {
   /// The number of bytes that the filter holds in memory.
   var bufferedByteCount: Int { get }
   /// Returns whether the filter keeps watching its files for appended data after reading them, as `tail -f` does.
-  func followsFiles(afterOpening opened: Int) -> Bool
+  func followsFiles(openedFileCount opened: Int) -> Bool
   /// Prints bytes appended to a followed file. `isDifferentFile` is true if the previous bytes came from another file.
-  mutating func processAppendedBytes(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput)
+  mutating func processAppendedBytes(_ appendedBytes: [UInt8], of source: String, isDifferentFile: Bool, into output: inout AppletOutput)
   /// Tells the filter that a new input file starts. Standard input is named `-`.
-  mutating func beginSource(_ source: String, _ sink: inout AppletOutput)
-  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput)
+  mutating func beginInputFile(named source: String, into output: inout AppletOutput)
+  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput)
   /// Continues processing buffered input.
-  mutating func resume(_ sink: inout AppletOutput)
+  mutating func resumePendingInput(into output: inout AppletOutput)
   /// Processes any input left over at the end of the current input file.
-  mutating func endSource(_ sink: inout AppletOutput)
+  mutating func endInputFile(into output: inout AppletOutput)
   /// Prints the remaining output after all input. Returns the exit status, or nil while there is more to print.
-  mutating func finish(_ sink: inout AppletOutput) -> Int?
+  mutating func finishOutput(into output: inout AppletOutput) -> Int?
   /// Removes and returns the commands that `xargs` should run now. `isLast` is true once the filter has finished.
   mutating func takeCommands(isLast: Bool) -> [[String]]
 }
@@ -61,12 +61,12 @@ extension StreamFilter {
   var needsNoMoreInput: Bool { false }
   var hasPendingInput: Bool { false }
   var bufferedByteCount: Int { 0 }
-  func followsFiles(afterOpening opened: Int) -> Bool { false }
-  mutating func processAppendedBytes(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput) {}
-  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {}
-  mutating func resume(_ sink: inout AppletOutput) {}
-  mutating func endSource(_ sink: inout AppletOutput) {}
-  mutating func finish(_ sink: inout AppletOutput) -> Int? { 0 }
+  func followsFiles(openedFileCount opened: Int) -> Bool { false }
+  mutating func processAppendedBytes(_ appendedBytes: [UInt8], of source: String, isDifferentFile: Bool, into output: inout AppletOutput) {}
+  mutating func beginInputFile(named source: String, into output: inout AppletOutput) {}
+  mutating func resumePendingInput(into output: inout AppletOutput) {}
+  mutating func endInputFile(into output: inout AppletOutput) {}
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? { 0 }
   mutating func takeCommands(isLast: Bool) -> [[String]] { [] }
 }
 
@@ -75,27 +75,27 @@ protocol LineFilter: StreamFilter {
   /// Buffered input: an incomplete line, or lines that are not yet processed.
   var pendingInput: ByteQueue { get set }
   /// Processes one line, given without its newline. `hasNewline` can be false only for the last line of a file.
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput)
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput)
 }
 
 extension LineFilter {
   var hasPendingInput: Bool { pendingInput.mayHaveLine }
   var bufferedByteCount: Int { pendingInput.count }
 
-  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
+  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
     pendingInput.append(bytes)
-    resume(&sink)
+    resumePendingInput(into: &output)
   }
 
-  mutating func resume(_ sink: inout AppletOutput) {
-    while !needsNoMoreInput, !sink.isOverBudget, let next = pendingInput.takeLine() {
-      sink.work += next.count + WorkBudget.perLine
-      processLine(next, hasEnd: true, &sink)
+  mutating func resumePendingInput(into output: inout AppletOutput) {
+    while !needsNoMoreInput, !output.isOverBudget, let next = pendingInput.takeLine() {
+      output.work += next.count + WorkBudget.perLine
+      processLine(next, hasNewline: true, into: &output)
     }
     if needsNoMoreInput { pendingInput = ByteQueue() }
   }
 
-  mutating func endSource(_ sink: inout AppletOutput) {
-    if !pendingInput.isEmpty { processLine(pendingInput.takeAll()[...], hasEnd: false, &sink) }
+  mutating func endInputFile(into output: inout AppletOutput) {
+    if !pendingInput.isEmpty { processLine(pendingInput.takeAll()[...], hasNewline: false, into: &output) }
   }
 }

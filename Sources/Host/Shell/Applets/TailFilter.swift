@@ -13,12 +13,12 @@ struct TailFilter: StreamFilter {
   private var hasShown = false
   private var ending = TailBuffer(count: 0, countsBytes: false)
   /// With `fromStart`, the number of lines or bytes still to skip.
-  private var skips = 0
+  private var unitsToSkip = 0
   private var block: [UInt8] = []
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = TailFilter()
-    var words = call.arguments
+    var words = invocation.arguments
     if let first = words.first, first.hasPrefix("+"), let count = Int(first.dropFirst()) {
       words[0] = "-n+\(count)"
     }
@@ -29,7 +29,7 @@ struct TailFilter: StreamFilter {
       case "n", "c":
         filter.countsBytes = option == "c"
         let text = reader.takeOptionValue() ?? ""
-        guard let count = Applet.parseByteCount(text) else { return call.fail("invalid number '\(text)'") }
+        guard let count = Applet.parseByteCount(text) else { return invocation.fail("invalid number '\(text)'") }
         filter.fromStart = text.hasPrefix("+")
         filter.count = Int(clamping: count.magnitude)
       case "f", "F":
@@ -37,7 +37,7 @@ struct TailFilter: StreamFilter {
         if option == "F" { filter.retries = true }
       case "q": break
       default:
-        guard Int(option) != nil else { return call.fail("unrecognized option: \(option)") }
+        guard Int(option) != nil else { return invocation.fail("unrecognized option: \(option)") }
         digits += option
       }
     }
@@ -46,53 +46,53 @@ struct TailFilter: StreamFilter {
     return .filter(filter, reader.operands)
   }
 
-  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginInputFile(named source: String, into output: inout AppletOutput) {
     ending = TailBuffer(count: count, countsBytes: countsBytes)
-    skips = max(0, count - 1)
+    unitsToSkip = max(0, count - 1)
     if showsNames {
-      sink.print((hasShown ? "\n" : "") + "==> \(source) <==")
+      output.print((hasShown ? "\n" : "") + "==> \(source) <==")
       hasShown = true
     }
   }
 
-  func followsFiles(afterOpening opened: Int) -> Bool { follows && (opened > 0 || retries) }
+  func followsFiles(openedFileCount opened: Int) -> Bool { follows && (opened > 0 || retries) }
 
-  mutating func processAppendedBytes(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput) {
-    if showsNames && isNext { beginSource(source, &sink) }
-    sink.out += added
+  mutating func processAppendedBytes(_ appendedBytes: [UInt8], of source: String, isDifferentFile: Bool, into output: inout AppletOutput) {
+    if showsNames && isDifferentFile { beginInputFile(named: source, into: &output) }
+    output.out += appendedBytes
   }
 
   var bufferedByteCount: Int { ending.bytes.count + block.count }
 
-  mutating func processInput(_ more: [UInt8], _ sink: inout AppletOutput) {
+  mutating func processInput(_ more: [UInt8], into output: inout AppletOutput) {
     if !fromStart {
       _ = ending.append(more)
       return
     }
     var rest = more[...]
-    while skips > 0, !rest.isEmpty {
+    while unitsToSkip > 0, !rest.isEmpty {
       if countsBytes {
-        let count = min(skips, rest.count)
+        let count = min(unitsToSkip, rest.count)
         rest = rest.dropFirst(count)
-        skips -= count
+        unitsToSkip -= count
       } else {
         guard let end = rest.firstIndex(of: newlineByte) else { return }
         rest = rest[(end + 1)...]
-        skips -= 1
+        unitsToSkip -= 1
       }
     }
     block += rest
-    if block.count >= TailBuffer.block { flushBlock(&sink) }
+    if block.count >= TailBuffer.block { flushBlock(into: &output) }
   }
 
-  private mutating func flushBlock(_ sink: inout AppletOutput) {
-    sink.out += block
+  private mutating func flushBlock(into output: inout AppletOutput) {
+    output.out += block
     block = []
   }
 
-  mutating func endSource(_ sink: inout AppletOutput) {
-    flushBlock(&sink)
-    sink.out += ending.bytes[ending.start...]
+  mutating func endInputFile(into output: inout AppletOutput) {
+    flushBlock(into: &output)
+    output.out += ending.bytes[ending.start...]
     ending = TailBuffer(count: count, countsBytes: countsBytes)
   }
 }

@@ -15,21 +15,21 @@ struct TarApplet {
 
   private struct TarCommandError: Error { let text: String }
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     do throws(TarCommandError) {
       var tar = TarApplet()
-      try tar.parseArguments(call.arguments)
+      try tar.parseArguments(invocation.arguments)
       switch tar.verb {
-      case "c": try tar.createArchive(&call)
-      case "x", "t": try tar.extractOrListArchive(&call)
+      case "c": try tar.createArchive(&invocation)
+      case "x", "t": try tar.extractOrListArchive(&invocation)
       default: throw TarCommandError(text: "specify one of -c, -t and -x")
       }
       return .done(0)
-    } catch { return call.fail(error.text, 2) }
+    } catch { return invocation.fail(error.text, exitStatus: 2) }
   }
 
-  private mutating func parseArguments(_ words: [String]) throws(TarCommandError) {
-    var reader = OptionReader(Self.expandOldStyleOptions(words))
+  private mutating func parseArguments(_ arguments: [String]) throws(TarCommandError) {
+    var reader = OptionReader(Self.expandOldStyleOptions(arguments))
     while let option = reader.nextOption() {
       let (name, attached) = splitAssignment(option)
       switch Self.longNames[name] ?? name {
@@ -57,69 +57,69 @@ struct TarApplet {
   ]
 
   /// Converts old-style options such as `czf FILE` to `-c -z -f FILE`.
-  private static func expandOldStyleOptions(_ words: [String]) -> [String] {
-    guard let first = words.first, !first.hasPrefix("-") else { return words }
-    var rest = words.dropFirst()
+  private static func expandOldStyleOptions(_ arguments: [String]) -> [String] {
+    guard let first = arguments.first, !first.hasPrefix("-") else { return arguments }
+    var rest = arguments.dropFirst()
     let options = first.flatMap { ["-\($0)"] + ("fC".contains($0) ? [rest.popFirst() ?? ""] : []) }
     return options + rest
   }
 
-  private func createArchive(_ call: inout Applet.AppletInvocation) throws(TarCommandError) {
+  private func createArchive(_ invocation: inout Applet.AppletInvocation) throws(TarCommandError) {
     if names.isEmpty { throw TarCommandError(text: "Cowardly refusing to create an empty archive") }
     if names.contains(where: { $0.hasPrefix("/") }) {
-      call.sink.writeError("tar: Removing leading `/' from member names")
+      invocation.sink.writeError("tar: Removing leading `/' from member names")
     }
     var archive = TarArchive()
     var open = Array(names.reversed())
     while let name = open.popLast() {
-      let path = FileTree.absolutePath(name, from: call.absolutePath(directory))
-      if path == call.absolutePath(file) { continue }
-      guard let entry = call.files.entryWithoutFollowingLink(path) else {
+      let path = FileTree.absolutePath(name, from: invocation.absolutePath(of: directory))
+      if path == invocation.absolutePath(of: file) { continue }
+      guard let entry = invocation.files.entryWithoutFollowingLink(path) else {
         throw TarCommandError(text: "\(name): Cannot stat: \(FileError.notFound.message)")
       }
       let member = entry.isDirectory && !name.hasSuffix("/") ? name + "/" : name
       do throws(FileError) {
-        if entry.isDirectory { open += try call.files.listDirectory(path).reversed().map { member + $0 } }
-        if case .file = entry.content { _ = try call.files.read(path) }
+        if entry.isDirectory { open += try invocation.files.listDirectory(path).reversed().map { member + $0 } }
+        if case .file = entry.content { _ = try invocation.files.read(path) }
       } catch { throw TarCommandError(text: "\(name): Cannot open: \(error.message)") }
-      if member != "/" { archive.add(member.split(separator: "/").joined(separator: "/"), entry) }
-      if isVerbose { file == "-" ? call.sink.writeError(member) : call.sink.print(member) }
+      if member != "/" { archive.addEntry(at: member.split(separator: "/").joined(separator: "/"), entry: entry) }
+      if isVerbose { file == "-" ? invocation.sink.writeError(member) : invocation.sink.print(member) }
     }
     let bytes = gzips ? CompressionFormat.gzipWithoutCompression(archive.bytes) : archive.bytes
-    if file == "-" { return call.sink.out += bytes }
-    do { try call.files.write(call.absolutePath(file), bytes, at: call.now) } catch {
+    if file == "-" { return invocation.sink.out += bytes }
+    do { try invocation.files.write(invocation.absolutePath(of: file), contents: bytes, at: invocation.now) } catch {
       throw TarCommandError(text: "\(file): Cannot open: \(error.message)")
     }
   }
 
-  private func extractOrListArchive(_ call: inout Applet.AppletInvocation) throws(TarCommandError) {
+  private func extractOrListArchive(_ invocation: inout Applet.AppletInvocation) throws(TarCommandError) {
     if file == "-" {
       throw TarCommandError(text: "reading standard input is not modelled: save the archive, and name it with -f")
     }
     let (bytes, archive): ([UInt8], TarArchive)
-    do { bytes = try call.files.read(call.absolutePath(file)) } catch {
+    do { bytes = try invocation.files.read(invocation.absolutePath(of: file)) } catch {
       throw TarCommandError(text: "\(file): Cannot open: \(error.message)")
     }
     do { archive = try TarArchive.unpack(bytes, limit: ShellProcess.maxMemory).archive } catch {
       throw TarCommandError(text: "\(file): \(error.message)")
     }
-    let root = call.absolutePath(directory)
-    if !call.files.isDirectory(root) {
+    let root = invocation.absolutePath(of: directory)
+    if !invocation.files.isDirectory(root) {
       throw TarCommandError(text: "\(directory): Cannot open: \(FileError.notFound.message)")
     }
-    func isItemUnderPath(_ item: TarArchive.Item, _ name: String) -> Bool {
+    func isItemUnderPath(_ item: TarArchive.Item, path name: String) -> Bool {
       (FileTree.normalizedPath(item.path) + "/").hasPrefix(
         FileTree.normalizedPath(name) == "/" ? "/" : FileTree.normalizedPath(name) + "/")
     }
-    for name in names where !archive.items.contains(where: { isItemUnderPath($0, name) }) {
+    for name in names where !archive.items.contains(where: { isItemUnderPath($0, path: name) }) {
       throw TarCommandError(text: "\(name): Not found in archive")
     }
-    for var item in archive.items where names.isEmpty || names.contains(where: { isItemUnderPath(item, $0) }) {
+    for var item in archive.items where names.isEmpty || names.contains(where: { isItemUnderPath(item, path: $0) }) {
       let parts = item.path.split(separator: "/")
-      if verb == "t" || isVerbose { call.sink.print(parts.joined(separator: "/") + (item.isDirectory ? "/" : "")) }
+      if verb == "t" || isVerbose { invocation.sink.print(parts.joined(separator: "/") + (item.isDirectory ? "/" : "")) }
       if verb == "t" || parts.count <= strippedParts { continue }
       item.path = FileTree.normalizedPath(parts.dropFirst(strippedParts).joined(separator: "/"))
-      do { try call.files.extract(item, under: root, keepingOwner: call.user.userID == 0, at: call.now) } catch {
+      do { try invocation.files.extract(item, under: root, keepingOwner: invocation.user.userID == 0, at: invocation.now) } catch {
         throw TarCommandError(text: "\(item.path.dropFirst()): Cannot open: \(error.message)")
       }
     }

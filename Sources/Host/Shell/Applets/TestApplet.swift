@@ -12,20 +12,20 @@ struct TestApplet {
   private var depth = 0
   private let call: Applet.AppletInvocation
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = call.arguments
-    if call.name == "[" {
-      guard words.last == "]" else { return call.fail("missing ]", 2) }
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var words = invocation.arguments
+    if invocation.name == "[" {
+      guard words.last == "]" else { return invocation.fail("missing ]", exitStatus: 2) }
       words.removeLast()
     }
     if words.isEmpty { return .done(1) }
-    var test = TestApplet(words: words, call: call)
+    var test = TestApplet(words: words, call: invocation)
     do throws(EvaluationError) {
       let holds = try test.evaluateOr()
       if test.at < words.count { throw EvaluationError(message: "\(words[test.at]): unknown operand") }
       return .done(holds ? 0 : 1)
     } catch {
-      call.sink.writeError("sh: \(error.message)")
+      invocation.sink.writeError("sh: \(error.message)")
       return .done(2)
     }
   }
@@ -73,7 +73,7 @@ struct TestApplet {
     guard at < words.count else { throw EvaluationError(message: "argument expected") }
     if at + 2 < words.count, isBinaryOperator(words[at + 1]) {
       defer { at += 3 }
-      return try evaluateComparison(words[at], words[at + 1], words[at + 2])
+      return try evaluateComparison(left: words[at], symbol: words[at + 1], right: words[at + 2])
     }
     if words[at] == "(", at + 1 < words.count {
       at += 1
@@ -83,7 +83,7 @@ struct TestApplet {
       return holds
     }
     if words[at].count == 2, words[at].hasPrefix("-"), let letter = words[at].last, at + 1 < words.count {
-      if let holds = evaluateUnary(letter, words[at + 1]) {
+      if let holds = evaluateUnary(operatorLetter: letter, operand: words[at + 1]) {
         at += 2
         return holds
       }
@@ -93,21 +93,21 @@ struct TestApplet {
     return !words[at].isEmpty
   }
 
-  private func evaluateUnary(_ letter: Character, _ word: String) -> Bool? {
-    let entry = call.files.entry(call.absolutePath(word))
+  private func evaluateUnary(operatorLetter letter: Character, operand: String) -> Bool? {
+    let entry = call.files.entry(call.absolutePath(of: operand))
     switch letter {
-    case "n": return !word.isEmpty
-    case "z": return word.isEmpty
-    case "e": return entry != nil || isDevice(word)
+    case "n": return !operand.isEmpty
+    case "z": return operand.isEmpty
+    case "e": return entry != nil || isDevice(operand)
     case "f": return entry.map { !$0.isDirectory } ?? false
     case "d": return entry?.isDirectory ?? false
     case "s": return entry.map { $0.size > 0 } ?? false
     case "r", "w":
-      return call.files.allowsAccess(letter == "r" ? .read : .write, call.absolutePath(word)) || isDevice(word)
+      return call.files.allowsAccess(letter == "r" ? .read : .write, to: call.absolutePath(of: operand)) || isDevice(operand)
     case "x": return entry.map { $0.isDirectory || $0.mode & 0o111 != 0 } ?? false
-    case "h", "L": return call.files.entryWithoutFollowingLink(call.absolutePath(word))?.isLink ?? false
-    case "c": return isDevice(word)
-    case "t": return Int(word).map(call.terminals.contains) ?? false
+    case "h", "L": return call.files.entryWithoutFollowingLink(call.absolutePath(of: operand))?.isLink ?? false
+    case "c": return isDevice(operand)
+    case "t": return Int(operand).map(call.terminals.contains) ?? false
     case "b", "p", "S", "g", "u", "k": return false
     default: return nil
     }
@@ -117,12 +117,12 @@ struct TestApplet {
     ["/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/tty"].contains(path)
   }
 
-  private func isBinaryOperator(_ word: String) -> Bool {
-    ["=", "==", "!=", "=~", "<", ">", "-eq", "-ne", "-lt", "-le", "-gt", "-ge", "-nt", "-ot", "-ef"].contains(word)
+  private func isBinaryOperator(_ argument: String) -> Bool {
+    ["=", "==", "!=", "=~", "<", ">", "-eq", "-ne", "-lt", "-le", "-gt", "-ge", "-nt", "-ot", "-ef"].contains(argument)
   }
 
-  private func evaluateComparison(_ a: String, _ sign: String, _ b: String) throws(EvaluationError) -> Bool {
-    switch sign {
+  private func evaluateComparison(left a: String, symbol: String, right b: String) throws(EvaluationError) -> Bool {
+    switch symbol {
     case "=", "==": return a == b
     case "!=": return a != b
     case "=~":
@@ -131,16 +131,16 @@ struct TestApplet {
     case "<": return a.utf8.lexicographicallyPrecedes(b.utf8)
     case ">": return b.utf8.lexicographicallyPrecedes(a.utf8)
     case "-nt", "-ot", "-ef":
-      let one = call.files.entry(call.absolutePath(a))?.modified
-      let other = call.files.entry(call.absolutePath(b))?.modified
-      if sign == "-ef" { return call.files.realPath(call.absolutePath(a)) == call.files.realPath(call.absolutePath(b)) }
-      guard let one else { return sign == "-ot" && other != nil }
-      guard let other else { return sign == "-nt" }
-      return sign == "-nt" ? one > other : one < other
+      let one = call.files.entry(call.absolutePath(of: a))?.modified
+      let other = call.files.entry(call.absolutePath(of: b))?.modified
+      if symbol == "-ef" { return call.files.realPath(call.absolutePath(of: a)) == call.files.realPath(call.absolutePath(of: b)) }
+      guard let one else { return symbol == "-ot" && other != nil }
+      guard let other else { return symbol == "-nt" }
+      return symbol == "-nt" ? one > other : one < other
     default:
       let left = try parseInteger(a)
       let right = try parseInteger(b)
-      switch sign {
+      switch symbol {
       case "-eq": return left == right
       case "-ne": return left != right
       case "-lt": return left < right

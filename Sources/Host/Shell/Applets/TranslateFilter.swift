@@ -7,22 +7,22 @@ struct TranslateFilter: StreamFilter {
   private var squeezed: [Bool] = Array(repeating: false, count: 256)
   private var last: UInt8?
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = TranslateFilter()
     var deletes = false
     var squeezes = false
     var complements = false
-    var reader = OptionReader(call.arguments, permutes: false)
+    var reader = OptionReader(invocation.arguments, permutes: false)
     while let option = reader.nextOption() {
       switch option {
       case "d": deletes = true
       case "s": squeezes = true
       case "c", "C": complements = true
-      default: return call.fail("invalid option -- '\(option)'")
+      default: return invocation.fail("invalid option -- '\(option)'")
       }
     }
     let sets = reader.operands
-    guard let first = sets.first else { return call.fail("missing operand") }
+    guard let first = sets.first else { return invocation.fail("missing operand") }
     var from = TranslateFilter.expandSet(first)
     if complements {
       let listed = from
@@ -34,7 +34,7 @@ struct TranslateFilter: StreamFilter {
     } else if let end = to.last {
       for (place, byte) in from.enumerated() { filter.map[Int(byte)] = place < to.count ? to[place] : end }
     } else if !squeezes {
-      return call.fail("missing operand")
+      return invocation.fail("missing operand")
     }
     if squeezes { for byte in to.isEmpty ? from : to { filter.squeezed[Int(byte)] = true } }
     return .filter(filter, [])
@@ -65,12 +65,12 @@ struct TranslateFilter: StreamFilter {
     return members
   }
 
-  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
-    sink.work += bytes.count * 4
+  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
+    output.work += bytes.count * 4
     for byte in bytes where !deleted[Int(byte)] {
       let out = map[Int(byte)]
       if squeezed[Int(out)] && out == last { continue }
-      sink.out.append(out)
+      output.out.append(out)
       last = out
     }
   }

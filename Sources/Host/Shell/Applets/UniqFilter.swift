@@ -11,9 +11,9 @@ struct UniqFilter: LineFilter {
   private var current: [UInt8]?
   private var count = 0
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = UniqFilter()
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "c": filter.counts = true
@@ -21,7 +21,7 @@ struct UniqFilter: LineFilter {
       case "u": filter.onlyUnique = true
       case "i": filter.ignoresCase = true
       case "f": filter.skippedFields = reader.takeOptionValue().flatMap { Int($0) } ?? 0
-      default: return call.fail("invalid option -- '\(option)'")
+      default: return invocation.fail("invalid option -- '\(option)'")
       }
     }
     return .filter(filter, Array(reader.operands.prefix(1)))
@@ -29,17 +29,17 @@ struct UniqFilter: LineFilter {
 
   var bufferedByteCount: Int { pendingInput.count + (current?.count ?? 0) }
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
-    if let current, comparisonKey(current[...]) == comparisonKey(line) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
+    if let current, comparisonKey(of: current[...]) == comparisonKey(of: line) {
       count += 1
       return
     }
-    printCurrentLine(&sink)
+    printCurrentLine(into: &output)
     current = Array(line)
     count = 1
   }
 
-  private func comparisonKey(_ line: ArraySlice<UInt8>) -> [UInt8] {
+  private func comparisonKey(of line: ArraySlice<UInt8>) -> [UInt8] {
     var rest = line
     for _ in 0..<min(max(0, skippedFields), line.count) {
       rest = rest.drop { $0 == 32 || $0 == 9 }
@@ -48,14 +48,14 @@ struct UniqFilter: LineFilter {
     return ignoresCase ? rest.map { (65...90).contains($0) ? $0 + 32 : $0 } : Array(rest)
   }
 
-  private func printCurrentLine(_ sink: inout AppletOutput) {
+  private func printCurrentLine(into output: inout AppletOutput) {
     guard let current, !(onlyRepeated && count < 2), !(onlyUnique && count > 1) else { return }
-    if counts { sink.out += Array((rightAlignedNumber(count, 7) + " ").utf8) }
-    sink.print(current)
+    if counts { output.out += Array((rightAlignedNumber(count, width: 7) + " ").utf8) }
+    output.print(current)
   }
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
-    printCurrentLine(&sink)
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+    printCurrentLine(into: &output)
     return 0
   }
 }

@@ -18,26 +18,26 @@ struct WordCountFilter: StreamFilter {
   private var isInWord = false
   private var width = 0
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = WordCountFilter()
     var letters: [String] = []
-    var reader = OptionReader(call.arguments)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
-      if !["l", "w", "c", "m", "L"].contains(option) { return call.fail("invalid option -- '\(option)'") }
+      if !["l", "w", "c", "m", "L"].contains(option) { return invocation.fail("invalid option -- '\(option)'") }
       letters.append(option)
     }
     filter.columns = letters.isEmpty ? ["l", "w", "c"] : ["l", "w", "m", "c", "L"].filter(letters.contains)
     return .filter(filter, reader.operands)
   }
 
-  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginInputFile(named source: String, into output: inout AppletOutput) {
     self.source = source
     current = Counts()
     isInWord = false
   }
 
-  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
-    sink.work += bytes.count
+  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
+    output.work += bytes.count
     current.bytes += bytes.count
     for byte in bytes {
       if byte == newlineByte { current.lines += 1 }
@@ -48,7 +48,7 @@ struct WordCountFilter: StreamFilter {
     }
   }
 
-  mutating func endSource(_ sink: inout AppletOutput) {
+  mutating func endInputFile(into output: inout AppletOutput) {
     rows.append((current, source))
     total.lines += current.lines
     total.words += current.words
@@ -57,7 +57,7 @@ struct WordCountFilter: StreamFilter {
   }
 
   /// Prints the counts as GNU `wc` does: columns fit the largest number, or are 7 wide if standard input is a source.
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
     if rows.count > 1 { rows.append((total, "total")) }
     let isBare = columns.count == 1 && rows.count == 1
     let widest = rows.contains { $0.name == "-" } ? 7 : String(total.bytes).count
@@ -71,9 +71,9 @@ struct WordCountFilter: StreamFilter {
           case "L": counts.longest
           default: counts.bytes
           }
-        return isBare ? String(number) : rightAlignedNumber(number, widest)
+        return isBare ? String(number) : rightAlignedNumber(number, width: widest)
       }
-      sink.print(numbers.joined(separator: " ") + (name == "-" ? "" : " " + name))
+      output.print(numbers.joined(separator: " ") + (name == "-" ? "" : " " + name))
     }
     return 0
   }

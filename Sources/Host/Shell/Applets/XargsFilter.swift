@@ -19,9 +19,9 @@ struct XargsFilter: StreamFilter {
   private var isEscaped = false
   private var hasRun = false
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = XargsFilter()
-    var reader = OptionReader(call.arguments, permutes: false)
+    var reader = OptionReader(invocation.arguments, permutes: false)
     while let option = reader.nextOption() {
       switch option {
       case "n", "L": filter.most = max(1, reader.takeOptionValue().flatMap { Int($0) } ?? 1)
@@ -30,7 +30,7 @@ struct XargsFilter: StreamFilter {
       case "0": filter.isNullSeparated = true
       case "t", "x": break
       case "P": _ = reader.takeOptionValue()
-      default: return call.fail("invalid option -- '\(option)'")
+      default: return invocation.fail("invalid option -- '\(option)'")
       }
     }
     if !reader.operands.isEmpty { filter.command = reader.operands }
@@ -43,24 +43,24 @@ struct XargsFilter: StreamFilter {
   var hasPendingInput: Bool { !unread.isEmpty && !isBatchReady }
   var bufferedByteCount: Int { unread.count + size + words.count * MemoryLayout<String>.size + (current?.count ?? 0) }
 
-  mutating func processInput(_ more: [UInt8], _ sink: inout AppletOutput) {
+  mutating func processInput(_ more: [UInt8], into output: inout AppletOutput) {
     unread.append(more)
-    resume(&sink)
+    resumePendingInput(into: &output)
   }
 
-  mutating func resume(_ sink: inout AppletOutput) {
-    while hasPendingInput, !sink.isOverBudget {
+  mutating func resumePendingInput(into output: inout AppletOutput) {
+    while hasPendingInput, !output.isOverBudget {
       let piece = unread.take(atMost: 4_096)
-      sink.work += piece.count * 16
+      output.work += piece.count * 16
       for byte in piece { consumeByte(byte) }
     }
   }
 
   private mutating func consumeByte(_ byte: UInt8) {
     if placeholder != nil {
-      if byte == newlineByte { endWord() } else { appendToWord(byte) }
+      if byte == newlineByte { endArgument() } else { appendToArgument(byte) }
     } else if isNullSeparated {
-      if byte == 0 { endWord() } else { appendToWord(byte) }
+      if byte == 0 { endArgument() } else { appendToArgument(byte) }
     } else {
       consumeByteWithQuoting(byte)
     }
@@ -69,28 +69,28 @@ struct XargsFilter: StreamFilter {
   /// Reads one input byte in the default mode, where quotes and backslashes protect blanks.
   private mutating func consumeByteWithQuoting(_ byte: UInt8) {
     if isEscaped {
-      appendToWord(byte)
+      appendToArgument(byte)
       isEscaped = false
     } else if let open = quote {
-      if byte == open { quote = nil } else { appendToWord(byte) }
+      if byte == open { quote = nil } else { appendToArgument(byte) }
     } else if byte == UInt8(ascii: "\\") {
       isEscaped = true
     } else if byte == UInt8(ascii: "'") || byte == UInt8(ascii: "\"") {
       quote = byte
       current = current ?? []
     } else if byte == 32 || (9...13).contains(byte) {
-      endWord()
+      endArgument()
     } else {
-      appendToWord(byte)
+      appendToArgument(byte)
     }
   }
 
-  private mutating func appendToWord(_ byte: UInt8) {
+  private mutating func appendToArgument(_ byte: UInt8) {
     if current == nil { current = [] }
     current?.append(byte)
   }
 
-  private mutating func endWord() {
+  private mutating func endArgument() {
     guard let bytes = current else { return }
     current = nil
     var word = String(decoding: bytes, as: UTF8.self)
@@ -100,10 +100,10 @@ struct XargsFilter: StreamFilter {
     size += bytes.count + 1
   }
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
-    resume(&sink)
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+    resumePendingInput(into: &output)
     if !unread.isEmpty { return nil }
-    endWord()
+    endArgument()
     return 0
   }
 

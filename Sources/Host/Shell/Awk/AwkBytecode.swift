@@ -74,9 +74,9 @@ enum AwkInstruction: Sendable {
   case jumpInRange(Int, to: Int)
   case setRange(Int, Bool)
   /// Starts iterating over an array's subscripts.
-  case walk(AwkArrayReference)
+  case beginIteration(AwkArrayReference)
   /// Assigns the next subscript to a variable; after the last one, ends the iteration and jumps to `end`.
-  case walkOn(AwkLValue, end: Int)
+  case advanceIteration(AwkLValue, end: Int)
   case endWalk
 
   /// Pops and prints the given number of values. When printing to a file, the path is popped first.

@@ -16,7 +16,7 @@ struct AwkCompiler {
 
   private init() {
     // The built-in variables get the first slots, which the interpreter relies on.
-    for variable in AwkBuiltinVariable.allCases { _ = globalSlot(variable.rawValue) }
+    for variable in AwkBuiltinVariable.allCases { _ = globalSlot(forVariable: variable.rawValue) }
   }
 
   private mutating func compile(_ program: AwkProgram) {
@@ -49,24 +49,24 @@ struct AwkCompiler {
   private var here: Int { code.operations.count }
 
   @discardableResult
-  private mutating func emit(_ operation: AwkInstruction) -> Int {
-    code.operations.append(operation)
+  private mutating func emit(_ instruction: AwkInstruction) -> Int {
+    code.operations.append(instruction)
     return here - 1
   }
 
   /// Sets the target of an earlier forward jump to the next instruction.
-  private mutating func patchJump(_ jump: Int) {
+  private mutating func patchJump(at jump: Int) {
     switch code.operations[jump] {
     case .jump: code.operations[jump] = .jump(here)
     case .jumpIf: code.operations[jump] = .jumpIf(here)
     case .jumpUnless: code.operations[jump] = .jumpUnless(here)
     case .jumpInRange(let range, _): code.operations[jump] = .jumpInRange(range, to: here)
-    case .walkOn(let place, _): code.operations[jump] = .walkOn(place, end: here)
+    case .advanceIteration(let place, _): code.operations[jump] = .advanceIteration(place, end: here)
     default: preconditionFailure("instruction \(jump) is not a jump")
     }
   }
 
-  private mutating func globalSlot(_ name: String) -> Int {
+  private mutating func globalSlot(forVariable name: String) -> Int {
     if let known = globals[name] { return known }
     globals[name] = code.names.count
     code.names.append(name)
@@ -74,11 +74,11 @@ struct AwkCompiler {
   }
 
   private mutating func resolveArray(_ name: String) -> AwkArrayReference {
-    locals[name].map { .local($0) } ?? .global(globalSlot(name))
+    locals[name].map { .local($0) } ?? .global(globalSlot(forVariable: name))
   }
 
   private mutating func resolveVariable(_ name: String) -> AwkLValue {
-    locals[name].map { .local($0) } ?? .global(globalSlot(name))
+    locals[name].map { .local($0) } ?? .global(globalSlot(forVariable: name))
   }
 
   // MARK: Rules and statements
@@ -97,14 +97,14 @@ struct AwkCompiler {
       compile(first)
       skips.append(emit(.jumpUnless(0)))
       emit(.setRange(range, true))
-      patchJump(isIn)
+      patchJump(at: isIn)
       compile(last)
       let goesOn = emit(.jumpUnless(0))
       emit(.setRange(range, false))
-      patchJump(goesOn)
+      patchJump(at: goesOn)
     }
     if let body = rule.body { compile(body) } else { emit(.printRecord) }
-    for skip in skips { patchJump(skip) }
+    for skip in skips { patchJump(at: skip) }
   }
 
   private mutating func compile(_ statements: [AwkStatement]) { for statement in statements { compile(statement) } }
@@ -125,11 +125,11 @@ struct AwkCompiler {
       compile(condition)
       let skip = emit(.jumpUnless(0))
       compile(yes)
-      guard let no else { return patchJump(skip) }
+      guard let no else { return patchJump(at: skip) }
       let end = emit(.jump(0))
-      patchJump(skip)
+      patchJump(at: skip)
       compile(no)
-      patchJump(end)
+      patchJump(at: end)
     case .loop(let condition, let body, let after):
       let start = here
       var end: Int?
@@ -140,22 +140,22 @@ struct AwkCompiler {
       let exits = compileLoop(body)
       if let after { compile(after) }
       emit(.jump(start))
-      if let end { patchJump(end) }
-      for exit in exits { patchJump(exit) }
+      if let end { patchJump(at: end) }
+      for exit in exits { patchJump(at: exit) }
     case .loopUntil(let body, let condition):
       let start = here
       let exits = compileLoop(body)
       compile(condition)
       emit(.jumpIf(start))
-      for exit in exits { patchJump(exit) }
+      for exit in exits { patchJump(at: exit) }
     case .each(let name, let array, let body):
-      emit(.walk(self.resolveArray(array)))
-      let start = emit(.walkOn(resolveVariable(name), end: 0))
+      emit(.beginIteration(self.resolveArray(array)))
+      let start = emit(.advanceIteration(resolveVariable(name), end: 0))
       let exits = compileLoop(body)
       emit(.jump(start))
-      for exit in exits { patchJump(exit) }
+      for exit in exits { patchJump(at: exit) }
       if !exits.isEmpty { emit(.endWalk) }
-      patchJump(start)
+      patchJump(at: start)
     case .delete(let array, nil): emit(.deleteAll(self.resolveArray(array)))
     case .delete(let array, let subscripts?):
       compileSubscript(subscripts)
@@ -177,7 +177,7 @@ struct AwkCompiler {
     loops.append(([], []))
     compile(body)
     let loop = loops.removeLast()
-    for jump in loop.continues { patchJump(jump) }
+    for jump in loop.continues { patchJump(at: jump) }
     return loop.breaks
   }
 
@@ -216,16 +216,16 @@ struct AwkCompiler {
       compile(a)
       compile(b)
       emit(.binary(AwkOperator(rawValue: sign) ?? .power))
-    case .both(let a, let b): compileShortCircuit(a, b, isSettledBy: false)
-    case .either(let a, let b): compileShortCircuit(a, b, isSettledBy: true)
+    case .both(let a, let b): compileShortCircuit(a, b, shortCircuitsOn: false)
+    case .either(let a, let b): compileShortCircuit(a, b, shortCircuitsOn: true)
     case .choice(let condition, let yes, let no):
       compile(condition)
       let skip = emit(.jumpUnless(0))
       compile(yes)
       let end = emit(.jump(0))
-      patchJump(skip)
+      patchJump(at: skip)
       compile(no)
-      patchJump(end)
+      patchJump(at: end)
     case .match(let subject, let pattern, let isNegated):
       compile(subject)
       emit(.match(compilePattern(pattern), isNegated: isNegated))
@@ -236,20 +236,20 @@ struct AwkCompiler {
       compile(a)
       compile(b)
       emit(.join)
-    case .call(let name, let arguments): compileCall(name, arguments)
+    case .call(let name, let arguments): compileCall(to: name, arguments: arguments)
     }
   }
 
   /// Compiles `&&` or `||`, evaluating the right side only if the left side does not decide the result.
-  private mutating func compileShortCircuit(_ a: AwkExpression, _ b: AwkExpression, isSettledBy settles: Bool) {
+  private mutating func compileShortCircuit(_ a: AwkExpression, _ b: AwkExpression, shortCircuitsOn settles: Bool) {
     compile(a)
     let skip = emit(settles ? .jumpIf(0) : .jumpUnless(0))
     compile(b)
     emit(.truth)
     let end = emit(.jump(0))
-    patchJump(skip)
+    patchJump(at: skip)
     emit(.push(.number(settles ? 1 : 0)))
-    patchJump(end)
+    patchJump(at: end)
   }
 
   /// Emits code that pushes the subscript or field number of an assignment target, and returns the target.
@@ -283,7 +283,7 @@ struct AwkCompiler {
     return nil
   }
 
-  private mutating func compileCall(_ name: String, _ arguments: [AwkExpression]) {
+  private mutating func compileCall(to name: String, arguments: [AwkExpression]) {
     if let function = functions[name] {
       var arrays: [AwkArrayReference?] = []
       for argument in arguments {

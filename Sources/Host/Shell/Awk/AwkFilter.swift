@@ -19,53 +19,53 @@ struct AwkFilter: LineFilter {
     machine = AwkInterpreter(AwkCompiler.bytecode(of: program), directory: directory)
   }
 
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var assignments: [String] = []
     var separator: String?
     var text: String?
-    var reader = OptionReader(call.arguments, permutes: false)
+    var reader = OptionReader(invocation.arguments, permutes: false)
     while let option = reader.nextOption() {
       switch option {
       case "F": separator = reader.takeOptionValue()
       case "v": assignments.append(reader.takeOptionValue() ?? "")
       case "f":
         let path = reader.takeOptionValue() ?? ""
-        guard let file = call.files.readText(call.absolutePath(path)) else {
-          return call.fail("can't open file \(path)")
+        guard let file = invocation.files.readText(invocation.absolutePath(of: path)) else {
+          return invocation.fail("can't open file \(path)")
         }
         text = (text.map { $0 + "\n" } ?? "") + file
-      default: return call.fail("unrecognized option: \(option)")
+      default: return invocation.fail("unrecognized option: \(option)")
       }
     }
     var operands = reader.operands
     if text == nil {
       if operands.isEmpty {
-        call.sink.writeError("usage: awk [-F SEP] [-v VAR=VAL] [-f FILE | PROGRAM] [FILE]...")
+        invocation.sink.writeError("usage: awk [-F SEP] [-v VAR=VAL] [-f FILE | PROGRAM] [FILE]...")
         return .done(1)
       }
       text = operands.removeFirst()
     }
     do throws(AwkParser.ParseError) {
-      var awk = AwkFilter(try AwkParser.parse(text ?? ""), directory: call.directory)
-      if let separator { awk.machine.assignVariable("FS", separator == "t" ? "\t" : separator) }
+      var awk = AwkFilter(try AwkParser.parse(text ?? ""), directory: invocation.directory)
+      if let separator { awk.machine.assignVariable("FS", value: separator == "t" ? "\t" : separator) }
       awk.applyAssignments(assignments)
-      awk.machine.setEnvironment(call.variables.environment)
+      awk.machine.setEnvironment(invocation.variables.environment)
       let files = operands.filter { splitAssignment($0).value == nil || $0.contains("/") }
       awk.assignments = operands.filter { !files.contains($0) }
-      awk.machine.startSection(awk.machine.code.begin)
-      awk.resume(&call.sink)
+      awk.machine.startSection(at: awk.machine.code.begin)
+      awk.resumePendingInput(into: &invocation.sink)
       // A program with only a `BEGIN` block usually finishes immediately.
-      if awk.needsNoMoreInput, let status = awk.finish(&call.sink) { return .done(status) }
+      if awk.needsNoMoreInput, let status = awk.finishOutput(into: &invocation.sink) { return .done(status) }
       return .filter(awk, files)
     } catch {
-      return call.fail("cmd. line:1: \(error.message)")
+      return invocation.fail("cmd. line:1: \(error.message)")
     }
   }
 
-  private mutating func applyAssignments(_ words: [String]) {
-    for word in words {
+  private mutating func applyAssignments(_ assignments: [String]) {
+    for word in assignments {
       let (name, value) = splitAssignment(word)
-      machine.assignVariable(name, value ?? "")
+      machine.assignVariable(name, value: value ?? "")
     }
   }
 
@@ -75,46 +75,46 @@ struct AwkFilter: LineFilter {
   var hasPendingInput: Bool { machine.programCounter != nil || pendingInput.mayHaveLine }
   var bufferedByteCount: Int { pendingInput.count + machine.memoryUsage }
 
-  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginInputFile(named source: String, into output: inout AppletOutput) {
     machine[.FNR] = .number(0)
     machine[.FILENAME] = .text(source == "-" ? "" : source)
   }
 
-  mutating func resume(_ sink: inout AppletOutput) {
+  mutating func resumePendingInput(into output: inout AppletOutput) {
     while true {
-      machine.run(&sink)
+      machine.run(into: &output)
       if machine.programCounter != nil { return }
       if !hasBegun {
         hasBegun = true
         applyAssignments(assignments)
       }
-      guard !needsNoMoreInput, !sink.isOverBudget, let next = pendingInput.takeLine() else { break }
-      processLine(next, hasEnd: true, &sink)
+      guard !needsNoMoreInput, !output.isOverBudget, let next = pendingInput.takeLine() else { break }
+      processLine(next, hasNewline: true, into: &output)
     }
     if needsNoMoreInput { pendingInput = ByteQueue() }
   }
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
-    sink.work += WorkBudget.perLine + line.count * 8
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
+    output.work += WorkBudget.perLine + line.count * 8
     machine.setRecord(String(decoding: line, as: UTF8.self))
     machine[.NR] = .number(machine[.NR].number + 1)
     machine[.FNR] = .number(machine[.FNR].number + 1)
-    machine.startSection(machine.code.rules)
-    machine.run(&sink)
+    machine.startSection(at: machine.code.rules)
+    machine.run(into: &output)
   }
 
-  mutating func finish(_ sink: inout AppletOutput) -> Int? {
-    machine.run(&sink)
+  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+    machine.run(into: &output)
     if machine.programCounter != nil { return nil }
     if !hasEnded && machine.errorMessage == nil {
       // `END` runs even after an `exit` in another block.
       hasEnded = true
-      machine.startSectionAfterExit(machine.code.end)
-      machine.run(&sink)
+      machine.startSectionAfterExit(at: machine.code.end)
+      machine.run(into: &output)
       if machine.programCounter != nil { return nil }
     }
     if let complaint = machine.errorMessage {
-      sink.writeError("awk: \(complaint)")
+      output.writeError("awk: \(complaint)")
       return 2
     }
     return machine.status

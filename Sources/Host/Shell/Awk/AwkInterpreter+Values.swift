@@ -2,11 +2,11 @@ import SimBase
 
 /// Arithmetic, comparisons, string operations and built-in functions of the `awk` interpreter.
 extension AwkInterpreter {
-  func evaluateBinary(_ sign: AwkOperator, _ a: AwkValue, _ b: AwkValue) -> AwkValue {
+  func evaluateBinary(_ binaryOperator: AwkOperator, left a: AwkValue, right b: AwkValue) -> AwkValue {
     let order: Int
-    switch sign {
+    switch binaryOperator {
     case .add, .subtract, .multiply, .divide, .remainder, .power:
-      return .number(AwkInterpreter.applyArithmetic(sign, a.number, b.number))
+      return .number(AwkInterpreter.applyArithmetic(binaryOperator, left: a.number, right: b.number))
     case .less, .lessOrEqual, .equal, .different, .greater, .greaterOrEqual:
       if a.isNumeric && b.isNumeric {
         order = if a.number < b.number { -1 } else if a.number == b.number { 0 } else { 1 }
@@ -17,7 +17,7 @@ extension AwkInterpreter {
       }
     }
     let holds =
-      switch sign {
+      switch binaryOperator {
       case .less: order < 0
       case .lessOrEqual: order <= 0
       case .equal: order == 0
@@ -28,20 +28,20 @@ extension AwkInterpreter {
     return .number(holds ? 1 : 0)
   }
 
-  static func applyArithmetic(_ sign: AwkOperator, _ a: Double, _ b: Double) -> Double {
-    switch sign {
+  static func applyArithmetic(_ binaryOperator: AwkOperator, left a: Double, right b: Double) -> Double {
+    switch binaryOperator {
     case .add: a + b
     case .subtract: a - b
     case .multiply: a * b
     case .divide: a / b
     case .remainder: a.truncatingRemainder(dividingBy: b)
-    default: power(a, b)
+    default: power(a, exponent: b)
     }
   }
 
   /// Returns `base` raised to `exponent`. Only integer powers and square roots are supported, because they give
   /// identical results on every platform.
-  private static func power(_ base: Double, _ exponent: Double) -> Double {
+  private static func power(_ base: Double, exponent: Double) -> Double {
     if exponent == 0.5 { return base.squareRoot() }
     guard exponent == exponent.rounded(), exponent.magnitude <= 1_024 else { return .nan }
     var result = 1.0
@@ -113,7 +113,7 @@ extension AwkInterpreter {
 
   func characterCount(_ bytes: ArraySlice<UInt8>) -> Int { bytes.reduce(0) { $0 + ($1 & 0xC0 != 0x80 ? 1 : 0) } }
 
-  private func substring(_ text: String, _ bounds: [Double]) -> String {
+  private func substring(of text: String, bounds: [Double]) -> String {
     let scalars = Array(text.unicodeScalars)
     let start = (bounds.first ?? 1).rounded()
     let end = bounds.count > 1 ? start + bounds[1].rounded() : Double(scalars.count) + 1
@@ -126,7 +126,7 @@ extension AwkInterpreter {
 
   /// Replaces matches of a regular expression, as `sub` and `gsub` do. `&` in the replacement is the matched text.
   func replaceMatches(
-    _ subject: [UInt8], _ regex: PosixRegex?, _ replacement: [UInt8], isGlobal: Bool
+    in subject: [UInt8], of regex: PosixRegex?, with replacement: [UInt8], isGlobal: Bool
   ) -> (result: [UInt8], count: Int) {
     guard let regex else { return (subject, 0) }
     let matches = isGlobal ? regex.allMatches(in: subject) : regex.firstMatch(in: subject).map { [$0] } ?? []
@@ -157,10 +157,10 @@ extension AwkInterpreter {
 
   // MARK: Functions
 
-  func callBuiltin(_ builtin: AwkBuiltin, _ values: [AwkValue]) -> AwkValue {
+  func callBuiltin(_ builtin: AwkBuiltin, arguments values: [AwkValue]) -> AwkValue {
     let first = values.first ?? .unset
     switch builtin {
-    case .substr: return .text(substring(stringValue(first), values.dropFirst().map(\.number)))
+    case .substr: return .text(substring(of: stringValue(first), bounds: values.dropFirst().map(\.number)))
     case .index:
       let subject = stringValue(first)
       let found = values.count > 1 ? subject.firstRange(of: stringValue(values[1])) : nil

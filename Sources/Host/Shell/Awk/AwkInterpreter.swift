@@ -65,14 +65,14 @@ struct AwkInterpreter: Sendable {
 
   /// The number of bytes that the interpreter holds in memory.
   var memoryUsage: Int {
-    func totalMemorySize(_ values: [AwkValue]) -> Int { values.reduce(0) { $0 + AwkInterpreter.memorySize($1) } }
+    func totalMemorySize(_ values: [AwkValue]) -> Int { values.reduce(0) { $0 + AwkInterpreter.memorySize(of: $1) } }
     return totalMemorySize(globals) + totalMemorySize(stack) + totalMemorySize(locals) + totalMemorySize(fields)
       + record.utf8.count + heldInArrays
       + calls.count * MemoryLayout<CallFrame>.size
       + walks.reduce(0) { $0 + $1.keys.count * MemoryLayout<AwkArrayKey>.size }
   }
 
-  private static func memorySize(_ value: AwkValue) -> Int {
+  private static func memorySize(of value: AwkValue) -> Int {
     switch value {
     case .text(let text), .input(let text): MemoryLayout<AwkValue>.size + text.utf8.count
     case .number, .unset: MemoryLayout<AwkValue>.size
@@ -82,27 +82,27 @@ struct AwkInterpreter: Sendable {
   // MARK: Control
 
   /// Starts the section (`BEGIN`, rules or `END`) that begins at the given instruction.
-  mutating func startSection(_ part: Int) {
-    programCounter = part
+  mutating func startSection(at instructionIndex: Int) {
+    programCounter = instructionIndex
     stack = []
     calls = []
     locals = []
     localArrays = []
     walks = []
-    dropArrays(from: code.names.count)
+    dropArrays(fromSlot: code.names.count)
   }
 
   /// Starts a section even after `exit`, which is needed to run `END`.
-  mutating func startSectionAfterExit(_ part: Int) {
+  mutating func startSectionAfterExit(at instructionIndex: Int) {
     hasExited = false
-    startSection(part)
+    startSection(at: instructionIndex)
   }
 
   /// Assigns a value from the command line to a variable. Variables that the program never uses are ignored.
-  mutating func assignVariable(_ name: String, _ value: String) {
+  mutating func assignVariable(_ name: String, value: String) {
     guard let number = code.names.firstIndex(of: name) else { return }
     storeValue(
-      .global(number), .input(String(decoding: BackslashEscapes.unescape(Array(value.utf8)).bytes, as: UTF8.self)), "")
+      in: .global(number), value: .input(String(decoding: BackslashEscapes.unescape(Array(value.utf8)).bytes, as: UTF8.self)), address: "")
   }
 
   mutating func setEnvironment(_ environment: SortedMap<String, String>) {
@@ -126,19 +126,19 @@ struct AwkInterpreter: Sendable {
   }
 
   /// Executes instructions until the section ends or the work budget is exhausted.
-  mutating func run(_ sink: inout AppletOutput) {
+  mutating func run(into output: inout AppletOutput) {
     while let place = programCounter {
-      if sink.isOverBudget { return }
-      sink.work += 40
+      if output.isOverBudget { return }
+      output.work += 40
       programCounter = place + 1
-      executeInstruction(code.operations[place], &sink)
+      executeInstruction(code.operations[place], into: &output)
     }
   }
 
   // MARK: Steps
 
-  private mutating func executeInstruction(_ operation: AwkInstruction, _ sink: inout AppletOutput) {
-    switch operation {
+  private mutating func executeInstruction(_ instruction: AwkInstruction, into appletOutput: inout AppletOutput) {
+    switch instruction {
     case .push(let value): stack.append(value)
     case .drop: _ = pop()
     case .subscriptOf(let count):
@@ -148,41 +148,41 @@ struct AwkInterpreter: Sendable {
           ? stringValue(values[0]) : values.map(stringValue).joined(separator: stringValue(self[.SUBSEP])))
     case .load(let place):
       let address = popAddress(of: place)
-      stack.append(loadValue(place, address))
+      stack.append(loadValue(from: place, address: address))
     case .store(let place):
       let address = popAddress(of: place)
-      storeValue(place, stack.last ?? .unset, address)
+      storeValue(in: place, value: stack.last ?? .unset, address: address)
     case .update(let place, let sign):
       let address = popAddress(of: place)
-      let result = AwkValue.number(AwkInterpreter.applyArithmetic(sign, loadValue(place, address).number, pop().number))
-      storeValue(place, result, address)
+      let result = AwkValue.number(AwkInterpreter.applyArithmetic(sign, left: loadValue(from: place, address: address).number, right: pop().number))
+      storeValue(in: place, value: result, address: address)
       stack.append(result)
     case .step(let place, let by, let isPrefix):
       let address = popAddress(of: place)
-      let old = loadValue(place, address).number
-      storeValue(place, .number(old + by), address)
+      let old = loadValue(from: place, address: address).number
+      storeValue(in: place, value: .number(old + by), address: address)
       stack.append(.number(isPrefix ? old + by : old))
     case .binary(let sign):
       let b = pop()
       let a = pop()
-      stack.append(evaluateBinary(sign, a, b))
+      stack.append(evaluateBinary(sign, left: a, right: b))
     case .join:
       let b = pop()
       let a = pop()
       let joined = stringValue(a) + stringValue(b)
-      sink.work += WorkBudget.copyCost(joined.utf8.count)
+      appletOutput.work += WorkBudget.copyCost(byteCount: joined.utf8.count)
       push(text: joined)
     case .negate: stack.append(.number(-pop().number))
     case .number: stack.append(.number(pop().number))
     case .not: push(!pop().isTrue)
     case .truth: push(pop().isTrue)
     case .matchRecord(let regex):
-      sink.work += record.utf8.count * 8
+      appletOutput.work += record.utf8.count * 8
       push(regex.matches(Array(record.utf8)))
     case .match(let regex, let isNegated):
       let known = regex ?? self.compileCachedRegex(stringValue(pop()))
       let subject = Array(stringValue(pop()).utf8)
-      sink.work += subject.count * 8
+      appletOutput.work += subject.count * 8
       push((known?.matches(subject) ?? false) != isNegated)
     case .contains(let array):
       let key = AwkArrayKey(stringValue(pop()))
@@ -193,63 +193,63 @@ struct AwkInterpreter: Sendable {
     case .jumpUnless(let target): if !pop().isTrue { programCounter = target }
     case .jumpInRange(let range, let target): if isInRange[range] { programCounter = target }
     case .setRange(let range, let isIn): isInRange[range] = isIn
-    case .walk(let array):
+    case .beginIteration(let array):
       let keys = arrays[arraySlot(of: array)].keys
-      sink.work += keys.count * 20
+      appletOutput.work += keys.count * 20
       walks.append((keys, 0))
-    case .walkOn(let place, let end):
+    case .advanceIteration(let place, let end):
       let (keys, next) = walks[walks.count - 1]
       if next == keys.count {
         walks.removeLast()
         programCounter = end
       } else {
         walks[walks.count - 1].next += 1
-        storeValue(place, .input(keys[next].text), "")
+        storeValue(in: place, value: .input(keys[next].text), address: "")
       }
     case .endWalk: walks.removeLast()
 
     case .print(let count, let output):
-      let path = popOutputPath(output)
+      let path = popOutputPath(for: output)
       let values = popValues(count)
       let line = values.isEmpty ? record : values.map(outputString).joined(separator: stringValue(self[.OFS]))
-      writeOutput(line + stringValue(self[.ORS]), to: path, output, &sink)
+      writeOutput(line + stringValue(self[.ORS]), to: path, destination: output, into: &appletOutput)
     case .printFormatted(let count, let output):
-      let path = popOutputPath(output)
-      writeOutput(formatPrintfArguments(popValues(count)), to: path, output, &sink)
-    case .printRecord: sink.out += (record + stringValue(self[.ORS])).utf8
+      let path = popOutputPath(for: output)
+      writeOutput(formatPrintfArguments(popValues(count)), to: path, destination: output, into: &appletOutput)
+    case .printRecord: appletOutput.out += (record + stringValue(self[.ORS])).utf8
     case .delete(let array):
       let key = AwkArrayKey(stringValue(pop()))
       let number = arraySlot(of: array)
-      if let old = arrays[number].removeValue(key) { heldInArrays -= AwkInterpreter.elementMemorySize(key, old) }
-    case .deleteAll(let array): clearArray(arraySlot(of: array))
+      if let old = arrays[number].removeValue(key) { heldInArrays -= AwkInterpreter.elementMemorySize(key: key, value: old) }
+    case .deleteAll(let array): clearArray(atSlot: arraySlot(of: array))
 
     case .builtin(let builtin, let count):
-      let result = callBuiltin(builtin, popValues(count))
-      sink.work += WorkBudget.copyCost(AwkInterpreter.memorySize(result))
+      let result = callBuiltin(builtin, arguments: popValues(count))
+      appletOutput.work += WorkBudget.copyCost(byteCount: AwkInterpreter.memorySize(of: result))
       stack.append(result)
     case .split(let array, let regex, let hasSeparator):
       let separator = hasSeparator ? stringValue(pop()) : stringValue(self[.FS])
       let subject = stringValue(pop())
-      sink.work += subject.utf8.count * 8
+      appletOutput.work += subject.utf8.count * 8
       let parts =
         regex.map { subject.isEmpty ? [] : split(Array(subject.utf8), by: $0) } ?? split(subject, by: separator)
       let number = arraySlot(of: array)
-      clearArray(number)
-      for (place, part) in parts.enumerated() { setElement(AwkArrayKey(String(place + 1)), .input(part), in: number) }
+      clearArray(atSlot: number)
+      for (place, part) in parts.enumerated() { setElement(key: AwkArrayKey(String(place + 1)), value: .input(part), inArraySlot: number) }
       stack.append(.number(Double(parts.count)))
     case .substitute(let place, let regex, let isGlobal):
       let address = popAddress(of: place)
       let replacement = Array(stringValue(pop()).utf8)
       let known = regex ?? self.compileCachedRegex(stringValue(pop()))
-      let subject = Array(stringValue(loadValue(place, address)).utf8)
-      let (result, count) = replaceMatches(subject, known, replacement, isGlobal: isGlobal)
-      sink.work += subject.count * 8 + result.count
-      if count > 0 { storeValue(place, .text(String(decoding: result, as: UTF8.self)), address) }
+      let subject = Array(stringValue(loadValue(from: place, address: address)).utf8)
+      let (result, count) = replaceMatches(in: subject, of: known, with: replacement, isGlobal: isGlobal)
+      appletOutput.work += subject.count * 8 + result.count
+      if count > 0 { storeValue(in: place, value: .text(String(decoding: result, as: UTF8.self)), address: address) }
       stack.append(.number(Double(count)))
     case .find(let regex):
       let known = regex ?? self.compileCachedRegex(stringValue(pop()))
       let subject = Array(stringValue(pop()).utf8)
-      sink.work += subject.count * 8
+      appletOutput.work += subject.count * 8
       let found = known?.firstMatch(in: subject)?.range
       let start = found.map { characterCount(subject[..<$0.lowerBound]) + 1 } ?? 0
       self[.RSTART] = .number(Double(start))
@@ -260,7 +260,7 @@ struct AwkInterpreter: Sendable {
       let count = arrays[arraySlot(of: array)].count
       stack.append(.number(Double(count > 0 ? count : stringValue(value).unicodeScalars.count)))
 
-    case .call(let function, let arrays): callFunction(code.functions[function], arrays)
+    case .call(let function, let arrays): callFunction(code.functions[function], arrayArguments: arrays)
     case .giveBack: returnFromFunction()
     case .fail(let message): fail(message)
     case .next, .end: programCounter = nil
@@ -275,7 +275,7 @@ struct AwkInterpreter: Sendable {
 
   private mutating func pop() -> AwkValue { stack.popLast() ?? .unset }
   private mutating func push(text: String) { stack.append(.text(text)) }
-  private mutating func push(_ holds: Bool) { stack.append(.number(holds ? 1 : 0)) }
+  private mutating func push(_ condition: Bool) { stack.append(.number(condition ? 1 : 0)) }
 
   private mutating func popValues(_ count: Int) -> [AwkValue] {
     let values = Array(stack.suffix(count))
@@ -286,16 +286,16 @@ struct AwkInterpreter: Sendable {
   // MARK: Assignment targets
 
   /// Pops the subscript or field number of an assignment target. Returns an empty string for a plain variable.
-  private mutating func popAddress(of place: AwkLValue) -> String {
-    switch place {
+  private mutating func popAddress(of target: AwkLValue) -> String {
+    switch target {
     case .global, .local: ""
     case .element: stringValue(pop())
     case .field: String(AwkInterpreter.clampedInteger(pop().number))
     }
   }
 
-  private mutating func loadValue(_ place: AwkLValue, _ address: String) -> AwkValue {
-    switch place {
+  private mutating func loadValue(from target: AwkLValue, address: String) -> AwkValue {
+    switch target {
     case .global(let number): return globals[number]
     case .local(let number): return locals[(calls.last?.locals ?? 0) + number]
     case .element(let array):
@@ -303,7 +303,7 @@ struct AwkInterpreter: Sendable {
       let key = AwkArrayKey(address)
       if let found = arrays[number][key] { return found }
       // In awk, reading an element creates it.
-      setElement(key, .unset, in: number)
+      setElement(key: key, value: .unset, inArraySlot: number)
       return .unset
     case .field:
       let number = Int(address) ?? 0
@@ -312,13 +312,13 @@ struct AwkInterpreter: Sendable {
     }
   }
 
-  private mutating func storeValue(_ place: AwkLValue, _ value: AwkValue, _ address: String) {
-    switch place {
+  private mutating func storeValue(in target: AwkLValue, value: AwkValue, address: String) {
+    switch target {
     case .global(let number):
       globals[number] = value
       if number == AwkBuiltinVariable.NF.number { setFieldCount(value) }
     case .local(let number): locals[(calls.last?.locals ?? 0) + number] = value
-    case .element(let array): setElement(AwkArrayKey(address), value, in: arraySlot(of: array))
+    case .element(let array): setElement(key: AwkArrayKey(address), value: value, inArraySlot: arraySlot(of: array))
     case .field:
       let number = Int(address) ?? 0
       if number == 0 { return setRecord(stringValue(value)) }
@@ -352,34 +352,34 @@ struct AwkInterpreter: Sendable {
     }
   }
 
-  private static func elementMemorySize(_ key: AwkArrayKey, _ value: AwkValue) -> Int {
-    48 + key.text.utf8.count + memorySize(value)
+  private static func elementMemorySize(key: AwkArrayKey, value: AwkValue) -> Int {
+    48 + key.text.utf8.count + memorySize(of: value)
   }
 
-  private mutating func setElement(_ key: AwkArrayKey, _ value: AwkValue, in number: Int) {
-    if let old = arrays[number][key] { heldInArrays -= AwkInterpreter.elementMemorySize(key, old) }
-    heldInArrays += AwkInterpreter.elementMemorySize(key, value)
-    arrays[number][key] = value
+  private mutating func setElement(key: AwkArrayKey, value: AwkValue, inArraySlot slot: Int) {
+    if let old = arrays[slot][key] { heldInArrays -= AwkInterpreter.elementMemorySize(key: key, value: old) }
+    heldInArrays += AwkInterpreter.elementMemorySize(key: key, value: value)
+    arrays[slot][key] = value
   }
 
-  private mutating func dropArrays(from first: Int) {
+  private mutating func dropArrays(fromSlot first: Int) {
     while arrays.count > first {
-      clearArray(arrays.count - 1)
+      clearArray(atSlot: arrays.count - 1)
       arrays.removeLast()
     }
   }
 
-  private mutating func clearArray(_ number: Int) {
-    if arrays[number].isEmpty { return }
-    for (key, value) in arrays[number] { heldInArrays -= AwkInterpreter.elementMemorySize(key, value) }
-    arrays[number] = SortedMap()
+  private mutating func clearArray(atSlot slot: Int) {
+    if arrays[slot].isEmpty { return }
+    for (key, value) in arrays[slot] { heldInArrays -= AwkInterpreter.elementMemorySize(key: key, value: value) }
+    arrays[slot] = SortedMap()
   }
 
   // MARK: Calls
 
   /// Calls a user-defined function. Each parameter gets both a value and an array, because its type is not known yet.
   /// The array is the caller's if the argument is a variable, and otherwise a new array.
-  private mutating func callFunction(_ function: AwkBytecode.Function, _ given: [AwkArrayReference?]) {
+  private mutating func callFunction(_ function: AwkBytecode.Function, arrayArguments given: [AwkArrayReference?]) {
     let values = popValues(given.count)
     let known = given.map { array in array.map { arraySlot(of: $0) } }
     let call = CallFrame(
@@ -400,7 +400,7 @@ struct AwkInterpreter: Sendable {
   private mutating func returnFromFunction() {
     // Outside a function, `return` ends the processing of the current record.
     guard let call = calls.popLast() else { return programCounter = nil }
-    dropArrays(from: call.temporaries)
+    dropArrays(fromSlot: call.temporaries)
     locals.removeLast(locals.count - call.locals)
     localArrays.removeLast(localArrays.count - call.locals)
     walks.removeLast(walks.count - call.walks)
@@ -409,33 +409,33 @@ struct AwkInterpreter: Sendable {
 
   // MARK: Output
 
-  private mutating func popOutputPath(_ output: AwkPrintDestination) -> String {
-    if case .file = output { stringValue(pop()) } else { "/dev/stdout" }
+  private mutating func popOutputPath(for destination: AwkPrintDestination) -> String {
+    if case .file = destination { stringValue(pop()) } else { "/dev/stdout" }
   }
 
   private mutating func writeOutput(
-    _ text: String, to path: String, _ output: AwkPrintDestination, _ sink: inout AppletOutput
+    _ text: String, to path: String, destination output: AwkPrintDestination, into appletOutput: inout AppletOutput
   ) {
     switch (path, output) {
-    case ("/dev/stdout", _): sink.out += text.utf8
-    case ("/dev/stderr", _): sink.err += text.utf8
+    case ("/dev/stdout", _): appletOutput.out += text.utf8
+    case ("/dev/stderr", _): appletOutput.err += text.utf8
     case (_, .file(let appends)):
       let path = FileTree.absolutePath(path, from: directory)
       // The first `>` truncates the file; later writes append.
       let isFirst = opened.insert(path).inserted
-      sink.additions.append(FileWrite(path: path, bytes: Array(text.utf8), empties: isFirst && !appends))
+      appletOutput.fileWrites.append(FileWrite(path: path, bytes: Array(text.utf8), truncates: isFirst && !appends))
     case (_, .standard): break
     }
   }
 
-  func outputString(_ value: AwkValue) -> String { formatValue(value, .OFMT) }
-  func stringValue(_ value: AwkValue) -> String { formatValue(value, .CONVFMT) }
+  func outputString(_ value: AwkValue) -> String { formatValue(value, formatVariable: .OFMT) }
+  func stringValue(_ value: AwkValue) -> String { formatValue(value, formatVariable: .CONVFMT) }
 
-  private func formatValue(_ value: AwkValue, _ format: AwkBuiltinVariable) -> String {
+  private func formatValue(_ value: AwkValue, formatVariable format: AwkBuiltinVariable) -> String {
     switch value {
     case .text(let text), .input(let text): text
     case .unset: ""
-    case .number: value.formattedString(self[format].formattedString("%.6g"))
+    case .number: value.formattedString(numberFormat: self[format].formattedString(numberFormat: "%.6g"))
     }
   }
 

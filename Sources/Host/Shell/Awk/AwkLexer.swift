@@ -23,7 +23,7 @@ struct AwkLexer {
 
   init(_ text: String) { bytes = Array(text.utf8) }
 
-  mutating func advance() throws(ParseError) {
+  mutating func advanceToNextToken() throws(ParseError) {
     while at < bytes.count {
       if bytes[at] == 32 || bytes[at] == 9 || bytes[at] == 13 {
         at += 1
@@ -124,7 +124,7 @@ struct AwkLexer {
     }
     guard at < bytes.count else { throw ParseError(message: "Unexpected end of input in regex") }
     at += 1
-    try advance()
+    try advanceToNextToken()
     do throws(PosixRegex.CompileError) {
       return try PosixRegex(String(decoding: text, as: UTF8.self), isExtended: true)
     } catch {

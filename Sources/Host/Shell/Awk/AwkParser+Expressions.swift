@@ -12,7 +12,7 @@ extension AwkParser {
     else {
       return left
     }
-    try advance()
+    try advanceToNextToken()
     try skipNewlines()
     return .assign(left, sign == "=" ? "" : String(sign.dropLast()), try parseExpression())
   }
@@ -30,7 +30,7 @@ extension AwkParser {
     try skipNewlines()
     let yes = try parseExpression()
     try skipNewlines()
-    try expect(":")
+    try expectSymbol(":")
     try skipNewlines()
     return .choice(condition, yes, try parseExpression())
   }
@@ -59,9 +59,9 @@ extension AwkParser {
     var left = try parseMatch()
     while token == .name("in"), !forbidsIn {
       try countOperator()
-      try advance()
+      try advanceToNextToken()
       guard case .name(let array) = token else { throw unexpectedTokenError() }
-      try advance()
+      try advanceToNextToken()
       left = .contains([left], in: array)
     }
     return left
@@ -72,7 +72,7 @@ extension AwkParser {
     while token == .sign("~") || token == .sign("!~") {
       try countOperator()
       let isNegated = token == .sign("!~")
-      try advance()
+      try advanceToNextToken()
       left = .match(left, try parseComparison(), isNegated: isNegated)
     }
     return left
@@ -83,7 +83,7 @@ extension AwkParser {
     guard case .sign(let sign) = token, ["<", "<=", "==", "!=", ">", ">="].contains(sign),
       !(sign == ">" && forbidsGreater)
     else { return left }
-    try advance()
+    try advanceToNextToken()
     return .binary(sign, left, try parseConcatenation())
   }
 
@@ -111,7 +111,7 @@ extension AwkParser {
     while token == .sign("+") || token == .sign("-") {
       try countOperator()
       guard case .sign(let sign) = token else { break }
-      try advance()
+      try advanceToNextToken()
       left = .binary(sign, left, try parseProduct())
     }
     return left
@@ -122,7 +122,7 @@ extension AwkParser {
     while token == .sign("*") || token == .sign("/") || token == .sign("%") {
       try countOperator()
       guard case .sign(let sign) = token else { break }
-      try advance()
+      try advanceToNextToken()
       left = .binary(sign, left, try parseUnary())
     }
     return left
@@ -130,7 +130,7 @@ extension AwkParser {
 
   private mutating func parseUnary() throws(ParseError) -> AwkExpression {
     if case .sign(let sign) = token, ["!", "-", "+"].contains(sign) {
-      try advance()
+      try advanceToNextToken()
       return .unary(
         sign, try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parseUnary() })
     }
@@ -147,13 +147,13 @@ extension AwkParser {
   private mutating func parsePostfix() throws(ParseError) -> AwkExpression {
     if token == .sign("++") || token == .sign("--") {
       let by: Double = token == .sign("++") ? 1 : -1
-      try advance()
+      try advanceToNextToken()
       return .step(try parsePrimary(), by: by, isPrefix: true)
     }
     let value = try parsePrimary()
     if isAssignable(value), token == .sign("++") || token == .sign("--") {
       let by: Double = token == .sign("++") ? 1 : -1
-      try advance()
+      try advanceToNextToken()
       return .step(value, by: by, isPrefix: false)
     }
     return value
@@ -162,46 +162,46 @@ extension AwkParser {
   private mutating func parsePrimary() throws(ParseError) -> AwkExpression {
     switch token {
     case .number(let value):
-      try advance()
+      try advanceToNextToken()
       return .number(value)
     case .text(let text):
-      try advance()
+      try advanceToNextToken()
       return .text(text)
     case .sign("/"), .sign("/="): return .regex(try lexer.readRegexLiteral())
     case .sign("$"):
-      try advance()
+      try advanceToNextToken()
       if token == .sign("++") || token == .sign("--") { return .field(try parsePostfix()) }
       return .field(try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parsePrimary() })
     case .sign("("):
-      try advance()
+      try advanceToNextToken()
       let saved = (forbidsIn, forbidsGreater)
       forbidsIn = false
       forbidsGreater = false
       let values = try parseExpressionList()
       (forbidsIn, forbidsGreater) = saved
-      try expect(")")
+      try expectSymbol(")")
       if values.count > 1 {
         guard token == .name("in") else { throw unexpectedTokenError() }
-        try advance()
+        try advanceToNextToken()
         guard case .name(let array) = token else { throw unexpectedTokenError() }
-        try advance()
+        try advanceToNextToken()
         return .contains(values, in: array)
       }
       return .group(values[0])
     case .sign("-"), .sign("+"), .sign("!"): return try parseUnary()
     case .callName(let name):
-      try advance()
-      try expect("(")
+      try advanceToNextToken()
+      try expectSymbol("(")
       try skipNewlines()
       let arguments = token == .sign(")") ? [] : try parseExpressionList()
-      try expect(")")
+      try expectSymbol(")")
       return .call(name, arguments)
     case .name(let name):
-      try advance()
+      try advanceToNextToken()
       if name == "length" { return .call(name, []) }
       guard try consumeIfPresent("[") else { return .variable(name) }
       let subscripts = try parseExpressionList()
-      try expect("]")
+      try expectSymbol("]")
       return .element(name, subscripts)
     default: throw unexpectedTokenError()
     }

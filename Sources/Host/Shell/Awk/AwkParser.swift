@@ -25,17 +25,17 @@ struct AwkParser {
 
   private mutating func parseProgram() throws(ParseError) -> AwkProgram {
     var program = AwkProgram()
-    try advance()
+    try advanceToNextToken()
     while true {
       try skipTerminators()
       if token == .end { return program }
       if token == .name("function") || token == .name("func") {
-        try parseFunction(&program)
+        try parseFunction(into: &program)
       } else if token == .name("BEGIN") {
-        try advance()
+        try advanceToNextToken()
         program.begin += try parseBlock()
       } else if token == .name("END") {
-        try advance()
+        try advanceToNextToken()
         program.end += try parseBlock()
       } else {
         program.rules.append(try parseRule())
@@ -57,29 +57,29 @@ struct AwkParser {
     return AwkRule(pattern: pattern, body: token == .sign("{") ? try parseBlock() : nil)
   }
 
-  private mutating func parseFunction(_ program: inout AwkProgram) throws(ParseError) {
-    try advance()
+  private mutating func parseFunction(into program: inout AwkProgram) throws(ParseError) {
+    try advanceToNextToken()
     let name: String
     switch token {
     case .name(let text), .callName(let text): name = text
     default: throw unexpectedTokenError()
     }
-    try advance()
-    try expect("(")
+    try advanceToNextToken()
+    try expectSymbol("(")
     var parameters: [String] = []
     while case .name(let parameter) = token {
       parameters.append(parameter)
-      try advance()
+      try advanceToNextToken()
       if try !consumeIfPresent(",") { break }
       try skipNewlines()
     }
-    try expect(")")
+    try expectSymbol(")")
     try skipNewlines()
     program.functions[name] = AwkFunction(parameters: parameters, body: try parseBlock())
   }
 
   private mutating func parseBlock() throws(ParseError) -> [AwkStatement] {
-    try expect("{")
+    try expectSymbol("{")
     var statements: [AwkStatement] = []
     try skipTerminators()
     while token != .sign("}") {
@@ -87,7 +87,7 @@ struct AwkParser {
       statements.append(try parseStatement())
       try skipTerminators()
     }
-    try advance()
+    try advanceToNextToken()
     return statements
   }
 
@@ -96,13 +96,13 @@ struct AwkParser {
   private static let tooDeep = ParseError(message: "program nested too deeply")
 
   /// Runs a recursive parsing step, enforcing the nesting limit.
-  mutating func withNestingLimit<Result>(_ read: (inout AwkParser) throws(ParseError) -> Result) throws(ParseError)
+  mutating func withNestingLimit<Result>(_ parse: (inout AwkParser) throws(ParseError) -> Result) throws(ParseError)
     -> Result
   {
     depth += 1
     defer { depth -= 1 }
     if depth > 100 { throw AwkParser.tooDeep }
-    return try read(&self)
+    return try parse(&self)
   }
 
   /// Counts one more chained operator in the current statement, and throws if there are too many.
@@ -120,88 +120,88 @@ struct AwkParser {
     switch token {
     case .sign("{"): return .block(try parseBlock())
     case .name("if"), .callName("if"):
-      try advance()
-      let condition = try parseParenthesised()
-      let yes = try parseBody()
+      try advanceToNextToken()
+      let condition = try parseParenthesizedExpression()
+      let yes = try parseControlFlowBody()
       let saved = lexer
       try skipTerminators()
       if token == .name("else") {
-        try advance()
-        return .conditional(condition, yes, try parseBody())
+        try advanceToNextToken()
+        return .conditional(condition, yes, try parseControlFlowBody())
       }
       lexer = saved
       return .conditional(condition, yes, nil)
     case .name("while"), .callName("while"):
-      try advance()
-      let condition = try parseParenthesised()
-      return .loop(condition, try parseBody(), after: nil)
+      try advanceToNextToken()
+      let condition = try parseParenthesizedExpression()
+      return .loop(condition, try parseControlFlowBody(), after: nil)
     case .name("do"):
-      try advance()
-      let inner = try parseBody()
+      try advanceToNextToken()
+      let inner = try parseControlFlowBody()
       try skipTerminators()
       guard token == .name("while") || token == .callName("while") else { throw unexpectedTokenError() }
-      try advance()
-      return .loopUntil(inner, try parseParenthesised())
+      try advanceToNextToken()
+      return .loopUntil(inner, try parseParenthesizedExpression())
     case .name("for"), .callName("for"): return try parseFor()
     default: return try parseSimpleStatement()
     }
   }
 
-  private mutating func parseBody() throws(ParseError) -> AwkStatement {
+  private mutating func parseControlFlowBody() throws(ParseError) -> AwkStatement {
     try skipNewlines()
     if try consumeIfPresent(";") { return .block([]) }
     return try parseStatement()
   }
 
   private mutating func parseFor() throws(ParseError) -> AwkStatement {
-    try advance()
-    try expect("(")
+    try advanceToNextToken()
+    try expectSymbol("(")
     if case .name(let name) = token {
       let saved = lexer
-      try advance()
+      try advanceToNextToken()
       if token == .name("in") {
-        try advance()
+        try advanceToNextToken()
         if case .name(let array) = token {
-          try advance()
-          if try consumeIfPresent(")") { return .each(name, in: array, try parseBody()) }
+          try advanceToNextToken()
+          if try consumeIfPresent(")") { return .each(name, in: array, try parseControlFlowBody()) }
         }
       }
       lexer = saved
     }
     let first = token == .sign(";") ? nil : try parseSimpleStatement()
-    try expect(";")
+    try expectSymbol(";")
     let condition = token == .sign(";") ? nil : try parseExpression()
-    try expect(";")
+    try expectSymbol(";")
     let step = token == .sign(")") ? nil : try parseSimpleStatement()
-    try expect(")")
-    return .block((first.map { [$0] } ?? []) + [.loop(condition, try parseBody(), after: step)])
+    try expectSymbol(")")
+    return .block((first.map { [$0] } ?? []) + [.loop(condition, try parseControlFlowBody(), after: step)])
   }
 
   private mutating func parseSimpleStatement() throws(ParseError) -> AwkStatement {
     switch token {
     case .name("print"), .name("printf"), .callName("print"), .callName("printf"): return try parsePrint()
     case .name("next"):
-      try advance()
+      try advanceToNextToken()
       return .next
     case .name("break"):
-      try advance()
+      try advanceToNextToken()
       return .break
     case .name("continue"):
-      try advance()
+      try advanceToNextToken()
       return .continue
     case .name("exit"), .callName("exit"):
-      try advance()
+      try advanceToNextToken()
       return .exit(endsStatement ? nil : try parseExpression())
     case .name("return"), .callName("return"):
-      try advance()
+      try advanceToNextToken()
       return .give(endsStatement ? nil : try parseExpression())
     case .name("delete"):
-      try advance()
+      try advanceToNextToken()
       guard case .name(let array) = token else { throw unexpectedTokenError() }
-      try advance()
+      try advanceToNextToken()
       guard try consumeIfPresent("[") else { return .delete(array, nil) }
       let subscripts = try parseExpressionList()
-      try expect("]")
+      try expectSymbol("]")
       return .delete(array, subscripts)
     default: return .expression(try parseExpression())
     }
@@ -209,7 +209,7 @@ struct AwkParser {
 
   private mutating func parsePrint() throws(ParseError) -> AwkStatement {
     let isFormat = token == .name("printf") || token == .callName("printf")
-    try advance()
+    try advanceToNextToken()
     forbidsGreater = true
     var values: [AwkExpression] = []
     if !endsStatement && token != .sign(">") && token != .sign(">>") {
@@ -231,7 +231,7 @@ struct AwkParser {
     var target: AwkRedirection?
     if token == .sign(">") || token == .sign(">>") {
       let appends = token == .sign(">>")
-      try advance()
+      try advanceToNextToken()
       target = AwkRedirection(path: try parseConcatenation(), appends: appends)
     }
     return isFormat ? .printf(values, to: target) : .print(values, to: target)
@@ -250,10 +250,10 @@ struct AwkParser {
     return values
   }
 
-  private mutating func parseParenthesised() throws(ParseError) -> AwkExpression {
-    try expect("(")
+  private mutating func parseParenthesizedExpression() throws(ParseError) -> AwkExpression {
+    try expectSymbol("(")
     let value = try parseExpression()
-    try expect(")")
+    try expectSymbol(")")
     return value
   }
 
@@ -263,20 +263,20 @@ struct AwkParser {
     ParseError(message: token == .end ? "Unexpected end of string" : "Unexpected token")
   }
 
-  mutating func consumeIfPresent(_ sign: String) throws(ParseError) -> Bool {
-    guard token == .sign(sign) else { return false }
-    try advance()
+  mutating func consumeIfPresent(_ symbol: String) throws(ParseError) -> Bool {
+    guard token == .sign(symbol) else { return false }
+    try advanceToNextToken()
     return true
   }
 
-  mutating func expect(_ sign: String) throws(ParseError) {
-    if try !consumeIfPresent(sign) { throw unexpectedTokenError() }
+  mutating func expectSymbol(_ symbol: String) throws(ParseError) {
+    if try !consumeIfPresent(symbol) { throw unexpectedTokenError() }
   }
 
-  mutating func skipNewlines() throws(ParseError) { while token == .newline { try advance() } }
+  mutating func skipNewlines() throws(ParseError) { while token == .newline { try advanceToNextToken() } }
   private mutating func skipTerminators() throws(ParseError) {
-    while token == .newline || token == .sign(";") { try advance() }
+    while token == .newline || token == .sign(";") { try advanceToNextToken() }
   }
 
-  mutating func advance() throws(ParseError) { try lexer.advance() }
+  mutating func advanceToNextToken() throws(ParseError) { try lexer.advanceToNextToken() }
 }

@@ -11,21 +11,21 @@ enum AwkValue: Sendable {
   var number: Double {
     switch self {
     case .number(let value): value
-    case .text(let text), .input(let text): AwkValue.leadingNumber(text)
+    case .text(let text), .input(let text): AwkValue.leadingNumber(in: text)
     case .unset: 0
     }
   }
 
-  func formattedString(_ format: String) -> String {
+  func formattedString(numberFormat format: String) -> String {
     switch self {
-    case .number(let value): AwkValue.formatNumber(of: value, format)
+    case .number(let value): AwkValue.formatNumber(value, format: format)
     case .text(let text), .input(let text): text
     case .unset: ""
     }
   }
 
   /// Formats a number: integers without a fraction, other numbers with the given `printf` format.
-  static func formatNumber(of value: Double, _ format: String) -> String {
+  static func formatNumber(_ value: Double, format: String) -> String {
     if value == value.rounded(), value.magnitude < 1e16 { return String(Int64(value)) }
     guard
       case .conversion(let conversion)? = PrintfFormat(format, resolvesEscapes: false).pieces.first(where: {
@@ -48,7 +48,7 @@ enum AwkValue: Sendable {
     switch self {
     case .number(let value): value != 0
     case .text(let text): !text.isEmpty
-    case .input(let text): AwkValue.looksNumeric(text) ? AwkValue.leadingNumber(text) != 0 : !text.isEmpty
+    case .input(let text): AwkValue.looksNumeric(text) ? AwkValue.leadingNumber(in: text) != 0 : !text.isEmpty
     case .unset: false
     }
   }
@@ -59,7 +59,7 @@ enum AwkValue: Sendable {
   }
 
   /// Returns the number at the start of a string, or 0 if there is none.
-  static func leadingNumber(_ text: String) -> Double {
+  static func leadingNumber(in text: String) -> Double {
     let bytes = Array(text.utf8.drop { $0 == 32 || (9...13).contains($0) })
     return Double(String(decoding: bytes.prefix(numericPrefixLength(bytes)), as: UTF8.self)) ?? 0
   }

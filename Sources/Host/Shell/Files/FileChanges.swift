@@ -30,7 +30,7 @@ public struct FileChanges: Sendable, Equatable, Archivable {
 
   public mutating func archive(_ a: inout Archive) {
     var list = entries.map { (path: $0.key, entry: $0.value) }
-    a.list(&list, ("", nil)) { a, item in
+    a.list(&list, blank: ("", nil)) { a, item in
       var isThere = item.entry != nil
       var entry = item.entry ?? FileEntry(.directory, mode: 0, modified: .zero)
       a.field(&item.path)
@@ -41,7 +41,7 @@ public struct FileChanges: Sendable, Equatable, Archivable {
     entries = SortedMap(list.map { ($0.path, $0.entry) })
     // Journals before format 6 end here.
     if a.isReading ? a.isAtEnd : attributes.isEmpty { return }
-    a.table(&attributes, "", FileAttributes(), key: { $0.field(&$1) }, value: { $1.archive(&$0) })
+    a.table(&attributes, blankKey: "", blankValue: FileAttributes(), key: { $0.field(&$1) }, value: { $1.archive(&$0) })
   }
 }
 
@@ -72,11 +72,11 @@ extension FileTree {
 
   /// Copies into this tree the entries of `other` that differ from `base`. An entry that is overwritten is saved as
   /// `PATH.orig`, unless it is identical to the entry in `pristine`.
-  public mutating func mergeChangedEntries(_ other: FileTree, beyond base: FileTree, fresh: FileTree) {
+  public mutating func mergeChangedEntries(from other: FileTree, changedSince base: FileTree, pristine: FileTree) {
     var changes = FileChanges()
     for case (let path, let entry?) in FileChanges(from: base, to: other).entries {
       changes.entries[path] = entry
-      guard let old = entries[path], old.content != entry.content, old != fresh.entries[path] else { continue }
+      guard let old = entries[path], old.content != entry.content, old != pristine.entries[path] else { continue }
       try? move(path, to: path + ".orig")
     }
     apply(changes)

@@ -11,11 +11,11 @@ public struct FileEntry: Sendable, Equatable {
     /// A symbolic link with the path that it points to.
     case link(String)
 
-    mutating func append(_ more: [UInt8]) {
+    mutating func append(_ newBytes: [UInt8]) {
       guard case .file(var bytes) = self else { return }
       // The payload is taken out first, so that the bytes grow in place.
       self = .directory
-      bytes.append(contentsOf: more)
+      bytes.append(contentsOf: newBytes)
       self = .file(bytes)
     }
   }
@@ -73,7 +73,7 @@ public struct FileEntry: Sendable, Equatable {
     case 0: content = .directory
     case 1: content = .file(bytes)
     case 2: content = .link(String(decoding: bytes, as: UTF8.self))
-    default: a.markBroken()
+    default: a.markCorrupt()
     }
   }
 }

@@ -12,27 +12,27 @@ extension FileTree {
   }
 
   /// Returns whether the current user has the given access to a path.
-  func allowsAccess(_ use: Access, _ path: String) -> Bool {
-    guard let real = realPath(path), (try? checkAccess(use, real)) != nil else { return false }
-    return use != .write || (try? checkWritable(real)) != nil
+  func allowsAccess(_ access: Access, to path: String) -> Bool {
+    guard let real = realPath(path), (try? checkAccess(access, to: real)) != nil else { return false }
+    return access != .write || (try? checkWritable(real)) != nil
   }
 
   /// Throws if the permissions of the entry or of a parent directory deny the access.
-  func checkAccess(_ use: Access, _ real: String) throws(FileError) {
+  func checkAccess(_ access: Access, to resolvedPath: String) throws(FileError) {
     guard let user, !user.capabilities.contains(.overrideModes) else { return }
-    if real != "/" { try checkAccess(.enter, FileTree.parentDirectory(of: real)) }
-    guard let entry = entryWithoutFollowingLink(real) else { return }
+    if resolvedPath != "/" { try checkAccess(.enter, to: FileTree.parentDirectory(of: resolvedPath)) }
+    guard let entry = entryWithoutFollowingLink(resolvedPath) else { return }
     let shift: UInt16 = if entry.user == user.userID { 6 } else if user.isMemberOfGroup(entry.group) { 3 } else { 0 }
-    if (entry.mode >> shift) & use.rawValue == 0 { throw .denied }
+    if (entry.mode >> shift) & access.rawValue == 0 { throw .denied }
   }
 
   /// Throws if the entry may not be removed. In a sticky directory such as `/tmp`, only an owner may remove it.
-  func checkRemovable(_ real: String) throws(FileError) {
-    if readOnly.contains(real) { throw .busy }
-    try checkWritable(real)
-    let directory = FileTree.parentDirectory(of: real)
-    try checkAccess(.write, directory)
-    if !currentUserOwns(real), !currentUserOwns(directory), let above = entryWithoutFollowingLink(directory),
+  func checkRemovable(_ resolvedPath: String) throws(FileError) {
+    if readOnly.contains(resolvedPath) { throw .busy }
+    try checkWritable(resolvedPath)
+    let directory = FileTree.parentDirectory(of: resolvedPath)
+    try checkAccess(.write, to: directory)
+    if !currentUserOwns(resolvedPath), !currentUserOwns(directory), let above = entryWithoutFollowingLink(directory),
       above.mode & 0o1000 != 0
     {
       throw .notPermitted
@@ -40,30 +40,30 @@ extension FileTree {
   }
 
   /// Returns whether the current user owns the entry or has `CAP_FOWNER`.
-  func currentUserOwns(_ real: String) -> Bool {
-    guard let user, !user.capabilities.contains(.ownAll), let entry = entryWithoutFollowingLink(real) else {
+  func currentUserOwns(_ resolvedPath: String) -> Bool {
+    guard let user, !user.capabilities.contains(.ownAll), let entry = entryWithoutFollowingLink(resolvedPath) else {
       return true
     }
     return entry.user == user.userID
   }
 
   /// Returns whether the current user may set this owner and group. Owners may only choose among their own groups.
-  func mayChangeOwner(_ real: String, to owner: UInt32, _ group: UInt32) -> Bool {
-    guard let user, !user.capabilities.contains(.changeOwner), let entry = entryWithoutFollowingLink(real) else {
+  func mayChangeOwner(of resolvedPath: String, to owner: UInt32, group: UInt32) -> Bool {
+    guard let user, !user.capabilities.contains(.changeOwner), let entry = entryWithoutFollowingLink(resolvedPath) else {
       return true
     }
     return entry.user == user.userID && owner == entry.user && (group == entry.group || user.isMemberOfGroup(group))
   }
 
   /// Throws if the path is on a read-only mount.
-  func checkWritable(_ real: String) throws(FileError) {
-    if let kernel, !kernel.isWritable, KernelFiles.isKernelPath(real) { throw .readOnly }
+  func checkWritable(_ resolvedPath: String) throws(FileError) {
+    if let kernel, !kernel.isWritable, KernelFiles.isKernelPath(resolvedPath) { throw .readOnly }
     // The longest path that covers this one decides.
     var decisive = (length: 0, isOpen: true)
     for rule in readOnly {
       let isOpen = rule.hasPrefix("!")
       let path = isOpen ? rule.dropFirst() : rule[...]
-      guard path == "/" || real == path || real.hasPrefix(path + "/"), path.utf8.count >= decisive.length else {
+      guard path == "/" || resolvedPath == path || resolvedPath.hasPrefix(path + "/"), path.utf8.count >= decisive.length else {
         continue
       }
       decisive = (path.utf8.count, isOpen)

@@ -35,8 +35,8 @@ public struct FileTree: Sendable, Equatable {
 
   // MARK: Reading
 
-  private func storedOrKernelEntry(_ real: String) -> FileEntry? {
-    entries[real] ?? (KernelFiles.isKernelPath(real) ? kernel?.make().entries[real] : nil)
+  private func storedOrKernelEntry(_ resolvedPath: String) -> FileEntry? {
+    entries[resolvedPath] ?? (KernelFiles.isKernelPath(resolvedPath) ? kernel?.make().entries[resolvedPath] : nil)
   }
 
   /// Returns the entry at `path`, following symbolic links, or nil if there is none.
@@ -60,7 +60,7 @@ public struct FileTree: Sendable, Equatable {
   /// Returns the contents of the file at `path`.
   public func read(_ path: String) throws(FileError) -> [UInt8] {
     let real = try resolveSymlinks(path)
-    try checkAccess(.read, real)
+    try checkAccess(.read, to: real)
     guard let entry = storedOrKernelEntry(real) else { throw .notFound }
     guard case .file(let bytes) = entry.content else { throw .isDirectory }
     return bytes
@@ -77,10 +77,10 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolveSymlinks(path)
     guard let entry = storedOrKernelEntry(real) else { throw .notFound }
     guard entry.isDirectory else { throw .notDirectory }
-    try checkAccess(.read, real)
+    try checkAccess(.read, to: real)
     let prefix = real == "/" ? "/" : real + "/"
     var names: [String] = []
-    for (key, _) in entries.from(prefix) {
+    for (key, _) in entries.entries(from: prefix) {
       guard key.hasPrefix(prefix) else { break }
       let name = key.dropFirst(prefix.count)
       if !name.isEmpty && !name.contains("/") { names.append(String(name)) }
@@ -108,14 +108,14 @@ public struct FileTree: Sendable, Equatable {
 
   /// Replaces the contents of the file at `path`, creating the file if needed.
   public mutating func write(
-    _ path: String, _ bytes: [UInt8], mode: UInt16? = nil, at now: Instant
+    _ path: String, contents bytes: [UInt8], mode: UInt16? = nil, at now: Instant
   ) throws(FileError) {
     let real = try resolveForWriting(path)
     switch entries[real]?.content {
     case .directory: throw .isDirectory
     case .file(let before):
-      try checkAccess(.write, real)
-      try allocateSpace(bytes.count - before.count)
+      try checkAccess(.write, to: real)
+      try allocateSpace(byteCount: bytes.count - before.count)
       entries.update(real) { entry in
         entry.content = .file(bytes)
         entry.modified = now
@@ -127,12 +127,12 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// Appends bytes to the file at `path`, creating the file if needed.
-  public mutating func append(_ path: String, _ bytes: [UInt8], at now: Instant) throws(FileError) {
+  public mutating func append(_ path: String, contents bytes: [UInt8], at now: Instant) throws(FileError) {
     let real = try resolveForWriting(path)
-    guard let entry = entries[real] else { return try write(path, bytes, at: now) }
+    guard let entry = entries[real] else { return try write(path, contents: bytes, at: now) }
     if entry.isDirectory { throw .isDirectory }
-    try checkAccess(.write, real)
-    try allocateSpace(bytes.count)
+    try checkAccess(.write, to: real)
+    try allocateSpace(byteCount: bytes.count)
     entries.update(real) { entry in
       entry.content.append(bytes)
       entry.modified = now
@@ -176,9 +176,9 @@ public struct FileTree: Sendable, Equatable {
     if real == "/" { throw .notPermitted }
     try checkRemovable(real)
     if entry.isDirectory {
-      let inside = descendantPaths(real)
+      let inside = descendantPaths(of: real)
       if !inside.isEmpty && !recursive { throw .notEmpty }
-      for key in inside where user != nil { try checkAccess(.write, FileTree.parentDirectory(of: key)) }
+      for key in inside where user != nil { try checkAccess(.write, to: FileTree.parentDirectory(of: key)) }
       for key in inside { removeEntry(key) }
     }
     removeEntry(real)
@@ -191,14 +191,14 @@ public struct FileTree: Sendable, Equatable {
     try checkRemovable(from)
     let to = try resolveForWriting(target, followingLast: false)
     if from == to { return }
-    try checkAccess(.write, FileTree.parentDirectory(of: to))
+    try checkAccess(.write, to: FileTree.parentDirectory(of: to))
     if to.hasPrefix(from + "/") { throw .invalid }
     if let there = entries[to] {
-      if there.isDirectory && !descendantPaths(to).isEmpty { throw .notEmpty }
+      if there.isDirectory && !descendantPaths(of: to).isEmpty { throw .notEmpty }
       if there.isDirectory && !entry.isDirectory { throw .isDirectory }
       removeEntry(to)
     }
-    for key in [from] + descendantPaths(from) {
+    for key in [from] + descendantPaths(of: from) {
       let newKey = to + key.dropFirst(from.count)
       entries[newKey] = entries.removeValue(key)
       logWrite(.content, at: key)
@@ -207,7 +207,7 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// Sets the permission bits of the entry at `path`.
-  public mutating func setMode(_ path: String, _ mode: UInt16) throws(FileError) {
+  public mutating func setMode(of path: String, to mode: UInt16) throws(FileError) {
     let real = try resolveSymlinks(path)
     try checkWritable(real)
     if !currentUserOwns(real) { throw .notPermitted }
@@ -216,10 +216,10 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// Sets the owner and group of the entry at `path`, without following a final symbolic link.
-  public mutating func setOwner(_ path: String, user: UInt32, group: UInt32) throws(FileError) {
+  public mutating func setOwner(of path: String, user: UInt32, group: UInt32) throws(FileError) {
     let real = try resolveSymlinks(path, followingLast: false)
     try checkWritable(real)
-    if !mayChangeOwner(real, to: user, group) { throw .notPermitted }
+    if !mayChangeOwner(of: real, to: user, group: group) { throw .notPermitted }
     let found: Void? = entries.update(real) {
       $0.user = user
       $0.group = group
@@ -238,12 +238,12 @@ public struct FileTree: Sendable, Equatable {
   private static var longestPath: Int { 4_095 }
 
   /// Returns the disk usage in bytes of the entries whose paths satisfy the predicate.
-  public func diskUsage(where counts: (String) -> Bool = { _ in true }) -> Int {
-    entries.reduce(0) { $0 + (counts($1.key) ? FileTree.diskUsage($1.value, at: $1.key) : 0) }
+  public func diskUsage(where isIncluded: (String) -> Bool = { _ in true }) -> Int {
+    entries.reduce(0) { $0 + (isIncluded($1.key) ? FileTree.diskUsage($1.value, at: $1.key) : 0) }
   }
 
-  private static func diskUsage(_ entry: FileEntry, at real: String) -> Int {
-    let size = entrySize + real.utf8.count
+  private static func diskUsage(_ entry: FileEntry, at resolvedPath: String) -> Int {
+    let size = entrySize + resolvedPath.utf8.count
     return if case .file(let bytes) = entry.content { size + bytes.count } else { size }
   }
 
@@ -251,16 +251,16 @@ public struct FileTree: Sendable, Equatable {
   var freeSpaceForContent: Int? { freeSpace.map { max($0 - FileTree.reservedForEntries, 0) } }
 
   /// Adjusts the free space when a file grows or shrinks. Throws if the disk is full.
-  private mutating func allocateSpace(_ count: Int) throws(FileError) {
+  private mutating func allocateSpace(byteCount count: Int) throws(FileError) {
     if count > 0, let available = freeSpaceForContent, count > available { throw .noSpace }
     freeSpace = freeSpace.map { $0 - count }
   }
 
-  private mutating func insertEntry(_ entry: FileEntry, at real: String) throws(FileError) {
+  private mutating func insertEntry(_ entry: FileEntry, at resolvedPath: String) throws(FileError) {
     var entry = entry
     if let user {
-      let directory = FileTree.parentDirectory(of: real)
-      try checkAccess(.write, directory)
+      let directory = FileTree.parentDirectory(of: resolvedPath)
+      try checkAccess(.write, to: directory)
       entry.user = UInt32(clamping: user.userID)
       entry.group = UInt32(clamping: user.groupID)
       // Overwriting a virtual kernel file needs its parent directory as a stored entry.
@@ -269,25 +269,25 @@ public struct FileTree: Sendable, Equatable {
       }
     }
     let bytes = if case .file(let bytes) = entry.content { bytes.count } else { 0 }
-    let beside = FileTree.diskUsage(entry, at: real) - bytes
+    let beside = FileTree.diskUsage(entry, at: resolvedPath) - bytes
     if let available = freeSpace, beside > available { throw .noSpace }
-    try allocateSpace(bytes)
+    try allocateSpace(byteCount: bytes)
     freeSpace = freeSpace.map { $0 - beside }
-    entries[real] = entry
-    logWrite(.content, at: real)
+    entries[resolvedPath] = entry
+    logWrite(.content, at: resolvedPath)
   }
 
-  private mutating func removeEntry(_ real: String) {
-    guard let entry = entries.removeValue(real) else { return }
-    logWrite(.content, at: real)
-    if let available = freeSpace { freeSpace = available + FileTree.diskUsage(entry, at: real) }
+  private mutating func removeEntry(_ resolvedPath: String) {
+    guard let entry = entries.removeValue(resolvedPath) else { return }
+    logWrite(.content, at: resolvedPath)
+    if let available = freeSpace { freeSpace = available + FileTree.diskUsage(entry, at: resolvedPath) }
   }
 
   /// Updates the modification time of `path`, creating an empty file if it does not exist.
   public mutating func touch(_ path: String, at now: Instant) throws(FileError) {
     let real = try resolveForWriting(path)
-    if !currentUserOwns(real) { try checkAccess(.write, real) }
-    if entries.update(real, { $0.modified = now }) == nil { try write(path, [], at: now) }
+    if !currentUserOwns(real) { try checkAccess(.write, to: real) }
+    if entries.update(real, { $0.modified = now }) == nil { try write(path, contents: [], at: now) }
     logWrite(.attributes, at: real)
   }
 
@@ -325,12 +325,12 @@ public struct FileTree: Sendable, Equatable {
     normalizedPath(path.hasPrefix("/") ? path : directory + "/" + path)
   }
 
-  private func descendantPaths(_ real: String) -> [String] {
-    let prefix = real == "/" ? "/" : real + "/"
+  private func descendantPaths(of resolvedPath: String) -> [String] {
+    let prefix = resolvedPath == "/" ? "/" : resolvedPath + "/"
     var keys: [String] = []
-    for (key, _) in entries.from(prefix) {
+    for (key, _) in entries.entries(from: prefix) {
       guard key.hasPrefix(prefix) else { break }
-      if key != real { keys.append(key) }
+      if key != resolvedPath { keys.append(key) }
     }
     return keys
   }
@@ -397,7 +397,7 @@ extension FileTree: Archivable {
   /// Encodes the entries that were removed, added or changed since `old`. When reading, applies those changes.
   public mutating func archiveChanges(_ a: inout Archive, since old: FileTree) {
     a.mapChanges(
-      of: &entries, since: old.entries, "", FileEntry(.directory, mode: 0, modified: .zero),
+      of: &entries, since: old.entries, blankKey: "", blankValue: FileEntry(.directory, mode: 0, modified: .zero),
       key: { $0.field(&$1) }, value: { $1.archive(&$0) })
   }
 }

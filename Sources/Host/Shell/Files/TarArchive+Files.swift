@@ -7,7 +7,7 @@ import SimBase
 /// cover them and simulated time has no calendar date.
 extension TarArchive {
   /// Adds a file tree entry to the archive.
-  public mutating func add(_ path: String, _ entry: FileEntry) {
+  public mutating func addEntry(at path: String, entry: FileEntry) {
     let seconds = Epoch.fixed.date(entry.modified).unixNanoseconds / 1_000_000_000
     var item = Item(path: path, kind: Item.Kind(entry.content), mode: entry.mode, seconds: seconds)
     item.user = entry.user
@@ -29,7 +29,7 @@ extension TarArchive.Item.Kind {
 extension TarArchive.Item {
   /// The item's modification time, in simulated time.
   public var modified: Instant {
-    Epoch.fixed.instant(Timestamp(unixNanoseconds: Duration.seconds(seconds).nanoseconds))
+    Epoch.fixed.instant(Timestamp(unixNanoseconds: Duration.seconds(modificationSeconds).nanoseconds))
   }
 }
 
@@ -46,10 +46,10 @@ extension FileTree {
     switch item.kind {
     case .directory:
       if !isDirectory(path) { try makeDirectory(path, parents: true, at: now) }
-      try setMode(path, item.mode)
+      try setMode(of: path, to: item.mode)
     case .file(let bytes):
       if entryWithoutFollowingLink(path)?.isLink ?? false { try remove(path) }
-      try write(path, bytes, mode: item.mode, at: item.modified)
+      try write(path, contents: bytes, mode: item.mode, at: item.modified)
     case .link(let target):
       if entryWithoutFollowingLink(path) != nil { try remove(path) }
       try createSymlink(path, to: target, at: item.modified)
@@ -58,6 +58,6 @@ extension FileTree {
       copy.kind = TarArchive.Item.Kind(try contentOfHardLink(to: FileTree.normalizedPath(root + target)))
       try extract(copy, under: root, at: now)
     }
-    if keepingOwner { try setOwner(path, user: item.user, group: item.group) }
+    if keepingOwner { try setOwner(of: path, user: item.user, group: item.group) }
   }
 }

@@ -24,13 +24,13 @@ struct ArithmeticEvaluator {
   }
 
   /// Evaluates an expression and applies its assignments to `variables`. An empty expression is 0.
-  static func evaluate(_ text: String, _ variables: inout ShellVariables) throws(EvaluationError) -> Int64 {
+  static func evaluate(_ text: String, variables: inout ShellVariables) throws(EvaluationError) -> Int64 {
     var left = 10_000
-    return try evaluate(text, &variables, depth: 0, &left)
+    return try evaluate(text, variables: &variables, depth: 0, expressionsLeft: &left)
   }
 
   private static func evaluate(
-    _ text: String, _ variables: inout ShellVariables, depth: Int, _ expressionsLeft: inout Int
+    _ text: String, variables: inout ShellVariables, depth: Int, expressionsLeft: inout Int
   ) throws(EvaluationError) -> Int64 {
     // A variable may hold an expression, even itself.
     expressionsLeft -= 1
@@ -70,8 +70,8 @@ struct ArithmeticEvaluator {
         at += sign.utf8.count
         let right = try evaluateAssignment()
         let value =
-          sign == "=" ? right : try applyOperator(String(sign.dropLast()), try evaluateVariable(of: name), right)
-        assignVariable(name, value)
+          sign == "=" ? right : try applyOperator(String(sign.dropLast()), left: try evaluateVariable(named: name), right: right)
+        assignVariable(name, value: value)
         return value
       }
     }
@@ -80,7 +80,7 @@ struct ArithmeticEvaluator {
   }
 
   private mutating func evaluateTernary() throws(EvaluationError) -> Int64 {
-    let condition = try evaluateBinary(0)
+    let condition = try evaluateBinary(precedenceLevel: 0)
     guard consumeIfPresent("?") else { return condition }
     let saved = isSkipping
     isSkipping = saved || condition == 0
@@ -97,22 +97,22 @@ struct ArithmeticEvaluator {
     ["*", "/", "%"],
   ]
 
-  private mutating func evaluateBinary(_ level: Int) throws(EvaluationError) -> Int64 {
+  private mutating func evaluateBinary(precedenceLevel level: Int) throws(EvaluationError) -> Int64 {
     guard level < ArithmeticEvaluator.levels.count else { return try evaluateUnary() }
-    var left = try evaluateBinary(level + 1)
-    while let sign = takeOperator(level) {
+    var left = try evaluateBinary(precedenceLevel: level + 1)
+    while let sign = takeOperator(precedenceLevel: level) {
       let saved = isSkipping
       if sign == "||" { isSkipping = saved || left != 0 }
       if sign == "&&" { isSkipping = saved || left == 0 }
-      let right = try evaluateBinary(level + 1)
+      let right = try evaluateBinary(precedenceLevel: level + 1)
       isSkipping = saved
-      left = try applyOperator(sign, left, right)
+      left = try applyOperator(sign, left: left, right: right)
     }
     return left
   }
 
   /// Consumes and returns an operator of this precedence level, unless it is the start of a longer operator.
-  private mutating func takeOperator(_ level: Int) -> String? {
+  private mutating func takeOperator(precedenceLevel level: Int) -> String? {
     skipBlanks()
     for sign in ArithmeticEvaluator.levels[level] where isAtOperator(sign) {
       let next = at + sign.utf8.count < bytes.count ? bytes[at + sign.utf8.count] : 0
@@ -129,8 +129,8 @@ struct ArithmeticEvaluator {
     return nil
   }
 
-  private func applyOperator(_ sign: String, _ a: Int64, _ b: Int64) throws(EvaluationError) -> Int64 {
-    switch sign {
+  private func applyOperator(_ symbol: String, left a: Int64, right b: Int64) throws(EvaluationError) -> Int64 {
+    switch symbol {
     case "||": return a != 0 || b != 0 ? 1 : 0
     case "&&": return a != 0 && b != 0 ? 1 : 0
     case "|": return a | b
@@ -150,8 +150,8 @@ struct ArithmeticEvaluator {
     default:
       if b == 0 && isSkipping { return 0 }
       if b == 0 { throw EvaluationError(message: "divide by zero") }
-      if b == -1 { return sign == "/" ? 0 &- a : 0 }
-      return sign == "/" ? a / b : a % b
+      if b == -1 { return symbol == "/" ? 0 &- a : 0 }
+      return symbol == "/" ? a / b : a % b
     }
   }
 
@@ -168,8 +168,8 @@ struct ArithmeticEvaluator {
         at = start
         break
       }
-      let value = try evaluateVariable(of: name) &+ (sign == "++" ? 1 : -1)
-      assignVariable(name, value)
+      let value = try evaluateVariable(named: name) &+ (sign == "++" ? 1 : -1)
+      assignVariable(name, value: value)
       return value
     }
     if consumeIfPresent("!") { return try evaluateUnary() == 0 ? 1 : 0 }
@@ -182,10 +182,10 @@ struct ArithmeticEvaluator {
       return value
     }
     if let name = readVariableName() {
-      let value = try evaluateVariable(of: name)
+      let value = try evaluateVariable(named: name)
       for sign in ["++", "--"] where isAtOperator(sign) {
         at += 2
-        assignVariable(name, value &+ (sign == "++" ? 1 : -1))
+        assignVariable(name, value: value &+ (sign == "++" ? 1 : -1))
       }
       return value
     }
@@ -209,23 +209,23 @@ struct ArithmeticEvaluator {
     return Int64(text)
   }
 
-  private mutating func evaluateVariable(of name: String) throws(EvaluationError) -> Int64 {
+  private mutating func evaluateVariable(named name: String) throws(EvaluationError) -> Int64 {
     let text = variables[name]?.trimmed() ?? ""
     if text.isEmpty { return 0 }
     if let value = Int64(text) { return value }
-    return try ArithmeticEvaluator.evaluate(text, &variables, depth: depth, &expressionsLeft)
+    return try ArithmeticEvaluator.evaluate(text, variables: &variables, depth: depth, expressionsLeft: &expressionsLeft)
   }
 
-  private mutating func assignVariable(_ name: String, _ value: Int64) {
-    if !isSkipping { variables.set(name, String(value)) }
+  private mutating func assignVariable(_ name: String, value: Int64) {
+    if !isSkipping { variables.set(name, to: String(value)) }
   }
 
-  private func isAtOperator(_ sign: String) -> Bool { bytes[at...].starts(with: sign.utf8) }
+  private func isAtOperator(_ symbol: String) -> Bool { bytes[at...].starts(with: symbol.utf8) }
 
-  private mutating func consumeIfPresent(_ sign: String) -> Bool {
+  private mutating func consumeIfPresent(_ symbol: String) -> Bool {
     skipBlanks()
-    guard isAtOperator(sign) else { return false }
-    at += sign.utf8.count
+    guard isAtOperator(symbol) else { return false }
+    at += symbol.utf8.count
     return true
   }
 

@@ -17,9 +17,9 @@ struct ByteQueue: Sendable {
   /// Whether some bytes have not been searched for a line feed yet.
   var mayHaveLine: Bool { searched < bytes.count }
 
-  mutating func append(_ more: [UInt8]) {
+  mutating func append(_ newBytes: [UInt8]) {
     if isEmpty {
-      self = ByteQueue(more)
+      self = ByteQueue(newBytes)
       return
     }
     if start > 0 {
@@ -27,7 +27,7 @@ struct ByteQueue: Sendable {
       searched -= start
       start = 0
     }
-    bytes += more
+    bytes += newBytes
   }
 
   /// Removes and returns the next line without its line feed, or returns nil if no line is complete.

@@ -17,7 +17,7 @@ struct OpenFile: Sendable {
   }
   var kind: Kind
   /// The number of file descriptors that refer to this open file. Invariant: above zero.
-  var holders = 1
+  var referenceCount = 1
 }
 
 /// A pipe between two processes of the shell.
@@ -49,14 +49,14 @@ struct OpenFileTable: Sendable {
   // MARK: Opening and closing
 
   /// Returns whether an open file is the standard input, output or error that the shell was started with.
-  func isStandardStream(_ file: Int) -> Bool {
-    switch open[file]?.kind {
+  func isStandardStream(_ openFileID: Int) -> Bool {
+    switch open[openFileID]?.kind {
     case .input, .output: true
     default: false
     }
   }
 
-  mutating func add(_ kind: OpenFile.Kind) -> Int {
+  mutating func addOpenFile(_ kind: OpenFile.Kind) -> Int {
     lastID += 1
     open[lastID] = OpenFile(kind: kind)
     return lastID
@@ -67,7 +67,7 @@ struct OpenFileTable: Sendable {
     lastID += 1
     let pipe = lastID
     pipes[pipe] = Pipe(capacity: capacity)
-    return (add(.reader(of: pipe)), add(.writer(to: pipe)))
+    return (addOpenFile(.reader(of: pipe)), addOpenFile(.writer(to: pipe)))
   }
 
   /// Opens a here-document as a pipe that holds these bytes and has no writer.
@@ -75,15 +75,15 @@ struct OpenFileTable: Sendable {
     lastID += 1
     let pipe = lastID
     pipes[pipe] = Pipe(bytes: ByteQueue(bytes), hasWriter: false, capacity: nil)
-    return add(.reader(of: pipe))
+    return addOpenFile(.reader(of: pipe))
   }
 
-  mutating func retain(_ file: Int) { open[existing: file].holders += 1 }
+  mutating func retainOpenFile(_ openFileID: Int) { open[existing: openFileID].referenceCount += 1 }
 
-  mutating func release(_ file: Int) {
-    open[existing: file].holders -= 1
-    guard let closed = open[file], closed.holders == 0 else { return }
-    open[file] = nil
+  mutating func releaseOpenFile(_ openFileID: Int) {
+    open[existing: openFileID].referenceCount -= 1
+    guard let closed = open[openFileID], closed.referenceCount == 0 else { return }
+    open[openFileID] = nil
     switch closed.kind {
     case .reader(let pipe):
       pipes[existing: pipe].hasReader = false
@@ -103,8 +103,8 @@ struct OpenFileTable: Sendable {
   // MARK: Reading
 
   /// Returns whether a read would complete without blocking.
-  func isReadable(_ file: Int) -> Bool {
-    switch open[file]?.kind {
+  func isReadable(_ openFileID: Int) -> Bool {
+    switch open[openFileID]?.kind {
     case .input: !input.isEmpty || inputHasEnded
     case .reader(let pipe): pipes[pipe].map { !$0.bytes.isEmpty || !$0.hasWriter } ?? true
     default: true
@@ -112,8 +112,8 @@ struct OpenFileTable: Sendable {
   }
 
   /// Returns whether more data may arrive after the available data has been read.
-  func mayReceiveMore(_ file: Int) -> Bool {
-    switch open[file]?.kind {
+  func mayReceiveMore(_ openFileID: Int) -> Bool {
+    switch open[openFileID]?.kind {
     case .input: !inputHasEnded
     case .reader(let pipe): pipes[pipe]?.hasWriter ?? false
     case .zeros, .noise: true
@@ -122,14 +122,14 @@ struct OpenFileTable: Sendable {
   }
 
   /// Returns the number of unread bytes in the pipe that an open file reads from.
-  func unreadByteCount(_ file: Int) -> Int {
-    guard case .reader(let pipe)? = open[file]?.kind else { return 0 }
+  func unreadByteCount(of openFileID: Int) -> Int {
+    guard case .reader(let pipe)? = open[openFileID]?.kind else { return 0 }
     return pipes[pipe]?.bytes.count ?? 0
   }
 
   /// Reads all the data that is available now.
-  mutating func read(_ file: Int, files: FileTree, rng: inout SeededRNG) -> ReadResult {
-    switch open[file]?.kind {
+  mutating func read(_ openFileID: Int, files: FileTree, rng: inout SeededRNG) -> ReadResult {
+    switch open[openFileID]?.kind {
     case .input:
       if input.isEmpty { return inputHasEnded ? .end : .nothingYet }
       return .bytes(input.takeAll())
@@ -140,7 +140,7 @@ struct OpenFileTable: Sendable {
       return .bytes(pipes[existing: pipe].bytes.takeAll())
     case .file(let path, let offset, let appends):
       guard let bytes = try? files.read(path), offset < bytes.count else { return .end }
-      open[existing: file].kind = .file(path: path, offset: bytes.count, appends: appends)
+      open[existing: openFileID].kind = .file(path: path, offset: bytes.count, appends: appends)
       return .bytes(offset == 0 ? bytes : Array(bytes[offset...]))
     case .zeros: return .bytes([UInt8](repeating: 0, count: 4096))
     case .noise: return .bytes(rng.bytes(4096))
@@ -150,13 +150,13 @@ struct OpenFileTable: Sendable {
 
   /// Reads one line, including its newline if it has one. With `allowsPartialLine`, returns the received part of an
   /// incomplete line, since a line longer than the pipe's capacity would otherwise block forever.
-  mutating func readLine(_ file: Int, inParts: Bool = false, files: FileTree, rng: inout SeededRNG) -> ReadResult {
+  mutating func readLine(_ openFileID: Int, allowsPartialLine: Bool = false, files: FileTree, rng: inout SeededRNG) -> ReadResult {
     func takeNextLine(_ bytes: inout ByteQueue, hasEnded: Bool) -> ReadResult {
       if let line = bytes.takeLine() { return .bytes(line + [newlineByte]) }
-      if !hasEnded && (bytes.isEmpty || !inParts) { return .nothingYet }
+      if !hasEnded && (bytes.isEmpty || !allowsPartialLine) { return .nothingYet }
       return bytes.isEmpty ? .end : .bytes(bytes.takeAll())
     }
-    switch open[file]?.kind {
+    switch open[openFileID]?.kind {
     case .input: return takeNextLine(&input, hasEnded: inputHasEnded)
     case .reader(let pipe):
       let hasEnded = pipes[pipe]?.hasWriter == false
@@ -164,9 +164,9 @@ struct OpenFileTable: Sendable {
     case .file(let path, let offset, let appends):
       guard let bytes = try? files.read(path), offset < bytes.count else { return .end }
       let end = bytes.firstLineFeed(in: offset..<bytes.count).map { $0 + 1 } ?? bytes.count
-      open[existing: file].kind = .file(path: path, offset: end, appends: appends)
+      open[existing: openFileID].kind = .file(path: path, offset: end, appends: appends)
       return .bytes(Array(bytes[offset..<end]))
-    default: return read(file, files: files, rng: &rng)
+    default: return read(openFileID, files: files, rng: &rng)
     }
   }
 
@@ -175,23 +175,23 @@ struct OpenFileTable: Sendable {
   enum WriteResult { case done, noReader, failed(FileError) }
 
   /// Returns whether a write would complete without blocking.
-  func isWritable(_ file: Int) -> Bool {
-    guard case .writer(let pipe)? = open[file]?.kind, let target = pipes[pipe] else { return true }
+  func isWritable(_ openFileID: Int) -> Bool {
+    guard case .writer(let pipe)? = open[openFileID]?.kind, let target = pipes[pipe] else { return true }
     return !target.hasReader || target.capacity.map { target.bytes.count < $0 } ?? true
   }
 
   /// Writes all the bytes. A pipe accepts them even beyond its capacity, and the writer blocks afterwards.
   mutating func write(
-    _ bytes: [UInt8], to file: Int, at now: Instant, files: inout FileTree, into out: inout Outbox<ShellAction>
+    _ bytes: [UInt8], to openFileID: Int, at now: Instant, files: inout FileTree, into out: inout Outbox<ShellAction>
   ) -> WriteResult {
     if bytes.isEmpty { return .done }
-    switch open[file]?.kind {
+    switch open[openFileID]?.kind {
     case .output(let stream): out.post(.write(stream, bytes))
     case .writer(let pipe):
       guard pipes[pipe]?.hasReader == true else { return .noReader }
       pipes[existing: pipe].bytes.append(bytes)
     case .file(let path, let offset, let appends):
-      return writeRegularFile(bytes, to: path, offset, appends, file, now, &files)
+      return writeRegularFile(bytes, to: path, offset: offset, appends: appends, openFileID: openFileID, at: now, files: &files)
     case .null, .zeros, .noise: break
     case .input, .reader, nil: return .failed(.badDescriptor)
     }
@@ -199,30 +199,30 @@ struct OpenFileTable: Sendable {
   }
 
   private mutating func writeRegularFile(
-    _ bytes: [UInt8], to path: String, _ offset: Int, _ appends: Bool, _ file: Int, _ now: Instant,
-    _ files: inout FileTree
+    _ bytes: [UInt8], to path: String, offset: Int, appends: Bool, openFileID: Int, at now: Instant,
+    files: inout FileTree
   ) -> WriteResult {
     let size = files.entry(path)?.size ?? 0
     let isAtEnd = appends || offset == size
     do throws(FileError) {
       if isAtEnd {
-        try files.append(path, bytes, at: now)
+        try files.append(path, contents: bytes, at: now)
       } else if offset > size {
         // Files are not sparse here, so a gap uses disk space.
         if offset - size > files.freeSpaceForContent ?? ShellProcess.maxMemory { throw .noSpace }
-        try files.append(path, [UInt8](repeating: 0, count: offset - size) + bytes, at: now)
+        try files.append(path, contents: [UInt8](repeating: 0, count: offset - size) + bytes, at: now)
       } else {
         var whole = try files.read(path)
         whole.replaceSubrange(offset..<min(whole.count, offset + bytes.count), with: bytes)
-        try files.write(path, whole, at: now)
+        try files.write(path, contents: whole, at: now)
       }
     } catch {
       // Write the part that fits.
       let room = files.freeSpaceForContent ?? 0
-      if error == .noSpace && isAtEnd && room > 0 { try? files.append(path, Array(bytes.prefix(room)), at: now) }
+      if error == .noSpace && isAtEnd && room > 0 { try? files.append(path, contents: Array(bytes.prefix(room)), at: now) }
       return .failed(error)
     }
-    open[existing: file].kind = .file(path: path, offset: offset + bytes.count, appends: appends)
+    open[existing: openFileID].kind = .file(path: path, offset: offset + bytes.count, appends: appends)
     return .done
   }
 }

@@ -4,7 +4,7 @@ import SimBase
 extension ShellProcess {
   /// Runs a command: a function, a builtin, an applet, a script, or a program that the container or node provides.
   mutating func dispatchCommand(
-    _ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext, skippingFunctions: Bool = false
+    _ arguments: [String], task: inout ShellTask, context: inout ShellStepContext, skippingFunctions: Bool = false
   ) {
     let name = arguments[0]
     task.title = arguments.joined(separator: " ")
@@ -13,50 +13,50 @@ extension ShellProcess {
       task.positional = Array(arguments.dropFirst())
       return
     }
-    if let builtin = ShellBuiltin(rawValue: name) { return runBuiltin(builtin, arguments, &task, &context) }
-    if name.contains("/") { return runCommandAtPath(arguments, &task, &context) }
+    if let builtin = ShellBuiltin(rawValue: name) { return runBuiltin(builtin, arguments: arguments, task: &task, context: &context) }
+    if name.contains("/") { return runCommandAtPath(arguments, task: &task, context: &context) }
     if !configuration.programs.contains(name) {
-      if startApplet(arguments, &task, &context) { return }
+      if startApplet(arguments, task: &task, context: &context) { return }
       if let path = context.files.findProgram(named: name, on: task.variables["PATH"] ?? "") {
-        return runCommandAtPath([path] + arguments.dropFirst(), &task, &context)
+        return runCommandAtPath([path] + arguments.dropFirst(), task: &task, context: &context)
       }
     }
-    runExternalProgram(arguments, &task, &context)
+    runExternalProgram(arguments, task: &task, context: &context)
   }
 
   /// Runs a command given by path: a script, an applet in a standard `bin` directory, or an external program.
-  private mutating func runCommandAtPath(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext)
+  private mutating func runCommandAtPath(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext)
   {
-    let path = task.absolutePath(arguments[0])
+    let path = task.absolutePath(of: arguments[0])
     let slash = path.lastIndex(of: "/") ?? path.startIndex
     let base = String(path[path.index(after: slash)...])
     let binaries = ["/bin", "/usr/bin", "/sbin", "/usr/sbin", "/usr/local/bin"]
     if let entry = context.files.entry(path), case .file(let bytes) = entry.content, !bytes.isEmpty {
       if entry.mode & 0o111 == 0 {
-        writeError("\(arguments[0]): Permission denied", task, &context)
-        return completeCommand(&task, 126, &context)
+        writeError("\(arguments[0]): Permission denied", task: task, context: &context)
+        return completeCommand(&task, exitStatus: 126, context: &context)
       }
       // A binary cannot be executed; it is only recognised by its name.
       if !FileTree.isBinary(bytes) {
         return runScript(
-          String(decoding: bytes, as: UTF8.self), name: arguments[0], Array(arguments.dropFirst()), &task, &context)
+          String(decoding: bytes, as: UTF8.self), name: arguments[0], arguments: Array(arguments.dropFirst()), task: &task, context: &context)
       }
     }
     if context.files.isDirectory(path) {
-      writeError("\(arguments[0]): Permission denied", task, &context)
-      return completeCommand(&task, 126, &context)
+      writeError("\(arguments[0]): Permission denied", task: task, context: &context)
+      return completeCommand(&task, exitStatus: 126, context: &context)
     }
     if binaries.contains(String(path[..<slash])) {
       let bare = [base] + arguments.dropFirst()
       if let builtin = ShellBuiltin(rawValue: base), builtin.isAlsoAFile {
-        return runBuiltin(builtin, bare, &task, &context)
+        return runBuiltin(builtin, arguments: bare, task: &task, context: &context)
       }
-      if !configuration.programs.contains(base), startApplet(bare, &task, &context) { return }
+      if !configuration.programs.contains(base), startApplet(bare, task: &task, context: &context) { return }
     }
-    runExternalProgram(arguments, &task, &context)
+    runExternalProgram(arguments, task: &task, context: &context)
   }
 
-  mutating func runExternalProgram(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func runExternalProgram(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
     lastExternal += 1
     externals[lastExternal] = ExternalProcess(task: task.processID)
     let id = ExternalProcessID(number: lastExternal)
@@ -76,7 +76,7 @@ extension ShellProcess {
       var rest = parent
       rest.frames.removeLast()
       return isRunningLastCommand(rest)
-    case .collect(_, let child, _), .limited(let child, _, _): return child != task.processID
+    case .collect(_, let child, _), .awaitTimeoutChild(let child, _, _): return child != task.processID
     default: return true
     }
   }
@@ -84,7 +84,7 @@ extension ShellProcess {
   // MARK: Child shells
 
   /// Runs `sh` with a script from `-c`, from a file or from standard input.
-  mutating func runShell(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func runShell(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
     var rest = arguments.dropFirst()
     var script: String?
     var takesScript = false
@@ -99,43 +99,43 @@ extension ShellProcess {
         switch letter {
         case "c": takesScript = true
         case "s": readsInput = true
-        case "o": options.setOption(named: rest.popFirst() ?? "", word.hasPrefix("-"))
-        default: options.setOption(letter, word.hasPrefix("-"))
+        case "o": options.setOption(named: rest.popFirst() ?? "", enabled: word.hasPrefix("-"))
+        default: options.setOption(letter: letter, enabled: word.hasPrefix("-"))
         }
       }
     }
     var name = arguments[0]
     if takesScript {
       guard let text = rest.popFirst() else {
-        writeError("-c requires an argument", task, &context)
-        return completeCommand(&task, 2, &context)
+        writeError("-c requires an argument", task: task, context: &context)
+        return completeCommand(&task, exitStatus: 2, context: &context)
       }
       script = text
       if let first = rest.popFirst() { name = first }
     } else if !readsInput, let path = rest.popFirst() {
       name = path
       do throws(FileError) {
-        script = String(decoding: try context.files.read(task.absolutePath(path)), as: UTF8.self)
+        script = String(decoding: try context.files.read(task.absolutePath(of: path)), as: UTF8.self)
       } catch {
-        writeError("can't open '\(path)': \(error.message)", task, &context)
-        return completeCommand(&task, error == .notFound ? 127 : 126, &context)
+        writeError("can't open '\(path)': \(error.message)", task: task, context: &context)
+        return completeCommand(&task, exitStatus: error == .notFound ? 127 : 126, context: &context)
       }
     }
-    startNewShell(script, name: name, Array(rest), options, &task, &context)
+    startNewShell(script, name: name, arguments: Array(rest), options: options, task: &task, context: &context)
   }
 
   private mutating func runScript(
-    _ script: String, name: String, _ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext
+    _ script: String, name: String, arguments: [String], task: inout ShellTask, context: inout ShellStepContext
   ) {
     var options = ShellTask.Options()
     options.expandsBraces = script.hasPrefix("#!") && script.prefix { $0 != "\n" }.hasSuffix("bash")
-    startNewShell(script, name: name, arguments, options, &task, &context)
+    startNewShell(script, name: name, arguments: arguments, options: options, task: &task, context: &context)
   }
 
   /// Starts a new shell: in the current task if that has nothing else to run, otherwise in a child.
   private mutating func startNewShell(
-    _ script: String?, name: String, _ arguments: [String], _ options: ShellTask.Options, _ task: inout ShellTask,
-    _ context: inout ShellContext
+    _ script: String?, name: String, arguments: [String], options: ShellTask.Options, task: inout ShellTask,
+    context: inout ShellStepContext
   ) {
     let frame = script.map { context.parseScriptFrame($0) } ?? .interactive(pending: "", hasPrompted: false)
     func initializeShell(_ shell: inout ShellTask) {
@@ -145,13 +145,13 @@ extension ShellProcess {
       shell.options = options
       shell.functions = SortedMap()
       shell.variables = ShellVariables(exported: shell.variables.environment)
-      shell.isTested = false
+      shell.startedInCondition = false
     }
     if task.frames.count == 1, case .leave = task.frames[0] {
       task.frames = [frame]
       initializeShell(&task)
-    } else if canFork(&task, &context) {
-      let child = spawnChildTask(below: &task, [frame], title: task.title)
+    } else if canFork(&task, context: &context) {
+      let child = spawnChildTask(of: &task, frames: [frame], title: task.title)
       tasks.update(child, initializeShell)
       task.frames.append(.children([child]))
     }
@@ -159,15 +159,15 @@ extension ShellProcess {
 
   /// Runs `exec`. Without arguments its redirections become permanent; with arguments, the command replaces the shell.
   mutating func runExec(
-    _ arguments: [String], _ saved: [SavedDescriptor], _ task: inout ShellTask, _ context: inout ShellContext
+    _ arguments: [String], savedDescriptors saved: [SavedDescriptor], task: inout ShellTask, context: inout ShellStepContext
   ) {
-    for one in saved { if let file = one.file { openFiles.release(file) } }
-    if arguments.isEmpty { return completeCommand(&task, 0, &context) }
+    for one in saved { if let file = one.file { openFiles.releaseOpenFile(file) } }
+    if arguments.isEmpty { return completeCommand(&task, exitStatus: 0, context: &context) }
     // Frames are dropped without being undone, because control never returns to them.
     for frame in task.frames {
       switch frame {
-      case .restoreDescriptors(let others): for one in others { if let file = one.file { openFiles.release(file) } }
-      case .collect(let reader, _, _): openFiles.release(reader)
+      case .restoreDescriptors(let others): for one in others { if let file = one.file { openFiles.releaseOpenFile(file) } }
+      case .collect(let reader, _, _): openFiles.releaseOpenFile(reader)
       default: break
       }
     }
@@ -181,25 +181,25 @@ extension ShellProcess {
 
   /// Writes to a file descriptor. A closed pipe kills the task with SIGPIPE. Returns false if the disk is full.
   @discardableResult
-  mutating func write(_ bytes: [UInt8], to descriptor: Int, _ task: inout ShellTask, _ context: inout ShellContext)
+  mutating func write(_ bytes: [UInt8], to descriptor: Int, task: inout ShellTask, context: inout ShellStepContext)
     -> Bool
   {
     guard !bytes.isEmpty, let file = task.descriptors[descriptor] else { return true }
-    context.work += WorkBudget.copyCost(bytes.count)
+    context.work += WorkBudget.copyCost(byteCount: bytes.count)
     if openFiles.isStandardStream(file) { context.work += bytes.lineFeedCount * WorkBudget.perLoggedLine }
     let outcome = openFiles.write(bytes, to: file, at: context.now, files: &context.files, into: &context.out)
-    if case .noReader = outcome, task.traps[Signal.pipe] != "" { terminateTask(of: Signal.pipe, &task, &context) }
+    if case .noReader = outcome, task.traps[Signal.pipe] != "" { terminateTask(withSignal: Signal.pipe, task: &task, context: &context) }
     if case .failed(.noSpace) = outcome { return false }
     return true
   }
 
   /// Reports on standard error that a command's output could not be written because the disk is full.
-  mutating func reportDiskFull(_ name: String, _ task: inout ShellTask, _ context: inout ShellContext) {
-    write(Array("\(name): write error: \(FileError.noSpace.message)\n".utf8), to: 2, &task, &context)
+  mutating func reportDiskFull(commandName name: String, task: inout ShellTask, context: inout ShellStepContext) {
+    write(Array("\(name): write error: \(FileError.noSpace.message)\n".utf8), to: 2, task: &task, context: &context)
   }
 
   /// Writes a message to standard error, prefixed with the shell's name.
-  mutating func writeError(_ message: String, _ task: ShellTask, _ context: inout ShellContext) {
+  mutating func writeError(_ message: String, task: ShellTask, context: inout ShellStepContext) {
     guard let file = task.descriptors[2] else { return }
     let name = task.name.split(separator: "/").last.map(String.init) ?? task.name
     let text = Array("\(name): \(message)\n".utf8)
@@ -215,7 +215,7 @@ extension ShellProcess {
     var target: String
   }
 
-  func expandRedirections(_ redirections: [Redirection], _ expander: inout WordExpander) throws(WordExpander
+  func expandRedirections(_ redirections: [Redirection], expander: inout WordExpander) throws(WordExpander
     .ExpansionError)
     -> [ResolvedRedirection]
   {
@@ -229,20 +229,20 @@ extension ShellProcess {
 
   /// Applies redirections and returns the previous descriptors. On failure, reports it, undoes them and returns nil.
   mutating func applyRedirections(
-    _ redirections: [ResolvedRedirection], _ task: inout ShellTask, _ context: inout ShellContext
+    _ redirections: [ResolvedRedirection], task: inout ShellTask, context: inout ShellStepContext
   ) -> [SavedDescriptor]? {
     var saved: [SavedDescriptor] = []
     for one in redirections {
       do throws(RedirectionError) {
-        let file = try openRedirectionTarget(one, task, &context)
-        replaceDescriptor(one.descriptor, file, &task, &saved)
+        let file = try openRedirectionTarget(one, task: task, context: &context)
+        replaceDescriptor(one.descriptor, with: file, task: &task, savingPreviousIn: &saved)
         if case .both = one.kind, let file {
-          openFiles.retain(file)
-          replaceDescriptor(2, file, &task, &saved)
+          openFiles.retainOpenFile(file)
+          replaceDescriptor(2, with: file, task: &task, savingPreviousIn: &saved)
         }
       } catch {
-        restoreSavedDescriptors(saved, &task)
-        writeError(error.message, task, &context)
+        restoreSavedDescriptors(saved, task: &task)
+        writeError(error.message, task: task, context: &context)
         return nil
       }
     }
@@ -251,64 +251,64 @@ extension ShellProcess {
 
   private struct RedirectionError: Error { var message: String }
 
-  func replaceDescriptor(_ descriptor: Int, _ file: Int?, _ task: inout ShellTask, _ saved: inout [SavedDescriptor]) {
+  func replaceDescriptor(_ descriptor: Int, with openFileID: Int?, task: inout ShellTask, savingPreviousIn saved: inout [SavedDescriptor]) {
     saved.append(SavedDescriptor(descriptor: descriptor, file: task.descriptors[descriptor]))
-    task.descriptors[descriptor] = file
+    task.descriptors[descriptor] = openFileID
   }
 
   /// Restores saved file descriptors, in reverse order.
-  mutating func restoreSavedDescriptors(_ saved: [SavedDescriptor], _ task: inout ShellTask) {
+  mutating func restoreSavedDescriptors(_ saved: [SavedDescriptor], task: inout ShellTask) {
     for one in saved.reversed() {
-      if let file = task.descriptors[one.descriptor] { openFiles.release(file) }
+      if let file = task.descriptors[one.descriptor] { openFiles.releaseOpenFile(file) }
       task.descriptors[one.descriptor] = one.file
     }
   }
 
   /// Opens the target of a redirection. Returns nil if the descriptor is to be closed.
   private mutating func openRedirectionTarget(
-    _ one: ResolvedRedirection, _ task: ShellTask, _ context: inout ShellContext
+    _ redirection: ResolvedRedirection, task: ShellTask, context: inout ShellStepContext
   ) throws(RedirectionError) -> Int? {
-    switch one.kind {
-    case .here: return openFiles.openHereDocument(Array(one.target.utf8))
-    case .hereString: return openFiles.openHereDocument(Array((one.target + "\n").utf8))
+    switch redirection.kind {
+    case .here: return openFiles.openHereDocument(Array(redirection.target.utf8))
+    case .hereString: return openFiles.openHereDocument(Array((redirection.target + "\n").utf8))
     case .duplicate:
-      if one.target == "-" { return nil }
-      guard let number = Int(one.target) else {
+      if redirection.target == "-" { return nil }
+      guard let number = Int(redirection.target) else {
         // `>&file`, as in `&>file`.
         return try openRedirectionTarget(
-          ResolvedRedirection(descriptor: one.descriptor, kind: .write, target: one.target), task, &context)
+          ResolvedRedirection(descriptor: redirection.descriptor, kind: .write, target: redirection.target), task: task, context: &context)
       }
       guard let file = task.descriptors[number] else {
-        throw RedirectionError(message: "\(one.target): Bad file descriptor")
+        throw RedirectionError(message: "\(redirection.target): Bad file descriptor")
       }
-      openFiles.retain(file)
+      openFiles.retainOpenFile(file)
       return file
     case .read:
-      return try openRedirectionFile(one.target, reads: true, truncates: false, appends: false, task, &context)
+      return try openRedirectionFile(redirection.target, reads: true, truncates: false, appends: false, task: task, context: &context)
     case .write:
-      return try openRedirectionFile(one.target, reads: false, truncates: true, appends: false, task, &context)
+      return try openRedirectionFile(redirection.target, reads: false, truncates: true, appends: false, task: task, context: &context)
     case .readWrite:
-      return try openRedirectionFile(one.target, reads: false, truncates: false, appends: false, task, &context)
+      return try openRedirectionFile(redirection.target, reads: false, truncates: false, appends: false, task: task, context: &context)
     case .append:
-      return try openRedirectionFile(one.target, reads: false, truncates: false, appends: true, task, &context)
+      return try openRedirectionFile(redirection.target, reads: false, truncates: false, appends: true, task: task, context: &context)
     case .both(let append):
-      return try openRedirectionFile(one.target, reads: false, truncates: !append, appends: append, task, &context)
+      return try openRedirectionFile(redirection.target, reads: false, truncates: !append, appends: append, task: task, context: &context)
     }
   }
 
   private mutating func openRedirectionFile(
-    _ name: String, reads: Bool, truncates: Bool, appends: Bool, _ task: ShellTask, _ context: inout ShellContext
+    _ name: String, reads: Bool, truncates: Bool, appends: Bool, task: ShellTask, context: inout ShellStepContext
   ) throws(RedirectionError) -> Int {
-    let path = task.absolutePath(name)
-    if let device = openDevice(path, task) { return device }
+    let path = task.absolutePath(of: name)
+    if let device = openDevice(path, task: task) { return device }
     do throws(FileError) {
       if reads {
         _ = try context.files.read(path)
       } else if truncates || !context.files.exists(path) {
-        try context.files.write(path, [], at: context.now)
-      } else if !context.files.allowsAccess(.write, path) || context.files.isDirectory(path) {
+        try context.files.write(path, contents: [], at: context.now)
+      } else if !context.files.allowsAccess(.write, to: path) || context.files.isDirectory(path) {
         // Attempt an empty write to get the specific error.
-        try context.files.append(path, [], at: context.now)
+        try context.files.append(path, contents: [], at: context.now)
       }
     } catch {
       let verb = reads ? "open" : "create"
@@ -316,23 +316,23 @@ extension ShellProcess {
       throw RedirectionError(
         message: "can't \(verb) \(name): \(error == .notFound || error == .notDirectory ? known : error.message)")
     }
-    return openFiles.add(.file(path: path, offset: 0, appends: appends))
+    return openFiles.addOpenFile(.file(path: path, offset: 0, appends: appends))
   }
 
   /// Opens a special file such as `/dev/null` or `/dev/stdout`. Returns nil for any other path.
-  mutating func openDevice(_ path: String, _ task: ShellTask) -> Int? {
+  mutating func openDevice(_ path: String, task: ShellTask) -> Int? {
     func openFileOfDescriptor(_ descriptor: Int) -> Int? { task.descriptors[descriptor] }
     let twin: Int?
     switch path {
-    case "/dev/null": return openFiles.add(.null)
-    case "/dev/zero": return openFiles.add(.zeros)
-    case "/dev/random", "/dev/urandom": return openFiles.add(.noise)
+    case "/dev/null": return openFiles.addOpenFile(.null)
+    case "/dev/zero": return openFiles.addOpenFile(.zeros)
+    case "/dev/random", "/dev/urandom": return openFiles.addOpenFile(.noise)
     case "/dev/stdin", "/dev/fd/0", "/proc/self/fd/0": twin = openFileOfDescriptor(0)
     case "/dev/stdout", "/dev/fd/1", "/dev/tty", "/proc/self/fd/1", "/proc/1/fd/1": twin = openFileOfDescriptor(1)
     case "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2", "/proc/1/fd/2": twin = openFileOfDescriptor(2)
     default: return nil
     }
-    if let twin { openFiles.retain(twin) }
+    if let twin { openFiles.retainOpenFile(twin) }
     return twin
   }
 }
@@ -340,7 +340,7 @@ extension ShellProcess {
 extension ShellTask.Options {
   /// Sets a shell option by its letter. Returns false for an unknown option.
   @discardableResult
-  mutating func setOption(_ letter: Character, _ isOn: Bool) -> Bool {
+  mutating func setOption(letter: Character, enabled isOn: Bool) -> Bool {
     switch letter {
     case "e": exitsOnError = isOn
     case "u": failsOnUnset = isOn
@@ -354,7 +354,7 @@ extension ShellTask.Options {
 
   /// Sets a shell option by its `-o` name. Returns false for an unknown option.
   @discardableResult
-  mutating func setOption(named name: String, _ isOn: Bool) -> Bool {
+  mutating func setOption(named name: String, enabled isOn: Bool) -> Bool {
     switch name {
     case "errexit": exitsOnError = isOn
     case "nounset": failsOnUnset = isOn

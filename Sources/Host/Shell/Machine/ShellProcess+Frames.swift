@@ -2,30 +2,30 @@ import SimBase
 
 /// Executes the frames on a task's stack.
 extension ShellProcess {
-  mutating func executeFrame(_ frame: ExecutionFrame, _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func executeFrame(_ frame: ExecutionFrame, task: inout ShellTask, context: inout ShellStepContext) {
     switch frame {
-    case .begin(let command): beginCommand(command, &task, &context)
+    case .begin(let command): beginCommand(command, task: &task, context: &context)
     case .script(let commands, let next, let error):
       if next < commands.count {
         task.frames.append(.script(commands, next: next + 1, error: error))
         task.frames.append(.begin(commands[next]))
       } else if let error {
-        writeError("syntax error: \(error.message)", task, &context)
+        writeError("syntax error: \(error.message)", task: task, context: &context)
         task.status = 2
         if !task.frames.contains(where: { if case .interactive = $0 { true } else { false } }) {
-          exitTask(&task, &context)
+          exitTask(&task, context: &context)
         }
       }
     case .sequence(let commands, let next):
       guard next < commands.count else { return }
       if next + 1 < commands.count { task.frames.append(.sequence(commands, next: next + 1)) }
       task.frames.append(.begin(commands[next]))
-    case .expand(let expansion): performExpansion(expansion, &task, &context)
-    case .collect(let reader, let child, let expansion): collectSubstitution(reader, child, expansion, &task, &context)
+    case .expand(let expansion): performExpansion(expansion, task: &task, context: &context)
+    case .collect(let reader, let child, let expansion): collectSubstitutionOutput(from: reader, childID: child, expansion: expansion, task: &task, context: &context)
     case .negate: task.status = task.status == 0 ? 1 : 0
     case .then(let command, let onSuccess):
       if (task.status == 0) == onSuccess { task.frames.append(.begin(command)) }
-    case .conditional(let clauses, let otherwise): selectBranch(clauses, otherwise, &task)
+    case .conditional(let clauses, let otherwise): selectBranch(clauses, elseBranch: otherwise, task: &task)
     case .loopCondition(let loop, let status):
       if (task.status == 0) != loop.isUntil {
         task.frames += [.loopBody(loop), .begin(loop.body)]
@@ -35,16 +35,16 @@ extension ShellProcess {
     case .loopBody(let loop): task.frames += [.loopCondition(loop, status: task.status), .begin(loop.condition)]
     case .forEach(let loop, let values, let next):
       guard next < values.count else { return }
-      task.variables.set(loop.name, values[next])
+      task.variables.set(loop.name, to: values[next])
       task.frames += [.forEach(loop, values: values, next: next + 1), .begin(loop.body)]
-    case .children(let children): awaitChildren(children, &task, &context)
-    case .limited(let child, let limit, let signal):
+    case .children(let children): awaitChildren(children, task: &task, context: &context)
+    case .awaitTimeoutChild(let child, let limit, let signal):
       if !task.running.contains(child) || limit <= context.now {
         if task.running.contains(child) {
           signals.append((child, signal))
           task.frames.append(.status(configuration.hasBusybox ? 128 + signal : 124))
           if configuration.hasBusybox, signal == Signal.terminate, !task.frames.dropLast().allSatisfy(\.isExhausted) {
-            write(Array("Terminated\n".utf8), to: 2, &task, &context)
+            write(Array("Terminated\n".utf8), to: 2, task: &task, context: &context)
           }
         }
         task.frames.append(.children([child]))
@@ -52,30 +52,30 @@ extension ShellProcess {
         task.frames.append(frame)
         task.wait = .child(child, until: limit)
       }
-    case .filter: continueFilter(&task, &context)
+    case .filter: continueFilter(&task, context: &context)
     case .yes(let lines):
       task.frames.append(.yes(lines))
-      if !write(lines, to: 1, &task, &context) {
+      if !write(lines, to: 1, task: &task, context: &context) {
         task.frames.removeLast()
-        reportDiskFull("yes", &task, &context)
-        completeCommand(&task, 1, &context)
+        reportDiskFull(commandName: "yes", task: &task, context: &context)
+        completeCommand(&task, exitStatus: 1, context: &context)
       }
-    case .dispatch(let arguments): dispatchCommand(arguments, &task, &context)
-    case .xargs(let run): continueXargs(run, &task, &context)
-    case .read(let read): continueReadBuiltin(read, &task, &context)
-    case .interactive(let pending, let hasPrompted): promptAndReadLine(pending, hasPrompted, &task, &context)
+    case .dispatch(let arguments): dispatchCommand(arguments, task: &task, context: &context)
+    case .xargs(let run): continueXargs(run, task: &task, context: &context)
+    case .read(let read): continueReadBuiltin(read, task: &task, context: &context)
+    case .interactive(let pending, let hasPrompted): promptAndReadLine(pendingText: pending, hasPrompted: hasPrompted, task: &task, context: &context)
     case .status(let status): task.status = status
     case .leave:
-      unwindFrames(&task, to: 0)
-      exitTask(&task, &context)
-    case .call, .sourced, .restoreDescriptors, .restoreVariables: undoFrame(frame, &task)
+      unwindFrames(&task, toCount: 0)
+      exitTask(&task, context: &context)
+    case .call, .sourced, .restoreDescriptors, .restoreVariables: undoFrame(frame, task: &task)
     }
   }
 
   // MARK: Beginning commands
 
   private mutating func beginCommand(
-    _ command: ParsedShellCommand, _ task: inout ShellTask, _ context: inout ShellContext
+    _ command: ParsedShellCommand, task: inout ShellTask, context: inout ShellStepContext
   ) {
     switch command {
     case .simple(let simple):
@@ -85,22 +85,22 @@ extension ShellProcess {
       if isNegated { task.frames.append(.negate) }
       if stages.count == 1 {
         task.frames.append(.begin(stages[0]))
-      } else if canFork(&task, &context, count: stages.count) {
-        beginPipeline(stages, &task)
+      } else if canFork(&task, context: &context, count: stages.count) {
+        beginPipeline(stages, task: &task)
       }
     case .and(let left, let right): task.frames += [.then(right, onSuccess: true), .begin(left)]
     case .or(let left, let right): task.frames += [.then(right, onSuccess: false), .begin(left)]
     case .sequence(let commands): task.frames.append(.sequence(commands, next: 0))
     case .background(let command):
-      guard canFork(&task, &context) else { return }
-      let null = openFiles.add(.null)
-      let child = spawnChildTask(below: &task, [.begin(command)], replacing: [(0, null)])
-      openFiles.release(null)
+      guard canFork(&task, context: &context) else { return }
+      let null = openFiles.addOpenFile(.null)
+      let child = spawnChildTask(of: &task, frames: [.begin(command)], replacing: [(0, null)])
+      openFiles.releaseOpenFile(null)
       task.lastBackground = child
       task.status = 0
     case .subshell(let body):
-      guard canFork(&task, &context) else { return }
-      let child = spawnChildTask(below: &task, [.begin(body)])
+      guard canFork(&task, context: &context) else { return }
+      let child = spawnChildTask(of: &task, frames: [.begin(body)])
       task.frames.append(.children([child]))
     case .conditional(let clauses, let otherwise):
       task.frames += [.conditional(clauses[...], otherwise: otherwise), .begin(clauses[0].condition)]
@@ -116,7 +116,7 @@ extension ShellProcess {
     }
   }
 
-  private mutating func beginPipeline(_ stages: [ParsedShellCommand], _ task: inout ShellTask) {
+  private mutating func beginPipeline(_ stages: [ParsedShellCommand], task: inout ShellTask) {
     var children: [Int] = []
     var reader: Int?
     for (place, stage) in stages.enumerated() {
@@ -124,16 +124,16 @@ extension ShellProcess {
       let next = place + 1 < stages.count ? openFiles.makePipe() : nil
       if let reader { replaced.append((0, reader)) }
       if let next { replaced.append((1, next.writer)) }
-      children.append(spawnChildTask(below: &task, [.begin(stage)], replacing: replaced))
-      if let reader { openFiles.release(reader) }
-      if let next { openFiles.release(next.writer) }
+      children.append(spawnChildTask(of: &task, frames: [.begin(stage)], replacing: replaced))
+      if let reader { openFiles.releaseOpenFile(reader) }
+      if let next { openFiles.releaseOpenFile(next.writer) }
       reader = next?.reader
     }
     task.frames.append(.children(children))
   }
 
   private mutating func selectBranch(
-    _ clauses: ArraySlice<IfClause>, _ otherwise: ParsedShellCommand?, _ task: inout ShellTask
+    _ clauses: ArraySlice<IfClause>, elseBranch otherwise: ParsedShellCommand?, task: inout ShellTask
   ) {
     guard let clause = clauses.first else { return }
     if task.status == 0 {
@@ -149,21 +149,21 @@ extension ShellProcess {
     }
   }
 
-  private mutating func awaitChildren(_ children: [Int], _ task: inout ShellTask, _ context: inout ShellContext) {
-    if children.contains(where: task.running.contains) {
-      task.frames.append(.children(children))
-      task.wait = .children(children)
+  private mutating func awaitChildren(_ childIDs: [Int], task: inout ShellTask, context: inout ShellStepContext) {
+    if childIDs.contains(where: task.running.contains) {
+      task.frames.append(.children(childIDs))
+      task.wait = .children(childIDs)
       return
     }
-    let statuses = children.map { task.ended.removeValue($0) ?? 127 }
+    let statuses = childIDs.map { task.ended.removeValue($0) ?? 127 }
     let worst = task.options.failsInPipes ? statuses.last { $0 != 0 } : statuses.last
-    completeCommand(&task, worst ?? 0, &context)
+    completeCommand(&task, exitStatus: worst ?? 0, context: &context)
   }
 
   // MARK: Expansions
 
   private mutating func performExpansion(
-    _ expansion: PendingExpansion, _ task: inout ShellTask, _ context: inout ShellContext
+    _ expansion: PendingExpansion, task: inout ShellTask, context: inout ShellStepContext
   ) {
     var surroundings = task.surroundings
     surroundings.memory = configuration.memory
@@ -172,7 +172,7 @@ extension ShellProcess {
     defer { context.work += expander.bytesProduced }
     do throws(WordExpander.ExpansionError) {
       switch expansion.purpose {
-      case .simple(let command): try expandAndRunSimpleCommand(command, &expander, &task, &context)
+      case .simple(let command): try expandAndRunSimpleCommand(command, expander: &expander, task: &task, context: &context)
       case .forEach(let loop):
         let values = try loop.words.map { words throws(WordExpander.ExpansionError) in try expander.expandFields(words)
         }
@@ -180,24 +180,24 @@ extension ShellProcess {
         if (values ?? task.positional).isEmpty { task.status = 0 }
         task.frames.append(.forEach(loop, values: values ?? task.positional, next: 0))
       case .choice(let subject, let cases):
-        let chosen = try matchCase(subject, cases, &expander)
+        let chosen = try matchCase(subject, branches: cases, expander: &expander)
         task.variables = expander.variables
         if let body = chosen?.body { task.frames.append(.begin(body)) } else { task.status = 0 }
       case .redirect(let command, let redirections):
-        let resolved = try expandRedirections(redirections, &expander)
+        let resolved = try expandRedirections(redirections, expander: &expander)
         expander.releaseFiles()
         task.variables = expander.variables
-        guard let saved = applyRedirections(resolved, &task, &context) else {
-          return completeCommand(&task, 1, &context)
+        guard let saved = applyRedirections(resolved, task: &task, context: &context) else {
+          return completeCommand(&task, exitStatus: 1, context: &context)
         }
         task.frames += [.restoreDescriptors(saved), .begin(command)]
       }
     } catch {
-      handleExpansionError(error, expansion, &task, &context)
+      handleExpansionError(error, expansion: expansion, task: &task, context: &context)
     }
   }
 
-  private func matchCase(_ subject: ShellWord, _ cases: [CaseBranch], _ expander: inout WordExpander)
+  private func matchCase(_ subject: ShellWord, branches cases: [CaseBranch], expander: inout WordExpander)
     throws(WordExpander
     .ExpansionError) -> CaseBranch?
   {
@@ -209,34 +209,34 @@ extension ShellProcess {
   }
 
   private mutating func handleExpansionError(
-    _ stop: WordExpander.ExpansionError, _ expansion: PendingExpansion, _ task: inout ShellTask,
-    _ context: inout ShellContext
+    _ stop: WordExpander.ExpansionError, expansion: PendingExpansion, task: inout ShellTask,
+    context: inout ShellStepContext
   ) {
     switch stop {
     case .outOfMemory:
       memory.hasKilled = true
-      terminateTask(of: Signal.kill, &task, &context)
+      terminateTask(withSignal: Signal.kill, task: &task, context: &context)
     case .failure(let message):
-      writeError(message, task, &context)
+      writeError(message, task: task, context: &context)
       task.status = message.hasSuffix("syntax error") ? 2 : 1
-      abortCommand(&task, &context)
+      abortCommand(&task, context: &context)
     case .ask(.random, _):
       var asked = expansion
       asked.answers.append(String(context.rng.nextBelow(32_768)))
       task.frames.append(.expand(asked))
     case .ask(.output(let command), let variables):
-      guard canFork(&task, &context) else { return }
+      guard canFork(&task, context: &context) else { return }
       let pipe = openFiles.makePipe(capacity: nil)
-      let child = spawnChildTask(below: &task, [.begin(command)], replacing: [(1, pipe.writer)])
+      let child = spawnChildTask(of: &task, frames: [.begin(command)], replacing: [(1, pipe.writer)])
       tasks.update(child) { $0.variables = variables.inherited }
-      openFiles.release(pipe.writer)
+      openFiles.releaseOpenFile(pipe.writer)
       task.frames.append(.collect(reader: pipe.reader, child: child, expansion))
     }
   }
 
   /// Waits for a command substitution to end, then reads its output and restarts the expansion.
-  private mutating func collectSubstitution(
-    _ reader: Int, _ child: Int, _ expansion: PendingExpansion, _ task: inout ShellTask, _ context: inout ShellContext
+  private mutating func collectSubstitutionOutput(
+    from reader: Int, childID child: Int, expansion: PendingExpansion, task: inout ShellTask, context: inout ShellStepContext
   ) {
     guard !task.running.contains(child) else {
       task.frames.append(.collect(reader: reader, child: child, expansion))
@@ -245,7 +245,7 @@ extension ShellProcess {
     }
     var output: [UInt8] = []
     if case .bytes(let bytes) = openFiles.read(reader, files: context.files, rng: &context.rng) { output = bytes }
-    openFiles.release(reader)
+    openFiles.releaseOpenFile(reader)
     task.substitutionStatus = task.ended.removeValue(child)
     var answered = expansion
     answered.answers.append(String(decoding: output.filter { $0 != 0 }, as: UTF8.self))
@@ -253,24 +253,24 @@ extension ShellProcess {
   }
 
   private mutating func expandAndRunSimpleCommand(
-    _ command: SimpleCommand, _ expander: inout WordExpander, _ task: inout ShellTask, _ context: inout ShellContext
+    _ command: SimpleCommand, expander: inout WordExpander, task: inout ShellTask, context: inout ShellStepContext
   ) throws(WordExpander.ExpansionError) {
     let fields = try expander.expandFields(command.words)
-    let redirections = try expandRedirections(command.redirections, &expander)
+    let redirections = try expandRedirections(command.redirections, expander: &expander)
     let before = expander.variables
     expander.releaseFiles()
     for assignment in command.assignments { try expander.assign(assignment) }
-    if task.options.traces { printCommandTrace(command.assignments, fields, expander.variables, &task, &context) }
-    guard let saved = applyRedirections(redirections, &task, &context) else {
+    if task.options.traces { printCommandTrace(command.assignments, fields: fields, variables: expander.variables, task: &task, context: &context) }
+    guard let saved = applyRedirections(redirections, task: &task, context: &context) else {
       task.variables = before
-      return completeCommand(&task, 1, &context)
+      return completeCommand(&task, exitStatus: 1, context: &context)
     }
     if fields.isEmpty {
       task.variables = expander.variables
-      restoreSavedDescriptors(saved, &task)
+      restoreSavedDescriptors(saved, task: &task)
       let status = task.substitutionStatus ?? 0
       task.substitutionStatus = nil
-      return completeCommand(&task, status, &context)
+      return completeCommand(&task, exitStatus: status, context: &context)
     }
     task.variables = before
     task.substitutionStatus = nil
@@ -279,78 +279,78 @@ extension ShellProcess {
         .restoreVariables(
           command.assignments.map { SavedVariable(name: $0.name, variable: before.snapshotOfVariable($0.name)) }))
       for assignment in command.assignments {
-        task.variables.set(assignment.name, expander.variables[assignment.name] ?? "")
+        task.variables.set(assignment.name, to: expander.variables[assignment.name] ?? "")
         task.variables.export(assignment.name)
       }
     }
     if fields[0] == "exec" {
-      runExec(Array(fields.dropFirst()), saved, &task, &context)
+      runExec(Array(fields.dropFirst()), savedDescriptors: saved, task: &task, context: &context)
       return
     }
     if !saved.isEmpty { task.frames.append(.restoreDescriptors(saved)) }
-    dispatchCommand(fields, &task, &context)
+    dispatchCommand(fields, task: &task, context: &context)
   }
 
   private mutating func printCommandTrace(
-    _ assignments: [VariableAssignment], _ fields: [String], _ variables: ShellVariables, _ task: inout ShellTask,
-    _ context: inout ShellContext
+    _ assignments: [VariableAssignment], fields: [String], variables: ShellVariables, task: inout ShellTask,
+    context: inout ShellStepContext
   ) {
     let words = assignments.map { "\($0.name)=\(variables[$0.name] ?? "")" } + fields.map(quotedForTrace)
-    write(Array(((task.variables["PS4"] ?? "+ ") + words.joined(separator: " ") + "\n").utf8), to: 2, &task, &context)
+    write(Array(((task.variables["PS4"] ?? "+ ") + words.joined(separator: " ") + "\n").utf8), to: 2, task: &task, context: &context)
   }
 
-  private func quotedForTrace(_ word: String) -> String {
-    let isPlain = !word.isEmpty && word.utf8.allSatisfy { isNameByte($0) || "-./:=@%+,".utf8.contains($0) }
-    return isPlain ? word : shellQuoted(word)
+  private func quotedForTrace(_ text: String) -> String {
+    let isPlain = !text.isEmpty && text.utf8.allSatisfy { isNameByte($0) || "-./:=@%+,".utf8.contains($0) }
+    return isPlain ? text : shellQuoted(text)
   }
 
   // MARK: Command completion
 
   /// Aborts the current command after a fatal error. A non-interactive shell exits; an interactive shell prompts again.
-  private mutating func abortCommand(_ task: inout ShellTask, _ context: inout ShellContext) {
+  private mutating func abortCommand(_ task: inout ShellTask, context: inout ShellStepContext) {
     if let place = task.frames.lastIndex(where: { if case .interactive = $0 { true } else { false } }) {
-      unwindFrames(&task, to: place + 1)
+      unwindFrames(&task, toCount: place + 1)
     } else {
-      unwindFrames(&task, to: 0)
-      exitTask(&task, &context)
+      unwindFrames(&task, toCount: 0)
+      exitTask(&task, context: &context)
     }
   }
 
   /// Returns whether `count` more processes may start. If not, reports the error and aborts the command.
-  mutating func canFork(_ task: inout ShellTask, _ context: inout ShellContext, count: Int = 1) -> Bool {
+  mutating func canFork(_ task: inout ShellTask, context: inout ShellStepContext, count: Int = 1) -> Bool {
     // The calling task is removed from the table while it runs, so add 1.
     if tasks.count + 1 + count <= configuration.processes { return true }
-    writeError("can't fork: Resource temporarily unavailable", task, &context)
+    writeError("can't fork: Resource temporarily unavailable", task: task, context: &context)
     task.status = 2
-    abortCommand(&task, &context)
+    abortCommand(&task, context: &context)
     return false
   }
 
   /// Records a command's exit status and applies `set -e`.
-  mutating func completeCommand(_ task: inout ShellTask, _ status: Int, _ context: inout ShellContext) {
+  mutating func completeCommand(_ task: inout ShellTask, exitStatus status: Int, context: inout ShellStepContext) {
     task.status = status
     if status != 0, task.options.exitsOnError, !task.isInCondition {
-      unwindFrames(&task, to: 0)
-      exitTask(&task, &context)
+      unwindFrames(&task, toCount: 0)
+      exitTask(&task, context: &context)
     }
   }
 
   /// Pops frames, undoing the effects of each, until `count` frames are left.
-  mutating func unwindFrames(_ task: inout ShellTask, to count: Int) {
-    while task.frames.count > count, let frame = task.frames.popLast() { undoFrame(frame, &task) }
+  mutating func unwindFrames(_ task: inout ShellTask, toCount count: Int) {
+    while task.frames.count > count, let frame = task.frames.popLast() { undoFrame(frame, task: &task) }
   }
 
-  private mutating func undoFrame(_ frame: ExecutionFrame, _ task: inout ShellTask) {
+  private mutating func undoFrame(_ frame: ExecutionFrame, task: inout ShellTask) {
     switch frame {
-    case .restoreDescriptors(let saved): restoreSavedDescriptors(saved, &task)
-    case .restoreVariables(let saved): for one in saved { task.variables.restore(one.name, one.variable) }
+    case .restoreDescriptors(let saved): restoreSavedDescriptors(saved, task: &task)
+    case .restoreVariables(let saved): for one in saved { task.variables.restore(one.name, to: one.variable) }
     case .call(let positional, let locals):
       task.positional = positional
-      for one in locals { task.variables.restore(one.name, one.variable) }
+      for one in locals { task.variables.restore(one.name, to: one.variable) }
     case .sourced(let positional): if let positional { task.positional = positional }
-    case .collect(let reader, _, _): openFiles.release(reader)
+    case .collect(let reader, _, _): openFiles.releaseOpenFile(reader)
     case .filter:
-      if let device = task.filter?.device { openFiles.release(device) }
+      if let device = task.filter?.device { openFiles.releaseOpenFile(device) }
       task.filter = nil
     default: break
     }
@@ -359,7 +359,7 @@ extension ShellProcess {
   // MARK: Interactive use
 
   private mutating func promptAndReadLine(
-    _ pending: String, _ hasPrompted: Bool, _ task: inout ShellTask, _ context: inout ShellContext
+    pendingText pending: String, hasPrompted: Bool, task: inout ShellTask, context: inout ShellStepContext
   ) {
     guard let file = task.descriptors[0] else { return }
     if configuration.isTerminal && !hasPrompted {
@@ -367,21 +367,21 @@ extension ShellProcess {
       let first = (task.variables["PS1"] ?? #"\w \$ "#).replacing(
         #"\$"#, with: configuration.user.userID == 0 ? "#" : "$")
       let prompt = pending.isEmpty ? first.replacing(#"\w"#, with: place) : "> "
-      write(Array(prompt.utf8), to: 1, &task, &context)
+      write(Array(prompt.utf8), to: 1, task: &task, context: &context)
     }
     switch openFiles.readLine(file, files: context.files, rng: &context.rng) {
     case .nothingYet:
       task.frames.append(.interactive(pending: pending, hasPrompted: true))
       task.wait = .readable(file)
     case .end:
-      if !pending.isEmpty { runInteractiveInput(pending, isLast: true, &task, &context) }
+      if !pending.isEmpty { runInteractiveInput(pending, isLast: true, task: &task, context: &context) }
     case .bytes(let line):
-      runInteractiveInput(pending + String(decoding: line, as: UTF8.self), isLast: false, &task, &context)
+      runInteractiveInput(pending + String(decoding: line, as: UTF8.self), isLast: false, task: &task, context: &context)
     }
   }
 
   private mutating func runInteractiveInput(
-    _ text: String, isLast: Bool, _ task: inout ShellTask, _ context: inout ShellContext
+    _ text: String, isLast: Bool, task: inout ShellTask, context: inout ShellStepContext
   ) {
     context.work += text.utf8.count * WorkBudget.perParsedByte
     let (commands, error) = ShellParser.parseScript(text)
@@ -395,4 +395,4 @@ extension ShellProcess {
 }
 
 /// Wraps a string in single quotes, so that a shell reads it back unchanged.
-func shellQuoted(_ word: String) -> String { "'" + word.replacing("'", with: "'\\''") + "'" }
+func shellQuoted(_ text: String) -> String { "'" + text.replacing("'", with: "'\\''") + "'" }

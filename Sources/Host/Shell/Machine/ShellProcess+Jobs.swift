@@ -2,15 +2,15 @@ import SimBase
 
 /// The builtins for scripts, jobs, signals and command lookup.
 extension ShellProcess {
-  mutating func runSource(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func runSource(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
     guard let path = arguments.first else {
-      writeError(".: filename argument required", task, &context)
-      return completeCommand(&task, 2, &context)
+      writeError(".: filename argument required", task: task, context: &context)
+      return completeCommand(&task, exitStatus: 2, context: &context)
     }
-    let absolute = task.absolutePath(path)
+    let absolute = task.absolutePath(of: path)
     guard let text = absolute == "/dev/null" ? "" : context.files.readText(absolute) else {
-      writeError(".: can't open '\(path)': No such file or directory", task, &context)
-      return completeCommand(&task, 2, &context)
+      writeError(".: can't open '\(path)': No such file or directory", task: task, context: &context)
+      return completeCommand(&task, exitStatus: 2, context: &context)
     }
     let script = context.parseScriptFrame(text)
     task.frames.append(.sourced(positional: arguments.count > 1 ? task.positional : nil))
@@ -19,12 +19,12 @@ extension ShellProcess {
     task.frames.append(script)
   }
 
-  mutating func runWait(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func runWait(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
     var children: [Int] = []
     for word in arguments {
-      guard let child = resolveJob(word, task) else {
-        writeError("wait: \(word): no such job", task, &context)
-        return completeCommand(&task, 127, &context)
+      guard let child = resolveJob(word, task: task) else {
+        writeError("wait: \(word): no such job", task: task, context: &context)
+        return completeCommand(&task, exitStatus: 127, context: &context)
       }
       children.append(child)
     }
@@ -33,21 +33,21 @@ extension ShellProcess {
   }
 
   /// Resolves a process ID or a job specification such as `%1` to a child process.
-  func resolveJob(_ word: String, _ task: ShellTask) -> Int? {
-    if word.hasPrefix("%") {
-      if ["%%", "%+", "%-"].contains(word) { return task.lastBackground }
-      return Int(word.dropFirst()).flatMap { (1...max(1, task.running.count)).contains($0) ? $0 : nil }
+  func resolveJob(_ jobSpecification: String, task: ShellTask) -> Int? {
+    if jobSpecification.hasPrefix("%") {
+      if ["%%", "%+", "%-"].contains(jobSpecification) { return task.lastBackground }
+      return Int(jobSpecification.dropFirst()).flatMap { (1...max(1, task.running.count)).contains($0) ? $0 : nil }
         .flatMap { task.running.isEmpty ? nil : task.running[$0 - 1] }
     }
-    return Int(word).flatMap { task.running.contains($0) || task.ended.contains($0) ? $0 : nil }
+    return Int(jobSpecification).flatMap { task.running.contains($0) || task.ended.contains($0) ? $0 : nil }
   }
 
-  mutating func runTrap(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) -> Int {
+  mutating func runTrap(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Int {
     var rest = arguments[...]
     if rest.first == "--" { rest.removeFirst() }
     if rest.isEmpty {
       for (signal, command) in task.traps {
-        printLine("trap -- \(shellQuoted(command)) \(Signal.signalName(signal))", &task, &context)
+        printLine("trap -- \(shellQuoted(command)) \(Signal.signalName(forNumber: signal))", task: &task, context: &context)
       }
       return 0
     }
@@ -55,7 +55,7 @@ extension ShellProcess {
     let command = rest.first == "-" || !isReset ? rest.removeFirst() : "-"
     for word in rest {
       guard let signal = Signal.parseSignal(word) else {
-        writeError("trap: \(word): invalid signal specification", task, &context)
+        writeError("trap: \(word): invalid signal specification", task: task, context: &context)
         return 1
       }
       task.traps[signal] = isReset ? nil : command
@@ -64,31 +64,31 @@ extension ShellProcess {
   }
 
   /// Runs `kill`. The shell signals its own processes itself, and passes other targets to its container or node.
-  mutating func runKill(_ words: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
-    var rest = words.dropFirst()
+  mutating func runKill(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
+    var rest = arguments.dropFirst()
     var signal = 15
     if let option = rest.first, option.hasPrefix("-"), option.count > 1, option != "--" {
       rest.removeFirst()
       if option == "-l" {
-        printLine(Signal.all.map { "\($0.number)) SIG\($0.name)" }.joined(separator: "\n"), &task, &context)
-        return completeCommand(&task, 0, &context)
+        printLine(Signal.all.map { "\($0.number)) SIG\($0.name)" }.joined(separator: "\n"), task: &task, context: &context)
+        return completeCommand(&task, exitStatus: 0, context: &context)
       }
       let name = option == "-s" ? rest.popFirst() ?? "" : String(option.dropFirst())
       guard let number = Signal.parseSignal(name) else {
-        writeError("kill: bad signal name '\(name)'", task, &context)
-        return completeCommand(&task, 1, &context)
+        writeError("kill: bad signal name '\(name)'", task: task, context: &context)
+        return completeCommand(&task, exitStatus: 1, context: &context)
       }
       signal = number
     }
     if rest.isEmpty {
-      writeError("kill: you need to specify whom to kill", task, &context)
-      return completeCommand(&task, 1, &context)
+      writeError("kill: you need to specify whom to kill", task: task, context: &context)
+      return completeCommand(&task, exitStatus: 1, context: &context)
     }
     var targets: [Int] = []
     for word in rest where word != "--" {
       let own = Int(word).flatMap { tasks.contains($0) || $0 == task.processID ? $0 : nil }
-      guard let target = own ?? (word.hasPrefix("%") ? resolveJob(word, task) : nil) else {
-        return runExternalProgram(words, &task, &context)
+      guard let target = own ?? (word.hasPrefix("%") ? resolveJob(word, task: task) : nil) else {
+        return runExternalProgram(arguments, task: &task, context: &context)
       }
       targets.append(target)
     }
@@ -97,31 +97,31 @@ extension ShellProcess {
     for target in targets where signal != 0 && !(isShielded && target == configuration.processID) {
       signals.append((target, signal))
     }
-    completeCommand(&task, 0, &context)
+    completeCommand(&task, exitStatus: 0, context: &context)
   }
 
-  mutating func runCommandBuiltin(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
-    guard let first = arguments.first else { return completeCommand(&task, 0, &context) }
+  mutating func runCommandBuiltin(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
+    guard let first = arguments.first else { return completeCommand(&task, exitStatus: 0, context: &context) }
     if first == "-v" || first == "-V" {
       let kind: ShellBuiltin = first == "-v" ? .command : .type
       return completeCommand(
-        &task, printCommandLocations(kind, Array(arguments.dropFirst()), &task, &context), &context)
+        &task, exitStatus: printCommandLocations(for: kind, names: Array(arguments.dropFirst()), task: &task, context: &context), context: &context)
     }
     let words = first == "-p" || first == "--" ? Array(arguments.dropFirst()) : arguments
-    if words.isEmpty { return completeCommand(&task, 0, &context) }
-    dispatchCommand(words, &task, &context, skippingFunctions: true)
+    if words.isEmpty { return completeCommand(&task, exitStatus: 0, context: &context) }
+    dispatchCommand(words, task: &task, context: &context, skippingFunctions: true)
   }
 
   /// Prints where a command would be found, for `type`, `which` and `command -v`.
   mutating func printCommandLocations(
-    _ asker: ShellBuiltin, _ names: [String], _ task: inout ShellTask, _ context: inout ShellContext
+    for asker: ShellBuiltin, names: [String], task: inout ShellTask, context: inout ShellStepContext
   ) -> Int {
     var status = 0
     for name in names where name != "-a" {
       let builtin = ShellBuiltin(rawValue: name)
       var path: String?
       if name.contains("/") {
-        path = context.files.exists(task.absolutePath(name)) ? name : nil
+        path = context.files.exists(task.absolutePath(of: name)) ? name : nil
       } else if configuration.programs.contains(name) {
         path = "/usr/local/bin/\(name)"
       } else if findApplet(named: name) != nil || builtin?.isAlsoAFile == true {
@@ -130,12 +130,12 @@ extension ShellProcess {
         path = context.files.findProgram(named: name, on: task.variables["PATH"] ?? "")
       }
       switch asker {
-      case .which: if let path { printLine(path, &task, &context) } else { status = 1 }
+      case .which: if let path { printLine(path, task: &task, context: &context) } else { status = 1 }
       case .command:
         if task.functions.contains(name) || builtin != nil {
-          printLine(name, &task, &context)
+          printLine(name, task: &task, context: &context)
         } else if let path {
-          printLine(path, &task, &context)
+          printLine(path, task: &task, context: &context)
         } else {
           status = 127
         }
@@ -145,9 +145,9 @@ extension ShellProcess {
             path.map { "\($0)" }
           }
         if let what {
-          printLine("\(name) is \(what)", &task, &context)
+          printLine("\(name) is \(what)", task: &task, context: &context)
         } else {
-          printLine("\(name): not found", &task, &context)
+          printLine("\(name): not found", task: &task, context: &context)
           status = 127
         }
       }
@@ -155,7 +155,7 @@ extension ShellProcess {
     return status
   }
 
-  mutating func runGetopts(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) -> Int {
+  mutating func runGetopts(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Int {
     guard arguments.count >= 2 else { return 2 }
     let words = arguments.count > 2 ? Array(arguments.dropFirst(2)) : task.positional
     var index = max(1, task.variables["OPTIND"].flatMap { Int($0) } ?? 1)
@@ -164,44 +164,44 @@ extension ShellProcess {
     guard index <= words.count, words[index - 1].hasPrefix("-"), words[index - 1].count > 1, words[index - 1] != "--"
     else {
       if index <= words.count, words[index - 1] == "--" { index += 1 }
-      task.variables.set("OPTIND", String(index))
-      task.variables.set(name, "?")
-      task.optionPlace = 0
+      task.variables.set("OPTIND", to: String(index))
+      task.variables.set(name, to: "?")
+      task.getoptsLetterIndex = 0
       return 1
     }
     let word = Array(words[index - 1])
-    let place = (1..<word.count).contains(task.optionPlace) ? task.optionPlace : 1
+    let place = (1..<word.count).contains(task.getoptsLetterIndex) ? task.getoptsLetterIndex : 1
     let letter = word[place]
     let known = Array(arguments[0])
     let isLastLetter = place + 1 == word.count
-    task.optionPlace = isLastLetter ? 0 : place + 1
+    task.getoptsLetterIndex = isLastLetter ? 0 : place + 1
     if isLastLetter { index += 1 }
     let found = known.firstIndex(of: letter)
     if let found, letter != ":" {
-      task.variables.set(name, String(letter))
+      task.variables.set(name, to: String(letter))
       if found + 1 < known.count, known[found + 1] == ":" {
         if !isLastLetter {
-          task.variables.set("OPTARG", String(word[(place + 1)...]))
+          task.variables.set("OPTARG", to: String(word[(place + 1)...]))
           index += 1
         } else if index <= words.count {
-          task.variables.set("OPTARG", words[index - 1])
+          task.variables.set("OPTARG", to: words[index - 1])
           index += 1
         } else {
-          if known.first != ":" { writeError("option requires an argument -- \(letter)", task, &context) }
-          task.variables.set(name, known.first == ":" ? ":" : "?")
-          if known.first == ":" { task.variables.set("OPTARG", String(letter)) }
+          if known.first != ":" { writeError("option requires an argument -- \(letter)", task: task, context: &context) }
+          task.variables.set(name, to: known.first == ":" ? ":" : "?")
+          if known.first == ":" { task.variables.set("OPTARG", to: String(letter)) }
         }
-        task.optionPlace = 0
+        task.getoptsLetterIndex = 0
       }
     } else {
-      task.variables.set(name, "?")
+      task.variables.set(name, to: "?")
       if known.first == ":" {
-        task.variables.set("OPTARG", String(letter))
+        task.variables.set("OPTARG", to: String(letter))
       } else {
-        writeError("illegal option -- \(letter)", task, &context)
+        writeError("illegal option -- \(letter)", task: task, context: &context)
       }
     }
-    task.variables.set("OPTIND", String(index))
+    task.variables.set("OPTIND", to: String(index))
     return 0
   }
 
@@ -210,7 +210,7 @@ extension ShellProcess {
     guard var current = externals[id.number]?.task else { return nil }
     var earliest: Instant?
     while let parent = tasks.first(where: { $0.value.running.contains(current) }) {
-      for case .limited(let child, let until, _) in parent.value.frames where child == current {
+      for case .awaitTimeoutChild(let child, let until, _) in parent.value.frames where child == current {
         earliest = min(earliest ?? until, until)
       }
       current = parent.key
@@ -219,7 +219,7 @@ extension ShellProcess {
   }
 
   /// Runs `timeout`: starts the command in a child process and signals it if it is still running at the deadline.
-  mutating func runTimeout(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func runTimeout(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
     var rest = arguments[...]
     var signal = 15
     while let word = rest.first, word.hasPrefix("-") {
@@ -228,11 +228,11 @@ extension ShellProcess {
       if word == "-k" { rest = rest.dropFirst() }
     }
     guard let text = rest.popFirst(), let limit = Applet.parseSleepDuration(text), !rest.isEmpty else {
-      writeError("timeout: usage: timeout [-s SIG] SECS PROG ARGS", task, &context)
-      return completeCommand(&task, 1, &context)
+      writeError("timeout: usage: timeout [-s SIG] SECS PROG ARGS", task: task, context: &context)
+      return completeCommand(&task, exitStatus: 1, context: &context)
     }
-    guard canFork(&task, &context) else { return }
-    let child = spawnChildTask(below: &task, [.leave, .dispatch(Array(rest))], title: rest.joined(separator: " "))
-    task.frames.append(.limited(child: child, until: context.now + limit, signal: signal))
+    guard canFork(&task, context: &context) else { return }
+    let child = spawnChildTask(of: &task, frames: [.leave, .dispatch(Array(rest))], title: rest.joined(separator: " "))
+    task.frames.append(.awaitTimeoutChild(child: child, until: context.now + limit, signal: signal))
   }
 }

@@ -52,7 +52,7 @@ extension ShellProcess {
     UlimitResource("x", "locks", "file locks"),
   ]
 
-  mutating func runUlimit(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) -> Int {
+  mutating func runUlimit(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Int {
     var reader = OptionReader(arguments)
     var letters: [String] = []
     while let letter = reader.nextOption() { letters.append(letter) }
@@ -61,7 +61,7 @@ extension ShellProcess {
     if letters.allSatisfy({ $0 == "H" || $0 == "S" }) { letters = ["f"] }
     let meant = ShellProcess.resources.filter { letters.contains("a") || letters.contains($0.letter) }
     func failWithMessage(_ text: String) -> Int {
-      writeError(text, task, &context)
+      writeError(text, task: task, context: &context)
       return 1
     }
     guard let first = meant.first else { return failWithMessage("ulimit: unrecognized option: \(letters.last ?? "")") }
@@ -70,7 +70,7 @@ extension ShellProcess {
         let limit = task.limits[resource.name] ?? resource.usual
         let value = isHard ? limit.hard : limit.soft
         let title = meant.count > 1 ? "\(resource.title.padded(to: 32))(-\(resource.letter)) " : ""
-        printLine(title + (value < 0 ? "unlimited" : String(value / resource.unit)), &task, &context)
+        printLine(title + (value < 0 ? "unlimited" : String(value / resource.unit)), task: &task, context: &context)
       }
       return 0
     }

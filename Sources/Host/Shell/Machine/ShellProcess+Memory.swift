@@ -13,7 +13,7 @@ extension ShellProcess {
   /// The maximum number of processes in a shell, even if the container's limit is higher.
   public static let maxProcesses = 4_096
 
-  struct BudgetUsage: Sendable {
+  struct WorkBudgetUsage: Sendable {
     let at: Instant
     var frames = 0
     var work = 0
@@ -21,7 +21,7 @@ extension ShellProcess {
 
   struct MemoryAccounting: Sendable {
     /// The total memory use in bytes at the last measurement.
-    var held = 0
+    var measuredBytes = 0
     /// The amount of work, in the units of `WorkBudget`, that may be done before memory is measured again.
     var workLeft = 65_536
     /// Whether a process was OOM-killed since the last call of `takeOOMKillFlag`.
@@ -29,7 +29,7 @@ extension ShellProcess {
   }
 
   /// The memory use in bytes at the last measurement. Cheap to read, and accurate when usage is low.
-  public var lastMeasuredMemory: Int { memory.held }
+  public var lastMeasuredMemory: Int { memory.measuredBytes }
   /// The current memory use of the shell's processes in bytes, measured on each access.
   public var currentMemory: Int { measureMemory().held }
 
@@ -40,28 +40,28 @@ extension ShellProcess {
   }
 
   /// Charges a task's CPU work to the shell's work budget, and checks memory use when a measurement is due.
-  mutating func chargeWork(_ context: inout ShellContext) {
+  mutating func chargeWork(_ context: inout ShellStepContext) {
     budgetUsage.work += context.work
     memory.workLeft -= context.work
     context.work = 0
     if memory.workLeft <= 0 { enforceMemoryLimit(&context) }
   }
 
-  private mutating func enforceMemoryLimit(_ context: inout ShellContext) {
+  private mutating func enforceMemoryLimit(_ context: inout ShellStepContext) {
     while true {
       let (held, largest) = measureMemory()
-      memory.held = held
+      memory.measuredBytes = held
       // Measuring also costs work, in proportion to the memory in use.
-      budgetUsage.work += memory.held / 16
+      budgetUsage.work += memory.measuredBytes / 16
       guard held > configuration.memory, let largest else { break }
-      oomKillProcess(largest, &context)
+      oomKillProcess(largest, context: &context)
     }
-    memory.workLeft = max((configuration.memory - memory.held) / 4, memory.held / 16, 65_536)
+    memory.workLeft = max((configuration.memory - memory.measuredBytes) / 4, memory.measuredBytes / 16, 65_536)
   }
 
-  mutating func killLargestProcess(_ context: inout ShellContext) {
-    if let largest = measureMemory().largest { oomKillProcess(largest, &context) }
-    memory.held = measureMemory().held
+  mutating func killLargestProcess(_ context: inout ShellStepContext) {
+    if let largest = measureMemory().largest { oomKillProcess(largest, context: &context) }
+    memory.measuredBytes = measureMemory().held
   }
 
   private struct ProcessMemory {
@@ -89,16 +89,16 @@ extension ShellProcess {
   }
 
   /// Kills a process as the OOM killer does. If only an applet is killed and its shell continues, prints `Killed`.
-  private mutating func oomKillProcess(_ part: ProcessMemory, _ context: inout ShellContext) {
-    guard var task = tasks.removeValue(part.task) else { return }
+  private mutating func oomKillProcess(_ process: ProcessMemory, context: inout ShellStepContext) {
+    guard var task = tasks.removeValue(process.task) else { return }
     memory.hasKilled = true
-    if part.isApplet, let place = task.frames.lastIndex(where: { if case .filter = $0 { true } else { false } }) {
-      unwindFrames(&task, to: place)
+    if process.isApplet, let place = task.frames.lastIndex(where: { if case .filter = $0 { true } else { false } }) {
+      unwindFrames(&task, toCount: place)
       task.wait = nil
-      if !task.frames.allSatisfy(\.isExhausted) { write(Array("Killed\n".utf8), to: 2, &task, &context) }
-      completeCommand(&task, 128 + Signal.kill, &context)
+      if !task.frames.allSatisfy(\.isExhausted) { write(Array("Killed\n".utf8), to: 2, task: &task, context: &context) }
+      completeCommand(&task, exitStatus: 128 + Signal.kill, context: &context)
     } else {
-      terminateTask(of: Signal.kill, &task, &context)
+      terminateTask(withSignal: Signal.kill, task: &task, context: &context)
     }
     storeTask(task)
   }
@@ -107,25 +107,25 @@ extension ShellProcess {
 extension ShellTask {
   /// The memory use of the process in bytes, excluding a running applet.
   var memoryUsage: Int {
-    frames.reduce(variables.memoryUsage + (hasOwnPositional ? ShellTask.byteCount(positional) : 0)) {
+    frames.reduce(variables.memoryUsage + (hasOwnPositional ? ShellTask.byteCount(of: positional) : 0)) {
       $0 + $1.memoryUsage
     }
   }
 
-  static func byteCount(_ words: [String]) -> Int { words.reduce(0) { $0 + $1.utf8.count + MemoryLayout<String>.size } }
+  static func byteCount(of strings: [String]) -> Int { strings.reduce(0) { $0 + $1.utf8.count + MemoryLayout<String>.size } }
 }
 
 extension ExecutionFrame {
   /// The memory use in bytes of the strings in this frame.
   fileprivate var memoryUsage: Int {
     switch self {
-    case .expand(let expansion), .collect(_, _, let expansion): ShellTask.byteCount(expansion.answers)
-    case .forEach(_, let values, _): ShellTask.byteCount(values)
+    case .expand(let expansion), .collect(_, _, let expansion): ShellTask.byteCount(of: expansion.answers)
+    case .forEach(_, let values, _): ShellTask.byteCount(of: values)
     case .call(let positional, let locals):
-      locals.reduce(ShellTask.byteCount(positional)) { $0 + ($1.variable?.value?.utf8.count ?? 0) }
+      locals.reduce(ShellTask.byteCount(of: positional)) { $0 + ($1.variable?.value?.utf8.count ?? 0) }
     case .restoreVariables(let saved): saved.reduce(0) { $0 + ($1.variable?.value?.utf8.count ?? 0) }
-    case .dispatch(let words): ShellTask.byteCount(words)
-    case .xargs(let run): run.commands[run.next...].reduce(0) { $0 + ShellTask.byteCount($1) }
+    case .dispatch(let words): ShellTask.byteCount(of: words)
+    case .xargs(let run): run.commands[run.next...].reduce(0) { $0 + ShellTask.byteCount(of: $1) }
     case .read(let read): read.text.count
     case .interactive(let pending, _): pending.utf8.count
     default: 0
@@ -138,6 +138,6 @@ extension OpenFileTable {
   func bufferedByteCount(for task: ShellTask) -> Int {
     var readers = task.frames.compactMap { if case .collect(let reader, _, _) = $0 { reader } else { nil } }
     if task.parent == nil, let input = task.descriptors[0] { readers.append(input) }
-    return readers.reduce(0) { $0 + unreadByteCount($1) }
+    return readers.reduce(0) { $0 + unreadByteCount(of: $1) }
   }
 }

@@ -3,32 +3,32 @@ import SimBase
 /// The shell's scheduler: inputs wake tasks, and tasks run until all are blocked.
 extension ShellProcess {
   /// The number of frames that a task executes before the next task runs.
-  private static var slice: Int { 128 }
+  private static var framesPerTimeSlice: Int { 128 }
 
-  mutating func handleInput(_ input: ShellInput, _ context: inout ShellContext) {
+  mutating func handleInput(_ input: ShellInput, context: inout ShellStepContext) {
     switch input {
     case .start, .wake: break
     case .bytes(let bytes): openFiles.appendStandardInput(bytes)
     case .endOfInput: openFiles.endInput()
     case .signal(let number): signals.append((configuration.processID, number))
-    case .wrote(let id, let stream, let bytes): forwardExternalOutput(bytes, from: id, stream, &context)
+    case .wrote(let id, let stream, let bytes): forwardExternalOutput(bytes, from: id, stream: stream, context: &context)
     case .outOfMemory: killLargestProcess(&context)
     case .wantsInput(let id): externals.update(id.number) { $0.wantsInput = true }
     case .pausesInput(let id): externals.update(id.number) { $0.wantsInput = false }
-    case .ended(let id, let status): handleExternalExit(id, status: status, &context)
+    case .ended(let id, let status): handleExternalExit(id, status: status, context: &context)
     case .notFound(let id):
       guard let external = externals[id.number], var task = tasks.removeValue(external.task) else { return }
       externals[id.number] = nil
       task.wait = nil
       let name = String(task.title.prefix { $0 != " " })
-      writeError("\(name): not found" + (configuration.advice.map { "\n" + $0(name) } ?? ""), task, &context)
-      completeCommand(&task, 127, &context)
+      writeError("\(name): not found" + (configuration.missingCommandHint.map { "\n" + $0(name) } ?? ""), task: task, context: &context)
+      completeCommand(&task, exitStatus: 127, context: &context)
       storeTask(task)
     }
   }
 
   private mutating func forwardExternalOutput(
-    _ bytes: [UInt8], from id: ExternalProcessID, _ stream: ShellStream, _ context: inout ShellContext
+    _ bytes: [UInt8], from id: ExternalProcessID, stream: ShellStream, context: inout ShellStepContext
   ) {
     guard let external = externals[id.number], let task = tasks[external.task],
       let file = task.descriptors[stream == .output ? 1 : 2]
@@ -37,11 +37,11 @@ extension ShellProcess {
     if case .noReader = outcome { context.out.post(.signal(id, Signal.pipe)) }
   }
 
-  private mutating func handleExternalExit(_ id: ExternalProcessID, status: Int, _ context: inout ShellContext) {
+  private mutating func handleExternalExit(_ id: ExternalProcessID, status: Int, context: inout ShellStepContext) {
     guard let external = externals.removeValue(id.number) else { return }
     guard var task = tasks.removeValue(external.task) else { return }
     task.wait = nil
-    completeCommand(&task, status, &context)
+    completeCommand(&task, exitStatus: status, context: &context)
     storeTask(task)
   }
 
@@ -51,23 +51,23 @@ extension ShellProcess {
     tasks[task.processID] = task
   }
 
-  mutating func runReadyTasks(_ context: inout ShellContext) {
-    if budgetUsage.at != context.now { budgetUsage = BudgetUsage(at: context.now) }
+  mutating func runReadyTasks(_ context: inout ShellStepContext) {
+    if budgetUsage.at != context.now { budgetUsage = WorkBudgetUsage(at: context.now) }
     var budget = WorkBudget.frames - budgetUsage.frames
     var hasRun = true
     while hasRun && budget > 0 && budgetUsage.work < configuration.work {
       hasRun = false
       deliverSignals(&context)
       for id in takeRunQueue() {
-        guard canRun(id, at: context.now), var task = tasks.removeValue(id) else { continue }
+        guard canRun(taskID: id, at: context.now), var task = tasks.removeValue(id) else { continue }
         let wasWait = task.wait
         task.wait = nil
         if case .waitBuiltin(let children, let isForAll)? = wasWait {
-          let status = reapChildren(children, &task)
+          let status = reapChildren(children, of: &task)
           // `wait` without arguments returns 0, whatever the children's statuses were.
           task.status = isForAll ? 0 : status
         }
-        let used = runTimeSlice(&task, &context, limit: min(ShellProcess.slice, budget))
+        let used = runTimeSlice(&task, context: &context, frameLimit: min(ShellProcess.framesPerTimeSlice, budget))
         budget -= max(used, 1)
         budgetUsage.frames += max(used, 1)
         storeTask(task)
@@ -112,7 +112,7 @@ extension ShellProcess {
     return first
   }
 
-  private func canRun(_ id: Int, at now: Instant) -> Bool {
+  private func canRun(taskID id: Int, at now: Instant) -> Bool {
     guard tasks.contains(id) else { return false }
     func isRunning(_ child: Int) -> Bool { tasks[existing: id].running.contains(child) }
     // Borrow the task instead of copying it: a shell may have thousands of blocked tasks.
@@ -120,7 +120,7 @@ extension ShellProcess {
     case nil: true
     case .until(let alarm): alarm <= now
     case .readable(let file): openFiles.isReadable(file)
-    case .room(let file): openFiles.isWritable(file)
+    case .writable(let file): openFiles.isWritable(file)
     case .children(let children), .waitBuiltin(let children, _): !children.contains(where: isRunning)
     case .child(let child, let limit): !isRunning(child) || limit <= now
     case .external, .ended: false
@@ -128,29 +128,29 @@ extension ShellProcess {
   }
 
   /// Runs a task until it blocks, ends or uses up its time slice. Returns the number of frames executed.
-  private mutating func runTimeSlice(_ task: inout ShellTask, _ context: inout ShellContext, limit: Int) -> Int {
+  private mutating func runTimeSlice(_ task: inout ShellTask, context: inout ShellStepContext, frameLimit: Int) -> Int {
     var used = 0
     // A signal that a command sends reaches its target before the next command.
-    while used < limit, context.work < WorkBudget.timeSlice, task.wait == nil, signals.isEmpty {
+    while used < frameLimit, context.work < WorkBudget.timeSlice, task.wait == nil, signals.isEmpty {
       used += 1
       if let signal = task.pendingSignals.first {
         task.pendingSignals.removeFirst()
-        runTrapHandler(signal, &task, &context)
+        runTrapHandler(signal, task: &task, context: &context)
       } else if let frame = task.frames.popLast() {
-        executeFrame(frame, &task, &context)
-        if task.frames.count > WorkBudget.depth { terminateTask(of: Signal.segmentationFault, &task, &context) }
+        executeFrame(frame, task: &task, context: &context)
+        if task.frames.count > WorkBudget.depth { terminateTask(withSignal: Signal.segmentationFault, task: &task, context: &context) }
       } else {
-        exitTask(&task, &context)
+        exitTask(&task, context: &context)
       }
       if let output = task.descriptors[1], task.wait == nil, !openFiles.isWritable(output) {
-        task.wait = .room(output)
+        task.wait = .writable(output)
       }
     }
     return used
   }
 
   /// Forwards standard input to the external programs that asked for it. Returns whether anything was forwarded.
-  private mutating func forwardStandardInput(_ context: inout ShellContext) -> Bool {
+  private mutating func forwardStandardInput(_ context: inout ShellStepContext) -> Bool {
     var hasFed = false
     for (number, external) in externals where external.wantsInput {
       guard let file = tasks[external.task]?.descriptors[0] else { continue }
@@ -171,7 +171,7 @@ extension ShellProcess {
 
   // MARK: Signals
 
-  private mutating func deliverSignals(_ context: inout ShellContext) {
+  private mutating func deliverSignals(_ context: inout ShellStepContext) {
     let due = signals
     signals = []
     for (id, signal) in due {
@@ -180,13 +180,13 @@ extension ShellProcess {
         storeTask(task)
         continue
       }
-      handleSignal(signal, &task, &context)
+      handleSignal(signal, task: &task, context: &context)
       storeTask(task)
     }
   }
 
-  private mutating func handleSignal(_ signal: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
-    if signal == Signal.kill { return terminateTask(of: signal, &task, &context) }
+  private mutating func handleSignal(_ signal: Int, task: inout ShellTask, context: inout ShellStepContext) {
+    if signal == Signal.kill { return terminateTask(withSignal: signal, task: &task, context: &context) }
     if let command = task.traps[signal] {
       if command.isEmpty { return }
       task.pendingSignals.append(signal)
@@ -202,12 +202,12 @@ extension ShellProcess {
       return
     }
     if let place = task.frames.firstIndex(where: { if case .interactive = $0 { true } else { false } }) {
-      interruptInteractiveShell(signal, above: place, &task, &context)
+      interruptInteractiveShell(signal: signal, unwindingTo: place, task: &task, context: &context)
       return
     }
     let isFirst = configuration.isFirstProcess && task.parent == nil
     if isFirst && !runsSignalHandlingProgram(task) || !Signal.isFatal(signal) { return }
-    terminateTask(of: signal, &task, &context)
+    terminateTask(withSignal: signal, task: &task, context: &context)
   }
 
   /// Returns the external program that should receive this signal instead of the shell, because the program replaced
@@ -224,12 +224,12 @@ extension ShellProcess {
   private func runsSignalHandlingProgram(_ task: ShellTask) -> Bool {
     guard case .external? = task.wait else { return false }
     let program = task.title.prefix { $0 != " " }.split(separator: "/").last.map(String.init) ?? ""
-    return configuration.mortalPrograms.contains(program) && task.frames.allSatisfy(\.isExhausted)
+    return configuration.signalHandlingPrograms.contains(program) && task.frames.allSatisfy(\.isExhausted)
   }
 
   /// Aborts an interactive shell's command on SIGINT and prompts again. Other signals are ignored.
   private mutating func interruptInteractiveShell(
-    _ signal: Int, above place: Int, _ task: inout ShellTask, _ context: inout ShellContext
+    signal: Int, unwindingTo frameCount: Int, task: inout ShellTask, context: inout ShellStepContext
   ) {
     guard signal == Signal.interrupt else { return }
     if case .external(let id)? = task.wait {
@@ -237,15 +237,15 @@ extension ShellProcess {
       context.out.post(.signal(id, signal))
     }
     for child in task.running { signals.append((child, signal)) }
-    unwindFrames(&task, to: place)
+    unwindFrames(&task, toCount: frameCount)
     task.frames.append(.interactive(pending: "", hasPrompted: false))
     task.wait = nil
     task.status = 128 + signal
-    if configuration.isTerminal { write([newlineByte], to: 1, &task, &context) }
+    if configuration.isTerminal { write([newlineByte], to: 1, task: &task, context: &context) }
   }
 
   /// Runs the trap for a signal, preserving `$?`.
-  private mutating func runTrapHandler(_ signal: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
+  private mutating func runTrapHandler(_ signal: Int, task: inout ShellTask, context: inout ShellStepContext) {
     guard let command = task.traps[signal], !command.isEmpty else { return }
     let (commands, error) = ShellParser.parseScript(command)
     task.frames.append(.status(task.status))
@@ -253,7 +253,7 @@ extension ShellProcess {
   }
 
   /// Terminates a task with a signal, and sends the signal to its children and its external program.
-  mutating func terminateTask(of signal: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func terminateTask(withSignal signal: Int, task: inout ShellTask, context: inout ShellStepContext) {
     if case .external(let id)? = task.wait {
       externals[id.number] = nil
       context.out.post(.signal(id, signal))
@@ -261,14 +261,14 @@ extension ShellProcess {
     for child in task.running { signals.append((child, signal)) }
     task.traps[0] = nil
     task.wait = nil
-    finishTask(&task, 128 + signal, &context)
+    finishTask(&task, exitStatus: 128 + signal, context: &context)
   }
 
   // MARK: Children
 
   /// Forks a child task with the given frames, replacing the given descriptors. Returns its process ID.
   mutating func spawnChildTask(
-    below parent: inout ShellTask, _ frames: [ExecutionFrame], replacing descriptors: [(Int, Int)] = [],
+    of parent: inout ShellTask, frames: [ExecutionFrame], replacing descriptors: [(Int, Int)] = [],
     title: String? = nil
   ) -> Int {
     lastProcessID += 1
@@ -276,32 +276,32 @@ extension ShellProcess {
     child.frames = frames
     if let title { child.title = title }
     for (descriptor, file) in descriptors { child.descriptors[descriptor] = file }
-    for file in child.descriptors.values { openFiles.retain(file) }
+    for file in child.descriptors.values { openFiles.retainOpenFile(file) }
     tasks[child.processID] = child
     parent.running.append(child.processID)
     return child.processID
   }
 
   /// Reaps children that have ended and returns the exit status of the last.
-  mutating func reapChildren(_ children: [Int], _ task: inout ShellTask) -> Int {
+  mutating func reapChildren(_ childIDs: [Int], of task: inout ShellTask) -> Int {
     var status = 0
-    for child in children { status = task.ended.removeValue(child) ?? 127 }
+    for child in childIDs { status = task.ended.removeValue(child) ?? 127 }
     return status
   }
 
   /// Runs the task's EXIT trap, if it has one, and then ends the task.
-  mutating func exitTask(_ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func exitTask(_ task: inout ShellTask, context: inout ShellStepContext) {
     if let command = task.traps.removeValue(0), !command.isEmpty {
       let (commands, error) = ShellParser.parseScript(command)
       task.frames = [.leave, .status(task.status), .script(commands, next: 0, error: error)]
       return
     }
-    finishTask(&task, task.status, &context)
+    finishTask(&task, exitStatus: task.status, context: &context)
   }
 
   /// Ends a task: closes its descriptors and reports its exit status to its parent.
-  mutating func finishTask(_ task: inout ShellTask, _ status: Int, _ context: inout ShellContext) {
-    unwindFrames(&task, to: 0)
+  mutating func finishTask(_ task: inout ShellTask, exitStatus status: Int, context: inout ShellStepContext) {
+    unwindFrames(&task, toCount: 0)
     task.status = status
     task.wait = .ended
     if task.parent == nil {
@@ -309,7 +309,7 @@ extension ShellProcess {
       context.out.post(.exit(status))
       if configuration.isSession { return }
     }
-    for file in task.descriptors.values { openFiles.release(file) }
+    for file in task.descriptors.values { openFiles.releaseOpenFile(file) }
     task.descriptors = SortedMap()
     if let parent = task.parent {
       let child = task.processID
@@ -343,10 +343,10 @@ enum Signal {
     return names.first { $0.name == bare }?.number
   }
 
-  static func signalName(_ number: Int) -> String { names.first { $0.number == number }?.name ?? String(number) }
+  static func signalName(forNumber number: Int) -> String { names.first { $0.number == number }?.name ?? String(number) }
 
   static let all = names.dropFirst()
 
   /// Returns whether the default action of a signal terminates the process.
-  static func isFatal(_ number: Int) -> Bool { ![0, 17, 18, 19, 20, 28].contains(number) }
+  static func isFatal(_ signalNumber: Int) -> Bool { ![0, 17, 18, 19, 20, 28].contains(signalNumber) }
 }

@@ -2,9 +2,9 @@ import SimBase
 
 /// The builtins that set, mark and read variables.
 extension ShellProcess {
-  mutating func runSet(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) -> Int {
+  mutating func runSet(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Int {
     if arguments.isEmpty {
-      for (name, value) in task.variables.all { printLine("\(name)=\(shellQuoted(value))", &task, &context) }
+      for (name, value) in task.variables.all { printLine("\(name)=\(shellQuoted(value))", task: &task, context: &context) }
       return 0
     }
     var rest = arguments[...]
@@ -18,9 +18,9 @@ extension ShellProcess {
       for letter in word.dropFirst() {
         let isKnown =
           letter == "o"
-          ? task.options.setOption(named: rest.popFirst() ?? "", isOn) : task.options.setOption(letter, isOn)
+          ? task.options.setOption(named: rest.popFirst() ?? "", enabled: isOn) : task.options.setOption(letter: letter, enabled: isOn)
         if !isKnown {
-          writeError("set: illegal option \(word)", task, &context)
+          writeError("set: illegal option \(word)", task: task, context: &context)
           return 2
         }
       }
@@ -30,7 +30,7 @@ extension ShellProcess {
   }
 
   mutating func runExportOrReadonly(
-    _ builtin: ShellBuiltin, _ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext
+    _ builtin: ShellBuiltin, arguments: [String], task: inout ShellTask, context: inout ShellStepContext
   ) -> Int {
     let isExport = builtin == .export
     var names = arguments
@@ -39,22 +39,22 @@ extension ShellProcess {
     if names.isEmpty {
       let listed = isExport ? task.variables.environment.keys : task.variables.readOnlyNames
       for name in listed {
-        printLine("\(builtin.rawValue) \(name)=\(shellQuoted(task.variables[name] ?? ""))", &task, &context)
+        printLine("\(builtin.rawValue) \(name)=\(shellQuoted(task.variables[name] ?? ""))", task: &task, context: &context)
       }
       return 0
     }
     for word in names {
       let (name, value) = splitAssignment(word)
       guard isVariableName(name) else {
-        writeError("\(builtin.rawValue): \(word): bad variable name", task, &context)
+        writeError("\(builtin.rawValue): \(word): bad variable name", task: task, context: &context)
         return 2
       }
       if let value {
         if task.variables.isReadOnly(name) {
-          writeError("\(builtin.rawValue): \(name): is read only", task, &context)
+          writeError("\(builtin.rawValue): \(name): is read only", task: task, context: &context)
           return 2
         }
-        task.variables.set(name, value)
+        task.variables.set(name, to: value)
       }
       if isExport {
         if takesBack { task.variables.unexport(name) } else { task.variables.export(name) }
@@ -65,7 +65,7 @@ extension ShellProcess {
     return 0
   }
 
-  mutating func declareLocal(_ arguments: [String], _ task: inout ShellTask) {
+  mutating func declareLocal(_ arguments: [String], task: inout ShellTask) {
     let place = task.frames.lastIndex { if case .call = $0 { true } else { false } }
     for word in arguments {
       let (name, value) = splitAssignment(word)
@@ -73,11 +73,11 @@ extension ShellProcess {
         let saved = SavedVariable(name: name, variable: task.variables.snapshotOfVariable(name))
         task.frames[place] = .call(positional: positional, locals: [saved] + locals)
       }
-      if let value { task.variables.set(name, value) } else if place != nil { task.variables.unset(name) }
+      if let value { task.variables.set(name, to: value) } else if place != nil { task.variables.unset(name) }
     }
   }
 
-  func runUnset(_ arguments: [String], _ task: inout ShellTask) {
+  func runUnset(_ arguments: [String], task: inout ShellTask) {
     for name in arguments where name != "-v" {
       if arguments.first == "-f" {
         task.functions[name] = nil
@@ -89,29 +89,29 @@ extension ShellProcess {
 
   // MARK: Reading
 
-  mutating func beginReadBuiltin(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func beginReadBuiltin(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
     var read = PendingReadBuiltin(names: [])
     var rest = arguments[...]
     while let word = rest.first, word.hasPrefix("-"), word.count > 1 {
       rest.removeFirst()
       if word.contains("r") { read.isRaw = true }
-      if word.hasSuffix("p"), let prompt = rest.popFirst() { write(Array(prompt.utf8), to: 2, &task, &context) }
+      if word.hasSuffix("p"), let prompt = rest.popFirst() { write(Array(prompt.utf8), to: 2, task: &task, context: &context) }
       if word.hasSuffix("t") || word.hasSuffix("n") { rest = rest.dropFirst() }
     }
     read.names = rest.isEmpty ? ["REPLY"] : Array(rest)
     task.frames.append(.read(read))
   }
 
-  mutating func continueReadBuiltin(_ read: PendingReadBuiltin, _ task: inout ShellTask, _ context: inout ShellContext)
+  mutating func continueReadBuiltin(_ read: PendingReadBuiltin, task: inout ShellTask, context: inout ShellStepContext)
   {
-    guard let file = task.descriptors[0] else { return completeCommand(&task, 1, &context) }
-    switch openFiles.readLine(file, inParts: true, files: context.files, rng: &context.rng) {
+    guard let file = task.descriptors[0] else { return completeCommand(&task, exitStatus: 1, context: &context) }
+    switch openFiles.readLine(file, allowsPartialLine: true, files: context.files, rng: &context.rng) {
     case .nothingYet:
       task.frames.append(.read(read))
       task.wait = .readable(file)
     case .end:
-      assignReadVariables(read, read.text, &task)
-      completeCommand(&task, 1, &context)
+      assignReadVariables(for: read, from: read.text, task: &task)
+      completeCommand(&task, exitStatus: 1, context: &context)
     case .bytes(let line):
       var more = read
       more.text += line
@@ -126,13 +126,13 @@ extension ShellProcess {
         task.frames.append(.read(more))
         return
       }
-      assignReadVariables(read, more.text, &task)
-      completeCommand(&task, isWhole ? 0 : 1, &context)
+      assignReadVariables(for: read, from: more.text, task: &task)
+      completeCommand(&task, exitStatus: isWhole ? 0 : 1, context: &context)
     }
   }
 
   /// Splits a line into the variables of a `read` command; the last variable gets the remainder.
-  func assignReadVariables(_ read: PendingReadBuiltin, _ line: [UInt8], _ task: inout ShellTask) {
+  func assignReadVariables(for read: PendingReadBuiltin, from line: [UInt8], task: inout ShellTask) {
     let separators = Array((task.variables["IFS"] ?? " \t\n").utf8)
     func isBlank(_ byte: UInt8) -> Bool { separators.contains(byte) && (byte == 32 || byte == 9 || byte == 10) }
     var rest = line[...]
@@ -155,7 +155,7 @@ extension ShellProcess {
         rest = rest.dropFirst()
       }
       if isLast { while let last = value.last, isBlank(last) { value.removeLast() } }
-      task.variables.set(name, String(decoding: value, as: UTF8.self))
+      task.variables.set(name, to: String(decoding: value, as: UTF8.self))
     }
   }
 

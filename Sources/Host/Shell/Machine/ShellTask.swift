@@ -10,7 +10,7 @@ struct ShellTask: Sendable {
     /// Waits until an open file has data or reaches end of file.
     case readable(Int)
     /// Waits until an open file accepts more data.
-    case room(Int)
+    case writable(Int)
     case children([Int])
     /// Waits for children in the `wait` builtin, which a trapped signal interrupts.
     case waitBuiltin([Int], isForAll: Bool)
@@ -69,11 +69,11 @@ struct ShellTask: Sendable {
   var traps = SortedMap<Int, String>()
   var pendingSignals: [Int] = []
   /// Whether the task was started within a condition, so that `set -e` does not apply.
-  var isTested = false
+  var startedInCondition = false
   /// The status of the last command substitution, which becomes the status of an assignment-only command.
   var substitutionStatus: Int?
   /// The position of `getopts` within a group of option letters.
-  var optionPlace = 0
+  var getoptsLetterIndex = 0
 
   init(processID: Int, parent: Int?, name: String, title: String, variables: ShellVariables, directory: String) {
     self.processID = processID
@@ -100,12 +100,12 @@ struct ShellTask: Sendable {
     task.status = status
     task.lastBackground = lastBackground
     task.traps = SortedMap(traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })
-    task.isTested = isInCondition
+    task.startedInCondition = isInCondition
     return task
   }
 
   /// Whether the current command is being tested as a condition, so that `set -e` does not apply.
-  var isInCondition: Bool { isTested || frames.contains(where: \.testsStatus) }
+  var isInCondition: Bool { startedInCondition || frames.contains(where: \.testsStatus) }
 
   var surroundings: WordExpander.ShellState {
     WordExpander.ShellState(
@@ -114,7 +114,7 @@ struct ShellTask: Sendable {
       expandsBraces: options.expandsBraces, failsOnUnset: options.failsOnUnset)
   }
 
-  func absolutePath(_ path: String) -> String { FileTree.absolutePath(path, from: directory) }
+  func absolutePath(of path: String) -> String { FileTree.absolutePath(path, from: directory) }
 }
 
 /// A unit of pending work on a task's stack. The top frame runs first and may push more frames.
@@ -136,7 +136,7 @@ enum ExecutionFrame: Sendable {
   case forEach(ForLoop, values: [String], next: Int)
   case children([Int])
   /// Waits for the child of `timeout` and signals it at the deadline.
-  case limited(child: Int, until: Instant, signal: Int)
+  case awaitTimeoutChild(child: Int, until: Instant, signal: Int)
   case call(positional: [String], locals: [SavedVariable])
   /// Marks the end of a sourced file, which is where `return` unwinds to.
   case sourced(positional: [String]?)

@@ -11,16 +11,16 @@ struct ShellVariables: Sendable {
     fileprivate var generation: Int32 = 0
 
     /// Sets the value and returns the change in this process's memory use, in bytes.
-    fileprivate mutating func setValue(_ value: String, in generation: Int32) -> Int {
+    fileprivate mutating func setValue(_ value: String, atSubshellDepth generation: Int32) -> Int {
       defer {
         self.value = value
         self.generation = generation
       }
-      return value.utf8.count - memoryFootprint(in: generation)
+      return value.utf8.count - memoryFootprint(atSubshellDepth: generation)
     }
 
     /// Returns the bytes that the value adds to a process's memory use; an inherited value counts as 0.
-    fileprivate func memoryFootprint(in generation: Int32) -> Int {
+    fileprivate func memoryFootprint(atSubshellDepth generation: Int32) -> Int {
       self.generation == generation ? value?.utf8.count ?? 0 : 0
     }
   }
@@ -51,19 +51,19 @@ struct ShellVariables: Sendable {
     return variables
   }
 
-  mutating func set(_ name: String, _ value: String) {
-    memoryUsage += table[name, default: Variable()].setValue(value, in: generation)
+  mutating func set(_ name: String, to value: String) {
+    memoryUsage += table[name, default: Variable()].setValue(value, atSubshellDepth: generation)
   }
-  mutating func unset(_ name: String) { restore(name, nil) }
+  mutating func unset(_ name: String) { restore(name, to: nil) }
   mutating func export(_ name: String) { table[name, default: Variable()].isExported = true }
   mutating func unexport(_ name: String) { table.update(name) { $0.isExported = false } }
   mutating func makeReadOnly(_ name: String) { table[name, default: Variable()].isReadOnly = true }
 
   /// Returns a variable's value and flags, for a later `restore`.
   func snapshotOfVariable(_ name: String) -> Variable? { table[name] }
-  mutating func restore(_ name: String, _ variable: Variable?) {
+  mutating func restore(_ name: String, to variable: Variable?) {
     memoryUsage +=
-      (variable?.memoryFootprint(in: generation) ?? 0) - (table[name]?.memoryFootprint(in: generation) ?? 0)
+      (variable?.memoryFootprint(atSubshellDepth: generation) ?? 0) - (table[name]?.memoryFootprint(atSubshellDepth: generation) ?? 0)
     table[name] = variable
   }
 

@@ -39,14 +39,14 @@ struct WordExpander {
     var memory = Int.max
   }
 
-  private enum Segment {
+  private enum ExpandedSegment {
     case text(String, isQuoted: Bool)
     /// The result of an unquoted expansion, which is subject to field splitting.
-    case loose(String)
+    case unquoted(String)
     case boundary
   }
 
-  private typealias Piece = (text: String, isQuoted: Bool)
+  private typealias TextSegment = (text: String, isQuoted: Bool)
 
   let surroundings: ShellState
   /// The file tree for globbing. It is released after expansion, so that later writes do not copy it.
@@ -74,12 +74,12 @@ struct WordExpander {
     var fields: [String] = []
     for word in words {
       if let text = word.plainText {
-        try chargeMemory(text.utf8.count)
+        try chargeMemory(byteCount: text.utf8.count)
         fields.append(text)
       } else if surroundings.expandsBraces, let alternatives = try expandBraces(in: word) {
-        for word in alternatives { try appendFields(word, to: &fields) }
+        for word in alternatives { try appendFields(of: word, to: &fields) }
       } else {
-        try appendFields(word, to: &fields)
+        try appendFields(of: word, to: &fields)
       }
     }
     return fields
@@ -87,27 +87,27 @@ struct WordExpander {
 
   private mutating func expandBraces(in word: ShellWord) throws(ExpansionError) -> [ShellWord]? {
     do throws(BraceExpansion.TooLargeError) {
-      return try BraceExpansion.expand(of: word, memory: surroundings.memory - bytesProduced)
+      return try BraceExpansion.expand(word, memoryLimit: surroundings.memory - bytesProduced)
     } catch {
       throw .outOfMemory
     }
   }
 
-  private mutating func appendFields(_ word: ShellWord, to fields: inout [String]) throws(ExpansionError) {
+  private mutating func appendFields(of word: ShellWord, to fields: inout [String]) throws(ExpansionError) {
     let segments = try expandToSegments(word.parts)
     let separators = Array((variables["IFS"] ?? " \t\n").utf8)
-    if segments.count == 1, case .loose(let text) = segments[0], separators.allSatisfy(isBlank) {
-      return try appendSplitFields(of: text, between: separators, to: &fields)
+    if segments.count == 1, case .unquoted(let text) = segments[0], separators.allSatisfy(isBlank) {
+      return try appendSplitFields(of: text, separatedBy: separators, to: &fields)
     }
     for pieces in splitIntoFields(segments, at: separators) {
-      try chargeMemory(pieces.reduce(0) { $0 + $1.text.utf8.count })
+      try chargeMemory(byteCount: pieces.reduce(0) { $0 + $1.text.utf8.count })
       fields += expandGlob(pieces)
     }
   }
 
   /// Splits text at blanks. This is the fast path for most expansions, which may yield a million fields.
   private mutating func appendSplitFields(
-    of text: String, between blanks: [UInt8], to fields: inout [String]
+    of text: String, separatedBy blanks: [UInt8], to fields: inout [String]
   ) throws(ExpansionError) {
     let bytes = Array(text.utf8)
     var start = 0
@@ -116,7 +116,7 @@ struct WordExpander {
       while end < bytes.count, !blanks.contains(bytes[end]) { end += 1 }
       if end > start {
         let piece = String(decoding: bytes[start..<end], as: UTF8.self)
-        try chargeMemory(end - start)
+        try chargeMemory(byteCount: end - start)
         if GlobPattern.containsWildcard(piece) { fields += expandGlob([(piece, false)]) } else { fields.append(piece) }
       }
       start = end + 1
@@ -124,7 +124,7 @@ struct WordExpander {
   }
 
   /// Counts a produced string against the memory limit.
-  private mutating func chargeMemory(_ count: Int) throws(ExpansionError) {
+  private mutating func chargeMemory(byteCount count: Int) throws(ExpansionError) {
     bytesProduced += count + MemoryLayout<String>.size
     if bytesProduced > surroundings.memory { throw .outOfMemory }
   }
@@ -132,7 +132,7 @@ struct WordExpander {
   /// Expands a word into one string, without field splitting or globbing.
   mutating func expandText(_ word: ShellWord) throws(ExpansionError) -> String {
     let pieces = try expandToPieces(word)
-    try chargeMemory(pieces.reduce(0) { $0 + $1.text.utf8.count })
+    try chargeMemory(byteCount: pieces.reduce(0) { $0 + $1.text.utf8.count })
     return pieces.count == 1 ? pieces[0].text : pieces.map(\.text).joined()
   }
 
@@ -145,15 +145,15 @@ struct WordExpander {
   mutating func assign(_ assignment: VariableAssignment) throws(ExpansionError) {
     let value = try expandText(assignment.value)
     if variables.isReadOnly(assignment.name) { throw .failure("\(assignment.name): is read only") }
-    variables.set(assignment.name, value)
+    variables.set(assignment.name, to: value)
   }
 
-  private mutating func expandToPieces(_ word: ShellWord) throws(ExpansionError) -> [Piece] {
-    var pieces: [Piece] = []
+  private mutating func expandToPieces(_ word: ShellWord) throws(ExpansionError) -> [TextSegment] {
+    var pieces: [TextSegment] = []
     for segment in try expandToSegments(word.parts) {
       switch segment {
       case .text(let text, let isQuoted): pieces.append((text, isQuoted))
-      case .loose(let text): pieces.append((text, false))
+      case .unquoted(let text): pieces.append((text, false))
       case .boundary: pieces.append((" ", true))
       }
     }
@@ -162,19 +162,19 @@ struct WordExpander {
 
   // MARK: Segments
 
-  private mutating func expandToSegments(_ parts: [WordPart]) throws(ExpansionError) -> [Segment] {
-    var found: [Segment] = []
+  private mutating func expandToSegments(_ parts: [WordPart]) throws(ExpansionError) -> [ExpandedSegment] {
+    var found: [ExpandedSegment] = []
     for part in parts {
       switch part {
       case .text(let text, let isQuoted): found.append(.text(text, isQuoted: isQuoted))
       case .tilde(let user): found.append(.text(homeDirectory(of: user), isQuoted: true))
       case .command(let command, let isQuoted):
-        let output = try takeRequestedValue(.output(of: command)).withoutLastLineFeeds
-        found.append(isQuoted ? .text(output, isQuoted: true) : .loose(output))
+        let output = try takeRequestedValue(for: .output(of: command)).withoutLastLineFeeds
+        found.append(isQuoted ? .text(output, isQuoted: true) : .unquoted(output))
       case .arithmetic(let word, let isQuoted):
         let sum = try expandText(word)
         let value = String(try evaluateArithmetic(sum))
-        found.append(isQuoted ? .text(value, isQuoted: true) : .loose(value))
+        found.append(isQuoted ? .text(value, isQuoted: true) : .unquoted(value))
       case .parameter(let parameter, let isQuoted): found += try expandParameter(parameter, isQuoted: isQuoted)
       }
     }
@@ -182,13 +182,13 @@ struct WordExpander {
   }
 
   private mutating func evaluateArithmetic(_ text: String) throws(ExpansionError) -> Int64 {
-    do throws(ArithmeticEvaluator.EvaluationError) { return try ArithmeticEvaluator.evaluate(text, &variables) } catch {
+    do throws(ArithmeticEvaluator.EvaluationError) { return try ArithmeticEvaluator.evaluate(text, variables: &variables) } catch {
       throw .failure(error.message)
     }
   }
 
-  private mutating func takeRequestedValue(_ question: ValueRequest) throws(ExpansionError) -> String {
-    guard answered < answers.count else { throw .ask(question, variables) }
+  private mutating func takeRequestedValue(for request: ValueRequest) throws(ExpansionError) -> String {
+    guard answered < answers.count else { throw .ask(request, variables) }
     answered += 1
     return answers[answered - 1]
   }
@@ -199,7 +199,7 @@ struct WordExpander {
   }
 
   private mutating func expandParameter(_ parameter: ParameterExpansion, isQuoted: Bool) throws(ExpansionError)
-    -> [Segment]
+    -> [ExpandedSegment]
   {
     let name = parameter.name
     if case .plain = parameter.operation, name == "@" || name == "*" {
@@ -207,7 +207,7 @@ struct WordExpander {
     }
     let value = try self.parameterValue(of: name)
     let isUnset = value == nil
-    func isUnsetOrNull(_ colon: Bool) -> Bool { isUnset || (colon && value?.isEmpty == true) }
+    func isUnsetOrNull(treatsEmptyAsUnset colon: Bool) -> Bool { isUnset || (colon && value?.isEmpty == true) }
     var result = value ?? ""
     switch parameter.operation {
     case .plain:
@@ -215,16 +215,16 @@ struct WordExpander {
     case .length:
       result = String(name == "@" || name == "*" ? surroundings.positional.count : result.unicodeScalars.count)
     case .orElse(let word, let colon):
-      if isUnsetOrNull(colon) { return try expandAlternativeWord(word, isQuoted: isQuoted) }
+      if isUnsetOrNull(treatsEmptyAsUnset: colon) { return try expandAlternativeWord(word, isQuoted: isQuoted) }
     case .ifSet(let word, let colon):
-      return try expandAlternativeWord(isUnsetOrNull(colon) ? ShellWord() : word, isQuoted: isQuoted)
+      return try expandAlternativeWord(isUnsetOrNull(treatsEmptyAsUnset: colon) ? ShellWord() : word, isQuoted: isQuoted)
     case .orAssign(let word, let colon):
-      if isUnsetOrNull(colon) {
+      if isUnsetOrNull(treatsEmptyAsUnset: colon) {
         result = try expandText(word)
-        variables.set(name, result)
+        variables.set(name, to: result)
       }
     case .orFail(let word, let colon):
-      if isUnsetOrNull(colon) {
+      if isUnsetOrNull(treatsEmptyAsUnset: colon) {
         let message = try expandText(word)
         let standard = "parameter not set" + (colon ? " or null" : "")
         throw .failure("\(name): \(message.isEmpty ? standard : message)")
@@ -242,40 +242,40 @@ struct WordExpander {
       }
       result = replaced
     case .slice(let offset, let length):
-      result = try expandSubstring(result, offset, length)
+      result = try expandSubstring(of: result, offset: offset, length: length)
     }
-    return [isQuoted ? .text(result, isQuoted: true) : .loose(result)]
+    return [isQuoted ? .text(result, isQuoted: true) : .unquoted(result)]
   }
 
   /// Expands `$@` or `$*`.
-  private mutating func expandPositional(_ name: String, isQuoted: Bool) throws(ExpansionError) -> [Segment] {
+  private mutating func expandPositional(_ name: String, isQuoted: Bool) throws(ExpansionError) -> [ExpandedSegment] {
     if isQuoted && name == "*" {
-      try chargeMemory(surroundings.positional.reduce(0) { $0 + $1.utf8.count })
+      try chargeMemory(byteCount: surroundings.positional.reduce(0) { $0 + $1.utf8.count })
       let separator = variables["IFS"].map { String($0.prefix(1)) } ?? " "
       return [.text(surroundings.positional.joined(separator: separator), isQuoted: true)]
     }
-    var found: [Segment] = []
+    var found: [ExpandedSegment] = []
     for (place, value) in surroundings.positional.enumerated() {
       if place > 0 { found.append(.boundary) }
-      found.append(isQuoted ? .text(value, isQuoted: true) : .loose(value))
+      found.append(isQuoted ? .text(value, isQuoted: true) : .unquoted(value))
     }
     return found
   }
 
   /// Expands the `word` of `${x:-word}`. Its unquoted text is subject to field splitting.
-  private mutating func expandAlternativeWord(_ word: ShellWord, isQuoted: Bool) throws(ExpansionError) -> [Segment] {
+  private mutating func expandAlternativeWord(_ word: ShellWord, isQuoted: Bool) throws(ExpansionError) -> [ExpandedSegment] {
     // Empty quotes still produce an empty field.
     if word.parts.isEmpty && isQuoted { return [.text("", isQuoted: true)] }
     return try expandToSegments(word.parts).map { segment in
       switch segment {
-      case .text(let text, let wasQuoted): isQuoted || wasQuoted ? .text(text, isQuoted: true) : .loose(text)
-      case .loose(let text): isQuoted ? .text(text, isQuoted: true) : .loose(text)
+      case .text(let text, let wasQuoted): isQuoted || wasQuoted ? .text(text, isQuoted: true) : .unquoted(text)
+      case .unquoted(let text): isQuoted ? .text(text, isQuoted: true) : .unquoted(text)
       case .boundary: .boundary
       }
     }
   }
 
-  private mutating func expandSubstring(_ value: String, _ offset: ShellWord, _ length: ShellWord?)
+  private mutating func expandSubstring(of value: String, offset: ShellWord, length: ShellWord?)
     throws(ExpansionError) -> String
   {
     let characters = Array(value.unicodeScalars)
@@ -300,7 +300,7 @@ struct WordExpander {
     case "-": return surroundings.flags
     case "0": return surroundings.name
     case "@", "*": return surroundings.positional.isEmpty ? nil : surroundings.positional.joined(separator: " ")
-    case "RANDOM" where variables["RANDOM"] == nil: return try takeRequestedValue(.random)
+    case "RANDOM" where variables["RANDOM"] == nil: return try takeRequestedValue(for: .random)
     default:
       guard let place = Int(name) else { return variables[name] }
       return place <= surroundings.positional.count ? surroundings.positional[place - 1] : nil
@@ -311,10 +311,10 @@ struct WordExpander {
 
   private func isBlank(_ byte: UInt8) -> Bool { byte == 32 || byte == 9 || byte == 10 }
 
-  private func splitIntoFields(_ segments: [Segment], at separators: [UInt8]) -> [[Piece]] {
+  private func splitIntoFields(_ segments: [ExpandedSegment], at separators: [UInt8]) -> [[TextSegment]] {
     let blanks = separators.filter(isBlank)
-    var fields: [[Piece]] = []
-    var current: [Piece]?
+    var fields: [[TextSegment]] = []
+    var current: [TextSegment]?
     // "a , b" is two fields with IFS=', ': a comma after a blank that ended a field is part of the same delimiter.
     var endedByBlank = false
     for segment in segments {
@@ -325,7 +325,7 @@ struct WordExpander {
       case .boundary:
         if let field = current { fields.append(field) }
         current = nil
-      case .loose(let text):
+      case .unquoted(let text):
         var run: [UInt8] = []
         func flushPendingBytes() {
           if !run.isEmpty { current = (current ?? []) + [(String(decoding: run, as: UTF8.self), false)] }
@@ -358,13 +358,13 @@ struct WordExpander {
   }
 
   /// Returns the paths that match a field, or the field itself if it is not a pattern or nothing matches.
-  private func expandGlob(_ pieces: [Piece]) -> [String] {
+  private func expandGlob(_ pieces: [TextSegment]) -> [String] {
     let literal = pieces.map(\.text).joined()
     guard surroundings.isGlobbing, pieces.contains(where: { !$0.isQuoted && GlobPattern.containsWildcard($0.text) })
     else {
       return [literal]
     }
-    var components: [[Piece]] = [[]]
+    var components: [[TextSegment]] = [[]]
     for piece in pieces {
       let parts = piece.text.split(separator: "/", omittingEmptySubsequences: false)
       for (place, part) in parts.enumerated() {

@@ -20,7 +20,7 @@ enum WorkBudget {
   /// The CPU cost of parsing one byte of a script, in estimated nanoseconds.
   static let perParsedByte = 50
   /// Returns the CPU cost of copying `count` bytes, in estimated nanoseconds.
-  static func copyCost(_ count: Int) -> Int { count / 4 }
+  static func copyCost(byteCount count: Int) -> Int { count / 4 }
 
   /// The maximum depth of the frame stack, which limits recursion. A real process's 8 MiB stack overflows sooner.
   static let depth = 50_000

@@ -26,10 +26,10 @@ struct BraceExpansion {
   private static var depth: Int { 100 }
 
   /// Returns the words that a word expands to, or nil if it has no unquoted brace.
-  static func expand(of word: ShellWord, memory: Int) throws(TooLargeError) -> [ShellWord]? {
+  static func expand(_ word: ShellWord, memoryLimit: Int) throws(TooLargeError) -> [ShellWord]? {
     guard word.parts.contains(where: { if case .text(let text, false) = $0 { text.contains("{") } else { false } })
     else { return nil }
-    var expansion = BraceExpansion(word, memory: memory)
+    var expansion = BraceExpansion(word, memory: memoryLimit)
     return try expansion.expandRange(in: expansion.elements.indices, depth: 0)
   }
 
@@ -64,7 +64,7 @@ struct BraceExpansion {
         for word in words {
           for alternative in alternatives {
             products.append(word + alternative)
-            try chargeMemory(products.last ?? word)
+            try chargeMemory(for: products.last ?? word)
           }
         }
         words = products
@@ -76,13 +76,13 @@ struct BraceExpansion {
       let plain = ShellWord(elements[start..<at])
       for place in words.indices {
         words[place] = words[place] + plain
-        try chargeMemory(plain)
+        try chargeMemory(for: plain)
       }
     }
     return words
   }
 
-  private mutating func chargeMemory(_ word: ShellWord) throws(TooLargeError) {
+  private mutating func chargeMemory(for word: ShellWord) throws(TooLargeError) {
     bytesLeft -= word.parts.reduce(100) { if case .text(let text, _) = $1 { $0 + text.utf8.count } else { $0 } }
     if bytesLeft < 0 { throw TooLargeError() }
   }
@@ -141,15 +141,15 @@ struct BraceExpansion {
     var words: [ShellWord] = []
     var value = from
     while from <= to ? value <= to : value >= to {
-      let text = isLetters ? String(UnicodeScalar(UInt8(value))) : formatZeroPadded(value, width)
+      let text = isLetters ? String(UnicodeScalar(UInt8(value))) : formatZeroPadded(value, width: width)
       words.append(ShellWord(parts: [.text(text, isQuoted: false)]))
-      try chargeMemory(words[words.count - 1])
+      try chargeMemory(for: words[words.count - 1])
       value += from <= to ? step : -step
     }
     return words
   }
 
-  private func formatZeroPadded(_ value: Int64, _ width: Int) -> String {
+  private func formatZeroPadded(_ value: Int64, width: Int) -> String {
     let digits = String(value.magnitude)
     let sign = value < 0 ? "-" : ""
     return sign + String(repeating: "0", count: max(0, width - digits.count - sign.count)) + digits

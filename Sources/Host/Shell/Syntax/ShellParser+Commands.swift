@@ -10,7 +10,7 @@ extension ShellParser {
 
   private mutating func parseCommandBody() throws(ShellSyntaxError) -> ParsedShellCommand {
     skipBlanks()
-    if isAtEnd { throw unexpectedEndError(nil) }
+    if isAtEnd { throw unexpectedEndError(expecting: nil) }
     guard let compound = try parseCompoundCommand() else { return try parseSimpleCommand() }
     var redirections: [Redirection] = []
     while let redirection = try parseRedirection() { redirections.append(redirection) }
@@ -104,7 +104,7 @@ extension ShellParser {
     var cases: [CaseBranch] = []
     while true {
       try skipBlankLines()
-      if isAtEnd { throw unexpectedEndError("esac") }
+      if isAtEnd { throw unexpectedEndError(expecting: "esac") }
       if reserved == "esac" { break }
       if peek == UInt8(ascii: "(") { at += 1 }
       var patterns: [ShellWord] = []

@@ -41,7 +41,7 @@ extension ShellParser {
   private mutating func parseComparison() throws(ShellSyntaxError) -> ParsedShellCommand {
     skipConditionBlanks()
     if isAtEnd { throw ShellSyntaxError(message: "unexpected end of file (expecting \"]]\")", isIncomplete: true) }
-    if peek == UInt8(ascii: "!"), peek(1).map(isMetacharacter) ?? true {
+    if peek == UInt8(ascii: "!"), peekByte(atOffset: 1).map(isMetacharacter) ?? true {
       at += 1
       return .pipeline([try parseConditionTerm()], isNegated: true)
     }
@@ -123,13 +123,13 @@ extension ShellParser {
     }
   }
 
-  private func isAtConditionOperator(_ sign: String) -> Bool { bytes[min(at, bytes.count)...].starts(with: sign.utf8) }
+  private func isAtConditionOperator(_ symbol: String) -> Bool { bytes[min(at, bytes.count)...].starts(with: symbol.utf8) }
 
-  private mutating func acceptConditionOperator(_ sign: String) -> Bool {
+  private mutating func acceptConditionOperator(_ symbol: String) -> Bool {
     skipConditionBlanks()
-    guard isAtConditionOperator(sign) else { return false }
-    if sign == "]]", let next = peek(2), !isMetacharacter(next) { return false }
-    at += sign.utf8.count
+    guard isAtConditionOperator(symbol) else { return false }
+    if symbol == "]]", let next = peekByte(atOffset: 2), !isMetacharacter(next) { return false }
+    at += symbol.utf8.count
     return true
   }
 

@@ -12,14 +12,14 @@ extension ShellParser {
       number = (number ?? 0) * 10 + Int(digit - UInt8(ascii: "0"))
       at += 1
     }
-    let next = peek(1)
+    let next = peekByte(atOffset: 1)
     switch (peek, next) {
     case (UInt8(ascii: "&"), UInt8(ascii: ">")) where number == nil:
       at += 2
       let append = peek == UInt8(ascii: ">")
       if append { at += 1 }
       return Redirection(descriptor: 1, kind: .both(append: append), target: try parseRedirectionTarget())
-    case (UInt8(ascii: "<"), UInt8(ascii: "<")) where peek(2) == UInt8(ascii: "<"):
+    case (UInt8(ascii: "<"), UInt8(ascii: "<")) where peekByte(atOffset: 2) == UInt8(ascii: "<"):
       at += 3
       return Redirection(descriptor: number ?? 0, kind: .hereString, target: try parseRedirectionTarget())
     case (UInt8(ascii: "<"), UInt8(ascii: "<")):

@@ -9,12 +9,12 @@ extension ShellParser {
     if !inAssignment { skipBlanks() }
     if isWordEnd { return nil }
     var parts: [WordPart] = []
-    if peek == UInt8(ascii: "~") { parseTildePrefix(&parts) }
-    while !isWordEnd { try parseWordPart(&parts) }
+    if peek == UInt8(ascii: "~") { parseTildePrefix(into: &parts) }
+    while !isWordEnd { try parseWordPart(into: &parts) }
     return ShellWord(parts: parts)
   }
 
-  private mutating func parseTildePrefix(_ parts: inout [WordPart]) {
+  private mutating func parseTildePrefix(into parts: inout [WordPart]) {
     var end = at + 1
     while end < bytes.count, isNameByte(bytes[end]) || bytes[end] == UInt8(ascii: "-") { end += 1 }
     guard end == bytes.count || bytes[end] == UInt8(ascii: "/") || isMetacharacter(bytes[end]) else { return }
@@ -23,7 +23,7 @@ extension ShellParser {
   }
 
   /// Parses the next part of a word, outside double quotes.
-  private mutating func parseWordPart(_ parts: inout [WordPart]) throws(ShellSyntaxError) {
+  private mutating func parseWordPart(into parts: inout [WordPart]) throws(ShellSyntaxError) {
     guard let byte = peek else { return }
     switch byte {
     case UInt8(ascii: "'"):
@@ -37,7 +37,7 @@ extension ShellParser {
       // "" is a word, although it is empty.
       parts += inner.isEmpty ? [.text("", isQuoted: true)] : inner
     case UInt8(ascii: "\\"):
-      if peek(1) == newlineByte {
+      if peekByte(atOffset: 1) == newlineByte {
         at += 2
         return
       }
@@ -48,14 +48,14 @@ extension ShellParser {
       }
       parts.append(.text(takeCharacter(), isQuoted: true))
     case UInt8(ascii: "$"):
-      if peek(1) == UInt8(ascii: "'") {
+      if peekByte(atOffset: 1) == UInt8(ascii: "'") {
         at += 2
         parts.append(.text(try parseANSIQuoted(), isQuoted: true))
       } else {
         parts.append(try parseDollarExpansion(isQuoted: false))
       }
     case UInt8(ascii: "`"): parts.append(try parseBackquoted(isQuoted: false))
-    default: parseLiteralText(&parts, isQuoted: false) { isMetacharacter($0) || specials.contains($0) }
+    default: parseLiteralText(into: &parts, isQuoted: false) { isMetacharacter($0) || specials.contains($0) }
     }
   }
 
@@ -79,16 +79,16 @@ extension ShellParser {
         case UInt8(ascii: "\"") where end != nil: parts.append(.text(takeCharacter(), isQuoted: true))
         default: parts.append(.text("\\", isQuoted: true))
         }
-      default: parseLiteralText(&parts, isQuoted: true) { quotedSpecials.contains($0) || $0 == end }
+      default: parseLiteralText(into: &parts, isQuoted: true) { quotedSpecials.contains($0) || $0 == end }
       }
     }
     if end != nil { throw unterminatedQuoteError() }
     return parts
   }
 
-  private mutating func parseLiteralText(_ parts: inout [WordPart], isQuoted: Bool, until ends: (UInt8) -> Bool) {
+  private mutating func parseLiteralText(into parts: inout [WordPart], isQuoted: Bool, until isTerminator: (UInt8) -> Bool) {
     let start = at
-    while let byte = peek, at == start || !ends(byte) { _ = (byte, at += 1) }
+    while let byte = peek, at == start || !isTerminator(byte) { _ = (byte, at += 1) }
     parts.append(.text(String(decoding: bytes[start..<at], as: UTF8.self), isQuoted: isQuoted))
   }
 
@@ -112,7 +112,7 @@ extension ShellParser {
     at += 1
     guard let byte = peek else { return .text("$", isQuoted: isQuoted) }
     if byte == UInt8(ascii: "(") {
-      if peek(1) == UInt8(ascii: "("), let sum = try parseArithmetic(isQuoted: isQuoted) { return sum }
+      if peekByte(atOffset: 1) == UInt8(ascii: "("), let sum = try parseArithmetic(isQuoted: isQuoted) { return sum }
       at += 1
       return try parseSubstitution(isQuoted: isQuoted)
     }
@@ -153,7 +153,7 @@ extension ShellParser {
 
   /// Consumes `((…))` and returns its content. Returns nil and consumes nothing if there is no matching `))`.
   mutating func readDoubleParenthesized() -> [UInt8]? {
-    guard peek == UInt8(ascii: "("), peek(1) == UInt8(ascii: "(") else { return nil }
+    guard peek == UInt8(ascii: "("), peekByte(atOffset: 1) == UInt8(ascii: "(") else { return nil }
     var depth = 0
     var end = at + 2
     while true {
@@ -174,7 +174,7 @@ extension ShellParser {
     at += 1
     var inner: [UInt8] = []
     while let byte = peek, byte != UInt8(ascii: "`") {
-      if byte == UInt8(ascii: "\\"), let next = peek(1),
+      if byte == UInt8(ascii: "\\"), let next = peekByte(atOffset: 1),
         next == UInt8(ascii: "`") || next == UInt8(ascii: "\\") || next == UInt8(ascii: "$")
       {
         at += 1
@@ -191,7 +191,7 @@ extension ShellParser {
 
   /// Parses a parameter expansion after its opening `${`.
   private mutating func parseBracedParameter(isQuoted: Bool) throws(ShellSyntaxError) -> ParameterExpansion {
-    if peek == UInt8(ascii: "#"), peek(1) != UInt8(ascii: "}") {
+    if peek == UInt8(ascii: "#"), peekByte(atOffset: 1) != UInt8(ascii: "}") {
       at += 1
       let name = try parseParameterName()
       guard peek == UInt8(ascii: "}") else { throw ShellSyntaxError(message: "bad substitution") }
@@ -258,22 +258,22 @@ extension ShellParser {
   /// Parses a word up to and including `}` or `terminator`. Within double quotes, a single quote is a literal
   /// character.
   private mutating func parseBracedWord(
-    alsoUntil other: UInt8? = nil, isQuoted: Bool = false
+    alsoUntil terminator: UInt8? = nil, isQuoted: Bool = false
   ) throws(ShellSyntaxError) -> ShellWord {
     var parts: [WordPart] = []
-    if peek == UInt8(ascii: "~") { parseTildePrefix(&parts) }
+    if peek == UInt8(ascii: "~") { parseTildePrefix(into: &parts) }
     while let byte = peek {
-      if byte == UInt8(ascii: "}") || byte == other {
+      if byte == UInt8(ascii: "}") || byte == terminator {
         at += 1
         return ShellWord(parts: parts)
       }
       if isMetacharacter(byte) || (isQuoted && byte == UInt8(ascii: "'")) {
         parts.append(.text(takeCharacter(), isQuoted: false))
       } else if specials.contains(byte) {
-        try parseWordPart(&parts)
+        try parseWordPart(into: &parts)
       } else {
-        parseLiteralText(&parts, isQuoted: false) {
-          isMetacharacter($0) || specials.contains($0) || $0 == UInt8(ascii: "}") || $0 == other
+        parseLiteralText(into: &parts, isQuoted: false) {
+          isMetacharacter($0) || specials.contains($0) || $0 == UInt8(ascii: "}") || $0 == terminator
         }
       }
     }

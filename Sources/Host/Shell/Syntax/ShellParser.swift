@@ -73,10 +73,10 @@ struct ShellParser {
     case newlineByte:
       consumeNewline()
       return .newline
-    case UInt8(ascii: ";") where peek(1) != UInt8(ascii: ";"):
+    case UInt8(ascii: ";") where peekByte(atOffset: 1) != UInt8(ascii: ";"):
       at += 1
       return .semicolon
-    case UInt8(ascii: "&") where peek(1) != UInt8(ascii: "&"):
+    case UInt8(ascii: "&") where peekByte(atOffset: 1) != UInt8(ascii: "&"):
       at += 1
       return .ampersand
     default: return .none
@@ -84,19 +84,19 @@ struct ShellParser {
   }
 
   /// Parses commands up to one of the terminators, which are reserved words, `)` or `;;`.
-  mutating func parseList(until ends: [String]) throws(ShellSyntaxError) -> ParsedShellCommand {
+  mutating func parseList(until terminators: [String]) throws(ShellSyntaxError) -> ParsedShellCommand {
     var items: [ParsedShellCommand] = []
     while true {
       try skipBlankLines()
-      if isAtEnd { throw unexpectedEndError(ends.last) }
-      if isAtTerminator(ends) { break }
+      if isAtEnd { throw unexpectedEndError(expecting: terminators.last) }
+      if isAtTerminator(terminators) { break }
       let item = try parseAndOr()
       let end = try parseSeparator()
       items.append(end == .ampersand ? .background(item) : item)
       if end == .none {
         skipBlanks()
-        if isAtEnd { throw unexpectedEndError(ends.last) }
-        if isAtTerminator(ends) { break }
+        if isAtEnd { throw unexpectedEndError(expecting: terminators.last) }
+        if isAtTerminator(terminators) { break }
         throw unexpectedTokenError()
       }
     }
@@ -104,11 +104,11 @@ struct ShellParser {
     return items.count == 1 ? items[0] : .sequence(items)
   }
 
-  func isAtTerminator(_ ends: [String]) -> Bool {
-    ends.contains { end in
+  func isAtTerminator(_ terminators: [String]) -> Bool {
+    terminators.contains { end in
       switch end {
       case ")": peek == UInt8(ascii: ")")
-      case ";;": peek == UInt8(ascii: ";") && peek(1) == UInt8(ascii: ";")
+      case ";;": peek == UInt8(ascii: ";") && peekByte(atOffset: 1) == UInt8(ascii: ";")
       default: reserved == end
       }
     }
@@ -118,11 +118,11 @@ struct ShellParser {
     var left = try parsePipeline()
     for _ in 0..<ShellParser.longestChain {
       skipBlanks()
-      if peek == UInt8(ascii: "&") && peek(1) == UInt8(ascii: "&") {
+      if peek == UInt8(ascii: "&") && peekByte(atOffset: 1) == UInt8(ascii: "&") {
         at += 2
         try skipBlankLines()
         left = .and(left, try parsePipeline())
-      } else if peek == UInt8(ascii: "|") && peek(1) == UInt8(ascii: "|") {
+      } else if peek == UInt8(ascii: "|") && peekByte(atOffset: 1) == UInt8(ascii: "|") {
         at += 2
         try skipBlankLines()
         left = .or(left, try parsePipeline())
@@ -144,7 +144,7 @@ struct ShellParser {
     var stages = [try parseCommand()]
     while true {
       skipBlanks()
-      guard peek == UInt8(ascii: "|"), peek(1) != UInt8(ascii: "|") else { break }
+      guard peek == UInt8(ascii: "|"), peekByte(atOffset: 1) != UInt8(ascii: "|") else { break }
       at += 1
       if peek == UInt8(ascii: "&") {
         // `|&` also pipes standard error.
@@ -170,12 +170,12 @@ struct ShellParser {
 
   /// Runs a recursive parsing step, enforcing the nesting limit.
   mutating func withNestingLimit<Result>(
-    _ read: (inout ShellParser) throws(ShellSyntaxError) -> Result
+    _ parse: (inout ShellParser) throws(ShellSyntaxError) -> Result
   ) throws(ShellSyntaxError) -> Result {
     depth += 1
     defer { depth -= 1 }
     if depth > ShellParser.maxDepth { throw ShellParser.tooDeep }
-    return try read(&self)
+    return try parse(&self)
   }
 
   /// Returns a parser for an extracted part of the text, which inherits the current nesting depth.
@@ -189,14 +189,14 @@ struct ShellParser {
 
   var isAtEnd: Bool { at >= bytes.count }
   var peek: UInt8? { at < bytes.count ? bytes[at] : nil }
-  func peek(_ ahead: Int) -> UInt8? { at + ahead < bytes.count ? bytes[at + ahead] : nil }
+  func peekByte(atOffset ahead: Int) -> UInt8? { at + ahead < bytes.count ? bytes[at + ahead] : nil }
 
   /// Skips blanks, line continuations and comments.
   mutating func skipBlanks() {
     while let byte = peek {
       if byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") || byte == UInt8(ascii: "\r") {
         at += 1
-      } else if byte == UInt8(ascii: "\\") && peek(1) == newlineByte {
+      } else if byte == UInt8(ascii: "\\") && peekByte(atOffset: 1) == newlineByte {
         at += 2
       } else if byte == UInt8(ascii: "#") {
         while let byte = peek, byte != newlineByte { _ = (byte, at += 1) }
@@ -237,7 +237,7 @@ struct ShellParser {
 
   mutating func expectReservedWord(_ word: String) throws(ShellSyntaxError) {
     skipBlanks()
-    if isAtEnd { throw unexpectedEndError(word) }
+    if isAtEnd { throw unexpectedEndError(expecting: word) }
     guard reserved == word else {
       var error = unexpectedTokenError()
       error.message += " (expecting \"\(word)\")"
@@ -246,16 +246,16 @@ struct ShellParser {
     at += word.utf8.count
   }
 
-  mutating func readIdentifier(allowing more: String = "") -> String? {
+  mutating func readIdentifier(allowing extraCharacters: String = "") -> String? {
     guard let first = peek, isNameStart(first) else { return nil }
     let start = at
-    while let byte = peek, isNameByte(byte) || more.utf8.contains(byte) { _ = (byte, at += 1) }
+    while let byte = peek, isNameByte(byte) || extraCharacters.utf8.contains(byte) { _ = (byte, at += 1) }
     return String(decoding: bytes[start..<at], as: UTF8.self)
   }
 
   /// Returns the syntax error for the token at the current position.
   func unexpectedTokenError() -> ShellSyntaxError {
-    guard let byte = peek else { return unexpectedEndError(nil) }
+    guard let byte = peek else { return unexpectedEndError(expecting: nil) }
     if byte == newlineByte { return ShellSyntaxError(message: "unexpected newline") }
     var end = at
     let operators = Array("&|;<>()".utf8)
@@ -272,7 +272,7 @@ struct ShellParser {
     return ShellSyntaxError(message: "unexpected word")
   }
 
-  func unexpectedEndError(_ expected: String?) -> ShellSyntaxError {
+  func unexpectedEndError(expecting expected: String?) -> ShellSyntaxError {
     let hint = expected.map { " (expecting \"\($0)\")" } ?? ""
     return ShellSyntaxError(message: "unexpected end of file\(hint)", isIncomplete: true)
   }

@@ -24,10 +24,10 @@ enum BackslashEscapes {
       case UInt8(ascii: "\\"), UInt8(ascii: "'"), UInt8(ascii: "\""): bytes.append(kind)
       case UInt8(ascii: "c"): return (bytes, true)
       case UInt8(ascii: "x"):
-        bytes += parseNumericEscape(raw, &at, base: 16, digits: 2, orElse: [UInt8(ascii: "\\"), kind])
+        bytes += parseNumericEscape(raw, at: &at, base: 16, maxDigits: 2, fallback: [UInt8(ascii: "\\"), kind])
       case UInt8(ascii: "0")...UInt8(ascii: "7") where !octalNeedsZero || kind == UInt8(ascii: "0"):
         if !octalNeedsZero { at -= 1 }
-        bytes += parseNumericEscape(raw, &at, base: 8, digits: 3, orElse: [0])
+        bytes += parseNumericEscape(raw, at: &at, base: 8, maxDigits: 3, fallback: [0])
       default: bytes += [UInt8(ascii: "\\"), kind]
       }
     }
@@ -35,15 +35,15 @@ enum BackslashEscapes {
   }
 
   private static func parseNumericEscape(
-    _ raw: [UInt8], _ at: inout Int, base: Int, digits: Int, orElse other: [UInt8]
+    _ raw: [UInt8], at offset: inout Int, base: Int, maxDigits: Int, fallback: [UInt8]
   ) -> [UInt8] {
     var value = 0
     var taken = 0
-    while taken < digits, at < raw.count, let digit = Character(UnicodeScalar(raw[at])).hexDigitValue, digit < base {
+    while taken < maxDigits, offset < raw.count, let digit = Character(UnicodeScalar(raw[offset])).hexDigitValue, digit < base {
       value = value * base + digit
-      at += 1
+      offset += 1
       taken += 1
     }
-    return taken == 0 ? other : [UInt8(truncatingIfNeeded: value)]
+    return taken == 0 ? fallback : [UInt8(truncatingIfNeeded: value)]
   }
 }

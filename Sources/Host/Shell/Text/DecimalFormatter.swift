@@ -62,7 +62,7 @@ enum DecimalFormatter {
     String(decoding: digits.map { $0 + 48 }, as: UTF8.self)
   }
 
-  static func formatFixed(_ value: Double, _ precision: Int) -> String {
+  static func formatFixed(_ value: Double, precision: Int) -> String {
     let (whole, fraction) = exactDigits(value)
     var digits = whole + fraction
     let carries = round(&digits, to: whole.count + precision)
@@ -72,7 +72,7 @@ enum DecimalFormatter {
   }
 
   /// Returns the first `count` significant digits and the decimal exponent of the first.
-  private static func significantDigits(_ value: Double, _ count: Int) -> (digits: [UInt8], exponent: Int) {
+  private static func significantDigits(of value: Double, count: Int) -> (digits: [UInt8], exponent: Int) {
     let (whole, fraction) = exactDigits(value)
     let all = whole + fraction
     let zeros = all.prefix { $0 == 0 }.count
@@ -87,15 +87,15 @@ enum DecimalFormatter {
     return (digits, exponent)
   }
 
-  static func formatScientific(_ value: Double, _ precision: Int) -> String {
-    let (digits, exponent) = significantDigits(value, precision + 1)
+  static func formatScientific(_ value: Double, precision: Int) -> String {
+    let (digits, exponent) = significantDigits(of: value, count: precision + 1)
     let mantissa = digitString(digits.prefix(1)) + (precision > 0 ? "." + digitString(digits.dropFirst()) : "")
     let power = String(exponent.magnitude)
     return mantissa + (exponent < 0 ? "e-" : "e+") + (power.count < 2 ? "0" : "") + power
   }
 
   /// Formats a number as `%g` does: fixed or scientific notation, without trailing zeros.
-  static func formatGeneral(_ value: Double, _ precision: Int) -> String {
+  static func formatGeneral(_ value: Double, precision: Int) -> String {
     func trimTrailingZeros(_ text: String) -> String {
       guard text.contains(".") else { return text }
       var rest = text
@@ -103,11 +103,11 @@ enum DecimalFormatter {
       if rest.hasSuffix(".") { rest.removeLast() }
       return rest
     }
-    let exponent = significantDigits(value, precision).exponent
+    let exponent = significantDigits(of: value, count: precision).exponent
     if exponent < -4 || exponent >= precision {
-      let parts = formatScientific(value, precision - 1).split(separator: "e").map(String.init)
+      let parts = formatScientific(value, precision: precision - 1).split(separator: "e").map(String.init)
       return trimTrailingZeros(parts[0]) + "e" + parts[1]
     }
-    return trimTrailingZeros(formatFixed(value, max(0, precision - 1 - exponent)))
+    return trimTrailingZeros(formatFixed(value, precision: max(0, precision - 1 - exponent)))
   }
 }

@@ -4,20 +4,20 @@ import SimBase
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.13.
 struct GlobPattern: Sendable {
-  enum Piece: Sendable {
+  enum GlobToken: Sendable {
     case exactly(UInt8)
     case any
     case many
     case oneOf(ranges: [ClosedRange<UInt8>], isNegated: Bool)
   }
 
-  var pieces: [Piece] = []
+  var pieces: [GlobToken] = []
 
   /// Creates a pattern from text segments, each quoted or unquoted.
   init(_ texts: [(text: String, isQuoted: Bool)]) {
     for (text, isQuoted) in texts {
       let bytes = Array(text.utf8)
-      if isQuoted { pieces += bytes.map(Piece.exactly) } else { parseUnquotedPattern(bytes) }
+      if isQuoted { pieces += bytes.map(GlobToken.exactly) } else { parseUnquotedPattern(bytes) }
     }
   }
 
@@ -43,7 +43,7 @@ struct GlobPattern: Sendable {
           piece += 1
           continue
         }
-        if at < bytes.endIndex, let width = matchLength(of: pieces[piece], bytes, at) {
+        if at < bytes.endIndex, let width = matchLength(of: pieces[piece], in: bytes, at: at) {
           at += width
           piece += 1
           continue
@@ -58,14 +58,14 @@ struct GlobPattern: Sendable {
   }
 
   /// Returns the number of bytes that the piece matches at this offset, or nil if it does not match.
-  private func matchLength(of piece: Piece, _ bytes: ArraySlice<UInt8>, _ at: Int) -> Int? {
+  private func matchLength(of piece: GlobToken, in bytes: ArraySlice<UInt8>, at offset: Int) -> Int? {
     switch piece {
-    case .exactly(let byte): return bytes[at] == byte ? 1 : nil
-    case .any: return characterWidth(bytes, at)
+    case .exactly(let byte): return bytes[offset] == byte ? 1 : nil
+    case .any: return characterWidth(in: bytes, at: offset)
     case .oneOf(let ranges, let isNegated):
-      let isIn = ranges.contains { $0.contains(bytes[at]) }
+      let isIn = ranges.contains { $0.contains(bytes[offset]) }
       guard isIn != isNegated else { return nil }
-      return isNegated ? characterWidth(bytes, at) : 1
+      return isNegated ? characterWidth(in: bytes, at: offset) : 1
     case .many: return nil
     }
   }
@@ -79,7 +79,7 @@ struct GlobPattern: Sendable {
       case UInt8(ascii: "*"): pieces.append(.many)
       case UInt8(ascii: "?"): pieces.append(.any)
       case UInt8(ascii: "["):
-        if let bracket = BracketExpression.parseBracket(bytes, &at, negation: [UInt8(ascii: "!"), UInt8(ascii: "^")]) {
+        if let bracket = BracketExpression.parseBracket(bytes, at: &at, negationCharacters: [UInt8(ascii: "!"), UInt8(ascii: "^")]) {
           pieces.append(.oneOf(ranges: bracket.ranges, isNegated: bracket.isNegated))
         } else {
           pieces.append(.exactly(byte))
@@ -91,21 +91,21 @@ struct GlobPattern: Sendable {
 }
 
 /// Returns the length in bytes of the UTF-8 character at this offset.
-func characterWidth(_ bytes: ArraySlice<UInt8>, _ at: Int) -> Int {
-  var end = at + 1
-  if bytes[at] >= 0xC0 { while end < bytes.endIndex, bytes[end] & 0xC0 == 0x80 { end += 1 } }
-  return end - at
+func characterWidth(in bytes: ArraySlice<UInt8>, at offset: Int) -> Int {
+  var end = offset + 1
+  if bytes[offset] >= 0xC0 { while end < bytes.endIndex, bytes[end] & 0xC0 == 0x80 { end += 1 } }
+  return end - offset
 }
 
 /// Parses bracket expressions, for both glob patterns and regular expressions.
 enum BracketExpression {
   /// Parses a bracket expression after its `[`. Returns nil and consumes nothing if there is no `]`.
   static func parseBracket(
-    _ bytes: [UInt8], _ at: inout Int, negation: [UInt8]
+    _ bytes: [UInt8], at offset: inout Int, negationCharacters: [UInt8]
   ) -> (ranges: [ClosedRange<UInt8>], isNegated: Bool)? {
-    var place = at
+    var place = offset
     var ranges: [ClosedRange<UInt8>] = []
-    let isNegated = place < bytes.count && negation.contains(bytes[place])
+    let isNegated = place < bytes.count && negationCharacters.contains(bytes[place])
     if isNegated { place += 1 }
     let start = place
     while place < bytes.count, bytes[place] != UInt8(ascii: "]") || place == start {
@@ -125,7 +125,7 @@ enum BracketExpression {
       }
     }
     if place >= bytes.count { return nil }
-    at = place + 1
+    offset = place + 1
     return (ranges, isNegated)
   }
 

@@ -16,21 +16,21 @@ package struct PosixRegex: Sendable {
     var groups: [Range<Int>?]
 
     /// Returns the byte range of a capture group, or nil if it did not match. Group 0 is the whole match.
-    func captureRange(_ number: Int) -> Range<Int>? {
+    func captureRange(ofGroup number: Int) -> Range<Int>? {
       if number == 0 { range } else if number <= groups.count { groups[number - 1] } else { nil }
     }
   }
 
-  indirect enum Node: Sendable {
+  indirect enum SyntaxNode: Sendable {
     case byte(UInt8)
     case any
     case set([ClosedRange<UInt8>], isNegated: Bool)
     case lineStart, lineEnd, wordStart, wordEnd, wordEdge
-    case group(Node, Int)
+    case group(SyntaxNode, Int)
     case again(Int)
-    case sequence([Node])
-    case alternatives([Node])
-    case many(Node, least: Int, most: Int?)
+    case sequence([SyntaxNode])
+    case alternatives([SyntaxNode])
+    case many(SyntaxNode, least: Int, most: Int?)
   }
 
   private let program: RegexProgram
@@ -97,26 +97,26 @@ private struct RegexParser {
     self.isExtended = isExtended
   }
 
-  mutating func parse() throws(PosixRegex.CompileError) -> PosixRegex.Node {
+  mutating func parse() throws(PosixRegex.CompileError) -> PosixRegex.SyntaxNode {
     let node = try parseAlternatives()
     if at < bytes.count { throw PosixRegex.CompileError(message: "Unmatched ) or \\)") }
     return node
   }
 
   /// Returns whether this operator comes next: bare in extended syntax, or after a backslash in basic syntax.
-  private func isAtOperator(_ sign: Character) -> Bool {
-    guard let byte = sign.asciiValue else { return false }
+  private func isAtOperator(_ symbol: Character) -> Bool {
+    guard let byte = symbol.asciiValue else { return false }
     if isExtended { return at < bytes.count && bytes[at] == byte }
     return at + 1 < bytes.count && bytes[at] == UInt8(ascii: "\\") && bytes[at + 1] == byte
   }
 
-  private mutating func acceptOperator(_ sign: Character) -> Bool {
-    guard isAtOperator(sign) else { return false }
+  private mutating func acceptOperator(_ symbol: Character) -> Bool {
+    guard isAtOperator(symbol) else { return false }
     at += isExtended ? 1 : 2
     return true
   }
 
-  private mutating func parseAlternatives() throws(PosixRegex.CompileError) -> PosixRegex.Node {
+  private mutating func parseAlternatives() throws(PosixRegex.CompileError) -> PosixRegex.SyntaxNode {
     var branches = [try parseSequence()]
     while acceptOperator("|") {
       hasAlternatives = true
@@ -125,17 +125,17 @@ private struct RegexParser {
     return branches.count == 1 ? branches[0] : .alternatives(branches)
   }
 
-  private mutating func parseSequence() throws(PosixRegex.CompileError) -> PosixRegex.Node {
-    var nodes: [PosixRegex.Node] = []
+  private mutating func parseSequence() throws(PosixRegex.CompileError) -> PosixRegex.SyntaxNode {
+    var nodes: [PosixRegex.SyntaxNode] = []
     while at < bytes.count, !isAtOperator("|"), !(isAtOperator(")") && depth > 0) {
       let node = try parseAtom(isFirst: nodes.isEmpty)
-      nodes.append(try parseQuantifiers(node))
+      nodes.append(try parseQuantifiers(after: node))
     }
     return nodes.count == 1 ? nodes[0] : .sequence(nodes)
   }
 
-  private mutating func parseQuantifiers(_ start: PosixRegex.Node) throws(PosixRegex.CompileError) -> PosixRegex.Node {
-    var node = start
+  private mutating func parseQuantifiers(after atom: PosixRegex.SyntaxNode) throws(PosixRegex.CompileError) -> PosixRegex.SyntaxNode {
+    var node = atom
     switch node {
     case .lineStart: return node
     default: break
@@ -187,7 +187,7 @@ private struct RegexParser {
     return value
   }
 
-  private mutating func parseAtom(isFirst: Bool) throws(PosixRegex.CompileError) -> PosixRegex.Node {
+  private mutating func parseAtom(isFirst: Bool) throws(PosixRegex.CompileError) -> PosixRegex.SyntaxNode {
     if acceptOperator("(") {
       groupCount += 1
       let number = groupCount
@@ -206,7 +206,7 @@ private struct RegexParser {
     case UInt8(ascii: "$") where isExtended || at == bytes.count || isAtOperator(")") || isAtOperator("|"):
       return .lineEnd
     case UInt8(ascii: "["):
-      guard let set = BracketExpression.parseBracket(bytes, &at, negation: [UInt8(ascii: "^")]) else {
+      guard let set = BracketExpression.parseBracket(bytes, at: &at, negationCharacters: [UInt8(ascii: "^")]) else {
         throw PosixRegex.CompileError(message: "Unmatched [, [^, [:, [., or [=")
       }
       return .set(set.ranges, isNegated: set.isNegated)
@@ -220,7 +220,7 @@ private struct RegexParser {
     }
   }
 
-  private func nodeForEscape(_ byte: UInt8) -> PosixRegex.Node {
+  private func nodeForEscape(_ byte: UInt8) -> PosixRegex.SyntaxNode {
     let word: [ClosedRange<UInt8>] = [48...57, 65...90, 95...95, 97...122]
     switch byte {
     case UInt8(ascii: "w"): return .set(word, isNegated: false)

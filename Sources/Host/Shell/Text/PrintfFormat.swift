@@ -2,7 +2,7 @@ import SimBase
 
 /// A parsed `printf` format string, also used by `awk`.
 struct PrintfFormat: Sendable {
-  enum Piece: Sendable {
+  enum FormatSegment: Sendable {
     case text([UInt8])
     case conversion(Conversion)
     /// The `\c` escape, which suppresses all further output.
@@ -22,7 +22,7 @@ struct PrintfFormat: Sendable {
     var letter: Character = "s"
   }
 
-  private(set) var pieces: [Piece] = []
+  private(set) var pieces: [FormatSegment] = []
 
   /// Parses a format. `awk` turns `resolvesEscapes` off because its lexer has already resolved them.
   init(_ text: String, resolvesEscapes: Bool = true) {
@@ -57,17 +57,17 @@ struct PrintfFormat: Sendable {
       }
       plain = []
       at += 1
-      pieces.append(.conversion(PrintfFormat.parseConversion(bytes, &at)))
+      pieces.append(.conversion(PrintfFormat.parseConversion(bytes, at: &at)))
     }
     let end = unescapePendingText()
     pieces.append(.text(end.bytes))
     if end.isCut { pieces.append(.cut) }
   }
 
-  private static func parseConversion(_ bytes: [UInt8], _ at: inout Int) -> Conversion {
+  private static func parseConversion(_ bytes: [UInt8], at offset: inout Int) -> Conversion {
     var spec = Conversion()
-    flags: while at < bytes.count {
-      switch bytes[at] {
+    flags: while offset < bytes.count {
+      switch bytes[offset] {
       case UInt8(ascii: "-"): spec.isLeft = true
       case UInt8(ascii: "+"): spec.hasPlus = true
       case UInt8(ascii: " "): spec.hasBlank = true
@@ -75,35 +75,35 @@ struct PrintfFormat: Sendable {
       case UInt8(ascii: "0"): spec.hasZeros = true
       default: break flags
       }
-      at += 1
+      offset += 1
     }
     func parseNumber() -> Int? {
       var value: Int?
-      while at < bytes.count, isDigit(bytes[at]) {
-        value = min((value ?? 0) * 10 + Int(bytes[at] - 48), 10_000)
-        at += 1
+      while offset < bytes.count, isDigit(bytes[offset]) {
+        value = min((value ?? 0) * 10 + Int(bytes[offset] - 48), 10_000)
+        offset += 1
       }
       return value
     }
-    if at < bytes.count, bytes[at] == UInt8(ascii: "*") {
+    if offset < bytes.count, bytes[offset] == UInt8(ascii: "*") {
       spec.widthIsWord = true
-      at += 1
+      offset += 1
     } else {
       spec.width = parseNumber() ?? 0
     }
-    if at < bytes.count, bytes[at] == UInt8(ascii: ".") {
-      at += 1
-      if at < bytes.count, bytes[at] == UInt8(ascii: "*") {
+    if offset < bytes.count, bytes[offset] == UInt8(ascii: ".") {
+      offset += 1
+      if offset < bytes.count, bytes[offset] == UInt8(ascii: "*") {
         spec.precisionIsWord = true
-        at += 1
+        offset += 1
       } else {
         spec.precision = parseNumber() ?? 0
       }
     }
-    while at < bytes.count, Array("lhLqjzt".utf8).contains(bytes[at]), bytes[at] != UInt8(ascii: "q") { at += 1 }
-    if at < bytes.count {
-      spec.letter = Character(UnicodeScalar(bytes[at]))
-      at += 1
+    while offset < bytes.count, Array("lhLqjzt".utf8).contains(bytes[offset]), bytes[offset] != UInt8(ascii: "q") { offset += 1 }
+    if offset < bytes.count {
+      spec.letter = Character(UnicodeScalar(bytes[offset]))
+      offset += 1
     }
     return spec
   }
@@ -145,10 +145,10 @@ extension PrintfFormat.Conversion {
       if isAlternate && value != 0 { sign = letter == "X" ? "0X" : "0x" }
     }
     if let precision { digits = String(repeating: "0", count: max(0, precision - digits.count)) + digits }
-    return padSignedNumber(sign, digits, allowsZeros: precision == nil)
+    return padSignedNumber(sign: sign, digits: digits, allowsZeros: precision == nil)
   }
 
-  private func padSignedNumber(_ sign: String, _ digits: String, allowsZeros: Bool) -> [UInt8] {
+  private func padSignedNumber(sign: String, digits: String, allowsZeros: Bool) -> [UInt8] {
     if hasZeros && !isLeft && allowsZeros {
       let zeros = String(repeating: "0", count: max(0, width - sign.count - digits.count))
       return Array((sign + zeros + digits).utf8)
@@ -165,10 +165,10 @@ extension PrintfFormat.Conversion {
     let magnitude = value.magnitude
     let digits: String
     switch letter {
-    case "e", "E": digits = DecimalFormatter.formatScientific(magnitude, precision ?? 6)
-    case "g", "G": digits = DecimalFormatter.formatGeneral(magnitude, max(1, precision ?? 6))
-    default: digits = DecimalFormatter.formatFixed(magnitude, precision ?? 6)
+    case "e", "E": digits = DecimalFormatter.formatScientific(magnitude, precision: precision ?? 6)
+    case "g", "G": digits = DecimalFormatter.formatGeneral(magnitude, precision: max(1, precision ?? 6))
+    default: digits = DecimalFormatter.formatFixed(magnitude, precision: precision ?? 6)
     }
-    return padSignedNumber(sign, letter == "E" || letter == "G" ? digits.uppercased() : digits, allowsZeros: true)
+    return padSignedNumber(sign: sign, digits: letter == "E" || letter == "G" ? digits.uppercased() : digits, allowsZeros: true)
   }
 }

@@ -13,7 +13,7 @@ struct RegexMatcher {
     case mark(Int, Int)
   }
 
-  private enum Outcome { case match(PosixRegex.Match), none, exhausted }
+  private enum MatchResult { case match(PosixRegex.Match), none, exhausted }
 
   private let program: RegexProgram
   private let bytes: [UInt8]
@@ -43,7 +43,7 @@ struct RegexMatcher {
         while at < bytes.count, bytes[at] != first { at += 1 }
         if at == bytes.count { return nil }
       }
-      switch matchByBacktracking(at, endingAt: nil) {
+      switch matchByBacktracking(from: at, endingAt: nil) {
       case .match(let match): return match
       case .none: at += 1
       case .exhausted: return searchWithNFA(from: at)
@@ -60,7 +60,7 @@ struct RegexMatcher {
     guard let range = walk.firstMatch(from: start) else { return nil }
     stepsLeft = RegexMatcher.stepLimitPerLine
     if program.groupCount > 0,
-      case .match(let match) = matchByBacktracking(range.lowerBound, endingAt: range.upperBound)
+      case .match(let match) = matchByBacktracking(from: range.lowerBound, endingAt: range.upperBound)
     {
       return match
     }
@@ -69,7 +69,7 @@ struct RegexMatcher {
 
   /// Returns a match that begins at `start`. The match must end at `requiredEnd` if that is given; otherwise it is the
   /// first match found, or the longest if the expression requires that.
-  private mutating func matchByBacktracking(_ start: Int, endingAt wanted: Int?) -> Outcome {
+  private mutating func matchByBacktracking(from start: Int, endingAt requiredEnd: Int?) -> MatchResult {
     choices.removeAll(keepingCapacity: true)
     for place in groups.indices { groups[place] = nil }
     var best: PosixRegex.Match?
@@ -78,44 +78,44 @@ struct RegexMatcher {
     while true {
       stepsLeft -= 1
       if stepsLeft < 0 { return .exhausted }
-      if executeStep(&step, &at) { continue }
+      if executeInstruction(instructionIndex: &step, inputOffset: &at) { continue }
       if case .end = program.steps[step] {
-        let isWanted = wanted.map { $0 == at } ?? (best.map { at > $0.range.upperBound } ?? true)
+        let isWanted = requiredEnd.map { $0 == at } ?? (best.map { at > $0.range.upperBound } ?? true)
         if isWanted {
           best = PosixRegex.Match(range: start..<at, groups: groups)
-          if wanted != nil || !program.wantsLongest || at == bytes.count { break }
+          if requiredEnd != nil || !program.wantsLongest || at == bytes.count { break }
         }
       }
-      guard backtrack(&step, &at) else { break }
+      guard backtrack(instructionIndex: &step, inputOffset: &at) else { break }
     }
     return best.map { .match($0) } ?? .none
   }
 
   /// Executes one instruction. Returns false if it fails or is the end of the program.
-  private mutating func executeStep(_ step: inout Int, _ at: inout Int) -> Bool {
+  private mutating func executeInstruction(instructionIndex step: inout Int, inputOffset offset: inout Int) -> Bool {
     switch program.steps[step] {
     case .single(let single):
-      guard let width = program.matchLength(of: single, bytes, at) else { return false }
-      at += width
+      guard let width = program.matchLength(of: single, in: bytes, at: offset) else { return false }
+      offset += width
     case .run(let single):
-      let start = at
-      while let width = program.matchLength(of: single, bytes, at) { at += width }
-      if at > start { choices.append(.run(step: step + 1, from: start, to: at)) }
+      let start = offset
+      while let width = program.matchLength(of: single, in: bytes, at: offset) { offset += width }
+      if offset > start { choices.append(.run(step: step + 1, from: start, to: offset)) }
     case .lineStart, .lineEnd, .wordStart, .wordEnd, .wordEdge:
-      guard program.assertionHolds(program.steps[step], bytes, at) else { return false }
+      guard program.assertionHolds(program.steps[step], in: bytes, at: offset) else { return false }
     case .open(let number):
       choices.append(.opened(number, opened[number]))
-      opened[number] = at
+      opened[number] = offset
     case .close(let number):
       choices.append(.group(number, groups[number]))
-      groups[number] = opened[number]..<at
+      groups[number] = opened[number]..<offset
     case .again(let number):
-      guard number < groups.count, let range = groups[number], at + range.count <= bytes.count,
-        bytes[range].elementsEqual(bytes[at..<at + range.count])
+      guard number < groups.count, let range = groups[number], offset + range.count <= bytes.count,
+        bytes[range].elementsEqual(bytes[offset..<offset + range.count])
       else { return false }
-      at += range.count
+      offset += range.count
     case .split(let first, let second):
-      choices.append(.way(step: second, at: at))
+      choices.append(.way(step: second, at: offset))
       step = first
       return true
     case .jump(let target):
@@ -123,8 +123,8 @@ struct RegexMatcher {
       return true
     case .mark(let number):
       choices.append(.mark(number, marks[number]))
-      marks[number] = at
-    case .moved(let number): if marks[number] == at { return false }
+      marks[number] = offset
+    case .moved(let number): if marks[number] == offset { return false }
     case .end: return false
     }
     step += 1
@@ -132,12 +132,12 @@ struct RegexMatcher {
   }
 
   /// Returns to the most recent backtracking point. Returns false if none is left.
-  private mutating func backtrack(_ step: inout Int, _ at: inout Int) -> Bool {
+  private mutating func backtrack(instructionIndex step: inout Int, inputOffset offset: inout Int) -> Bool {
     while let choice = choices.popLast() {
       switch choice {
       case .way(let other, let place):
         step = other
-        at = place
+        offset = place
         return true
       case .run(let next, let from, let to):
         // Shorten the repetition by one character.
@@ -146,7 +146,7 @@ struct RegexMatcher {
         if bytes[end] & 0xC0 != 0xC0 { end = to - 1 }
         if end > from { choices.append(.run(step: next, from: from, to: end)) }
         step = next
-        at = end
+        offset = end
         return true
       case .opened(let number, let old): opened[number] = old
       case .group(let number, let old): groups[number] = old
@@ -159,28 +159,28 @@ struct RegexMatcher {
 
 extension RegexProgram {
   /// Returns the byte length of the character at `offset` if it passes the test, or nil otherwise.
-  func matchLength(of single: CharacterTest, _ bytes: [UInt8], _ at: Int) -> Int? {
-    guard at < bytes.count else { return nil }
-    let byte = bytes[at]
-    switch single {
+  func matchLength(of test: CharacterTest, in bytes: [UInt8], at offset: Int) -> Int? {
+    guard offset < bytes.count else { return nil }
+    let byte = bytes[offset]
+    switch test {
     case .byte(let wanted): return byte == wanted || (ignoresCase && swappingCase(byte) == wanted) ? 1 : nil
-    case .any: return byte < 0xC0 ? 1 : characterWidth(bytes[...], at)
+    case .any: return byte < 0xC0 ? 1 : characterWidth(in: bytes[...], at: offset)
     case .set(let ranges, let isNegated):
       let isIn = ranges.contains { $0.contains(byte) || (ignoresCase && $0.contains(swappingCase(byte))) }
       guard isIn != isNegated else { return nil }
-      return isNegated && byte >= 0xC0 ? characterWidth(bytes[...], at) : 1
+      return isNegated && byte >= 0xC0 ? characterWidth(in: bytes[...], at: offset) : 1
     }
   }
 
   /// Returns whether an anchor or word boundary assertion holds at this offset.
-  func assertionHolds(_ step: RegexInstruction, _ bytes: [UInt8], _ at: Int) -> Bool {
-    func isWordCharacter(_ place: Int) -> Bool { place >= 0 && place < bytes.count && isNameByte(bytes[place]) }
-    return switch step {
-    case .lineStart: at == 0
-    case .lineEnd: at == bytes.count
-    case .wordStart: !isWordCharacter(at - 1) && isWordCharacter(at)
-    case .wordEnd: isWordCharacter(at - 1) && !isWordCharacter(at)
-    default: isWordCharacter(at - 1) != isWordCharacter(at)
+  func assertionHolds(_ instruction: RegexInstruction, in bytes: [UInt8], at offset: Int) -> Bool {
+    func isWordCharacter(at index: Int) -> Bool { index >= 0 && index < bytes.count && isNameByte(bytes[index]) }
+    return switch instruction {
+    case .lineStart: offset == 0
+    case .lineEnd: offset == bytes.count
+    case .wordStart: !isWordCharacter(at: offset - 1) && isWordCharacter(at: offset)
+    case .wordEnd: isWordCharacter(at: offset - 1) && !isWordCharacter(at: offset)
+    default: isWordCharacter(at: offset - 1) != isWordCharacter(at: offset)
     }
   }
 

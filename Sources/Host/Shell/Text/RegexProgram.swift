@@ -50,7 +50,7 @@ struct RegexProgram: Sendable {
     findFirstByte()
   }
 
-  mutating func compile(_ root: PosixRegex.Node) throws(PosixRegex.CompileError) {
+  mutating func compile(_ root: PosixRegex.SyntaxNode) throws(PosixRegex.CompileError) {
     try compileNode(root)
     steps.append(.end)
     findFirstByte()
@@ -67,10 +67,10 @@ struct RegexProgram: Sendable {
     }
   }
 
-  private mutating func compileNode(_ node: PosixRegex.Node) throws(PosixRegex.CompileError) {
+  private mutating func compileNode(_ node: PosixRegex.SyntaxNode) throws(PosixRegex.CompileError) {
     if steps.count > RegexProgram.maxSteps { throw PosixRegex.CompileError(message: "Regular expression too big") }
     switch node {
-    case .byte, .any, .set: if let single = RegexProgram.characterTest(node) { steps.append(.single(single)) }
+    case .byte, .any, .set: if let single = RegexProgram.characterTest(for: node) { steps.append(.single(single)) }
     case .lineStart: steps.append(.lineStart)
     case .lineEnd: steps.append(.lineEnd)
     case .wordStart: steps.append(.wordStart)
@@ -94,16 +94,16 @@ struct RegexProgram: Sendable {
         steps[split] = .split(split + 1, steps.count)
       }
       for end in ends { steps[end] = .jump(steps.count) }
-    case .many(let inner, let least, let most): try compileRepetition(inner, least: least, most: most)
+    case .many(let inner, let least, let most): try compileRepetition(inner, minimum: least, maximum: most)
     }
   }
 
-  private mutating func compileRepetition(_ inner: PosixRegex.Node, least: Int, most: Int?) throws(PosixRegex
+  private mutating func compileRepetition(_ inner: PosixRegex.SyntaxNode, minimum: Int, maximum: Int?) throws(PosixRegex
     .CompileError)
   {
-    for _ in 0..<least { try compileNode(inner) }
-    guard let most else {
-      if let single = RegexProgram.characterTest(inner) {
+    for _ in 0..<minimum { try compileNode(inner) }
+    guard let maximum else {
+      if let single = RegexProgram.characterTest(for: inner) {
         steps.append(.run(single))
         return
       }
@@ -117,7 +117,7 @@ struct RegexProgram: Sendable {
       return
     }
     var splits: [Int] = []
-    for _ in least..<max(least, most) {
+    for _ in minimum..<max(minimum, maximum) {
       splits.append(steps.count)
       steps.append(.split(0, 0))
       try compileNode(inner)
@@ -125,7 +125,7 @@ struct RegexProgram: Sendable {
     for split in splits { steps[split] = .split(split + 1, steps.count) }
   }
 
-  private static func characterTest(_ node: PosixRegex.Node) -> CharacterTest? {
+  private static func characterTest(for node: PosixRegex.SyntaxNode) -> CharacterTest? {
     switch node {
     case .byte(let byte): .byte(byte)
     case .any: .any

@@ -58,24 +58,24 @@ struct UTCDateTime: Sendable {
     return text
   }
 
-  private func formatDirective(_ mark: Character) -> String {
-    func zeroPadded(_ number: Int, _ width: Int) -> String {
+  private func formatDirective(_ letter: Character) -> String {
+    func zeroPadded(_ number: Int, width: Int) -> String {
       let digits = String(number)
       return String(repeating: "0", count: max(0, width - digits.count)) + digits
     }
-    switch mark {
+    switch letter {
     case "Y": return String(year)
-    case "y": return zeroPadded(year % 100, 2)
-    case "C": return zeroPadded(year / 100, 2)
-    case "m": return zeroPadded(month, 2)
-    case "d": return zeroPadded(day, 2)
-    case "e": return rightAlignedNumber(day, 2)
-    case "j": return zeroPadded(dayOfYear, 3)
-    case "H": return zeroPadded(hour, 2)
-    case "I": return zeroPadded((hour + 11) % 12 + 1, 2)
-    case "M": return zeroPadded(minute, 2)
-    case "S": return zeroPadded(second, 2)
-    case "N": return zeroPadded(nanosecond, 9)
+    case "y": return zeroPadded(year % 100, width: 2)
+    case "C": return zeroPadded(year / 100, width: 2)
+    case "m": return zeroPadded(month, width: 2)
+    case "d": return zeroPadded(day, width: 2)
+    case "e": return rightAlignedNumber(day, width: 2)
+    case "j": return zeroPadded(dayOfYear, width: 3)
+    case "H": return zeroPadded(hour, width: 2)
+    case "I": return zeroPadded((hour + 11) % 12 + 1, width: 2)
+    case "M": return zeroPadded(minute, width: 2)
+    case "S": return zeroPadded(second, width: 2)
+    case "N": return zeroPadded(nanosecond, width: 9)
     case "p": return hour < 12 ? "AM" : "PM"
     case "s": return String(unixSeconds)
     case "a": return String(UTCDateTime.days[weekday].prefix(3))
@@ -96,18 +96,18 @@ struct UTCDateTime: Sendable {
     case "n": return "\n"
     case "t": return "\t"
     case "%": return "%"
-    default: return "%\(mark)"
+    default: return "%\(letter)"
     }
   }
 }
 
 /// The `date` applet.
 enum DateApplet {
-  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var format = "%a %b %e %H:%M:%S %Z %Y"
-    var seconds = call.zeroSeconds + call.now.nanoseconds / 1_000_000_000
-    var nanosecond = Int(call.now.nanoseconds % 1_000_000_000)
-    var reader = OptionReader(call.arguments)
+    var seconds = invocation.zeroSeconds + invocation.now.nanoseconds / 1_000_000_000
+    var nanosecond = Int(invocation.now.nanoseconds % 1_000_000_000)
+    var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "u", "--utc": break
@@ -119,19 +119,19 @@ enum DateApplet {
       case "d":
         let text = reader.takeOptionValue() ?? ""
         guard text.hasPrefix("@"), let given = Int64(text.dropFirst()), given.magnitude < 1 << 50 else {
-          return call.fail("invalid date '\(text)'")
+          return invocation.fail("invalid date '\(text)'")
         }
         seconds = given
         nanosecond = 0
-      default: return call.fail("unrecognized option: \(option)")
+      default: return invocation.fail("unrecognized option: \(option)")
       }
     }
     if let word = reader.operands.first {
-      guard word.hasPrefix("+") else { return call.fail("invalid date '\(word)'") }
+      guard word.hasPrefix("+") else { return invocation.fail("invalid date '\(word)'") }
       format = String(word.dropFirst())
     }
     let calendar = UTCDateTime(unixSeconds: seconds, nanosecond: nanosecond)
-    call.sink.print(calendar.formatted(format))
+    invocation.sink.print(calendar.formatted(format))
     return .done(0)
   }
 }

@@ -50,7 +50,7 @@ struct CaddyConfigParser {
     }
     var rest = text.split(separator: "\n").map { splitConfigLine($0) }.filter { !$0.isEmpty }[...]
     let redirects = !rest.contains { [["auto_https", "off"], ["auto_https", "disable_redirects"]].contains($0) }
-    var sites = parseBlock(&rest, depth: 0).filter { !$0.words.isEmpty && !$0.words[0].hasPrefix("(") }
+    var sites = parseBlock(from: &rest, depth: 0).filter { !$0.words.isEmpty && !$0.words[0].hasPrefix("(") }
     // A single site needs no braces.
     if let first = sites.first, first.block.isEmpty {
       sites = [CaddyfileLine(words: first.words, block: Array(sites.dropFirst()))]
@@ -66,13 +66,13 @@ struct CaddyConfigParser {
     return reader.config
   }
 
-  private static func parseBlock(_ rest: inout ArraySlice<[String]>, depth: Int) -> [CaddyfileLine] {
+  private static func parseBlock(from remainingLines: inout ArraySlice<[String]>, depth: Int) -> [CaddyfileLine] {
     var lines: [CaddyfileLine] = []
-    while let words = rest.popFirst(), words != ["}"] {
+    while let words = remainingLines.popFirst(), words != ["}"] {
       let opens = words.last == "{" && depth < InputLimits.nesting
       lines.append(
         opens
-          ? CaddyfileLine(words: words.dropLast(), block: parseBlock(&rest, depth: depth + 1))
+          ? CaddyfileLine(words: words.dropLast(), block: parseBlock(from: &remainingLines, depth: depth + 1))
           : CaddyfileLine(words: words))
     }
     return lines
@@ -89,43 +89,43 @@ struct CaddyConfigParser {
       if redirects { config.addRoute(ProxyRoute(port: 80, match: host, action: Self.toHTTPS)) }
       return
     }
-    for route in buildRoutes(site.block, outer: [], port: server.port) {
+    for route in buildRoutes(site.block, enclosingLines: [], port: server.port) {
       config.addRoute(ProxyRoute(route, onlyIf: host))
     }
   }
 
-  private mutating func buildRoutes(_ lines: [CaddyfileLine], outer: [CaddyfileLine], port: UInt16) -> [ProxyRoute] {
-    let scope = outer + lines
-    func directiveName(_ line: CaddyfileLine) -> String { line.words.first ?? "" }
+  private mutating func buildRoutes(_ lines: [CaddyfileLine], enclosingLines: [CaddyfileLine], port: UInt16) -> [ProxyRoute] {
+    let scope = enclosingLines + lines
+    func directiveName(of line: CaddyfileLine) -> String { line.words.first ?? "" }
     if let unknown = lines.map(directiveName).first(where: {
       !(Self.handlers + Self.harmless).contains($0) && !$0.hasPrefix("@")
     }) {
       return [ProxyRoute(port: port, action: .notModelled("\(unknown) in Caddy"))]
     }
-    func matcherToken(_ line: CaddyfileLine) -> String? {
+    func matcherToken(of line: CaddyfileLine) -> String? {
       line.words.dropFirst().first.flatMap {
         "*/@".contains($0.prefix(1)) && !$0.isEmpty
-          && (directiveName(line) != "redir" || line.words.count > 2 && Int(line.words[2]) == nil) ? $0 : nil
+          && (directiveName(of: line) != "redir" || line.words.count > 2 && Int(line.words[2]) == nil) ? $0 : nil
       }
     }
-    func sortKey(_ line: CaddyfileLine) -> [Int] {
+    func sortKey(for line: CaddyfileLine) -> [Int] {
       [
-        Self.handlers.firstIndex(of: directiveName(line).replacing("_path", with: "")) ?? 0,
-        matcherToken(line).map { $0.hasPrefix("@") ? -2 : -$0.count } ?? 0,
+        Self.handlers.firstIndex(of: directiveName(of: line).replacing("_path", with: "")) ?? 0,
+        matcherToken(of: line).map { $0.hasPrefix("@") ? -2 : -$0.count } ?? 0,
       ]
     }
     var routes: [ProxyRoute] = []
-    for line in lines.filter({ Self.handlers.contains(directiveName($0)) }).sorted(by: {
-      sortKey($0).lexicographicallyPrecedes(sortKey($1))
+    for line in lines.filter({ Self.handlers.contains(directiveName(of: $0)) }).sorted(by: {
+      sortKey(for: $0).lexicographicallyPrecedes(sortKey(for: $1))
     }) {
-      let words = line.words.dropFirst(matcherToken(line) == nil ? 1 : 2).map(Self.convertingPlaceholders)
-      guard let match = Self.parseMatcher(matcherToken(line), in: scope) else {
+      let words = line.words.dropFirst(matcherToken(of: line) == nil ? 1 : 2).map(Self.convertingPlaceholders)
+      guard let match = Self.parseMatcher(matcherToken(of: line), in: scope) else {
         return routes + [
-          ProxyRoute(port: port, action: .notModelled("the matcher \(matcherToken(line) ?? "") in Caddy"))
+          ProxyRoute(port: port, action: .notModelled("the matcher \(matcherToken(of: line) ?? "") in Caddy"))
         ]
       }
       var route = ProxyRoute(port: port, match: match, action: .respond(200))
-      switch directiveName(line) {
+      switch directiveName(of: line) {
       case "redir":
         var status = 302
         if words.count > 1 { status = words[1] == "permanent" ? 301 : Int(words[1]) ?? 302 }
@@ -135,19 +135,19 @@ struct CaddyConfigParser {
           words.last.flatMap { Int($0) } ?? 200, text: words.first.flatMap { Int($0) == nil ? $0 : nil } ?? "")
       case "reverse_proxy":
         configureForwarding(
-          &route, to: words + line.block.filter { directiveName($0) == "to" }.flatMap { $0.words.dropFirst() },
-          line.block)
+          &route, to: words + line.block.filter { directiveName(of: $0) == "to" }.flatMap { $0.words.dropFirst() },
+          options: line.block)
       case "file_server":
         let tries =
-          scope.last { directiveName($0) == "try_files" }?.words.dropFirst().map(Self.convertingPlaceholders) ?? []
+          scope.last { directiveName(of: $0) == "try_files" }?.words.dropFirst().map(Self.convertingPlaceholders) ?? []
         route.action = .files(
-          root: scope.last { directiveName($0) == "root" }?.words.last ?? "/srv", index: ["index.html", "index.txt"],
+          root: scope.last { directiveName(of: $0) == "root" }?.words.last ?? "/srv", index: ["index.html", "index.txt"],
           tries: tries)
       default:
         let prefix =
-          directiveName(line) == "handle_path"
-          ? (matcherToken(line) ?? "").replacing("/*", with: "").replacing("*", with: "") : ""
-        for var inner in self.buildRoutes(line.block, outer: scope, port: port) {
+          directiveName(of: line) == "handle_path"
+          ? (matcherToken(of: line) ?? "").replacing("/*", with: "").replacing("*", with: "") : ""
+        for var inner in self.buildRoutes(line.block, enclosingLines: scope, port: port) {
           if !prefix.isEmpty, inner.match != .all([]) {
             inner.action = .notModelled("a matcher inside handle_path in Caddy")
           }
@@ -163,7 +163,7 @@ struct CaddyConfigParser {
   }
 
   private mutating func configureForwarding(
-    _ route: inout ProxyRoute, to addresses: [String], _ options: [CaddyfileLine]
+    _ route: inout ProxyRoute, to addresses: [String], options: [CaddyfileLine]
   ) {
     let servers = addresses.map { address in
       var server = Upstream.Server(address)

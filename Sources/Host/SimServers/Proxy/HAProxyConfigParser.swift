@@ -12,12 +12,12 @@ struct HAProxyConfigParser {
     var lines: [[String]]
 
     /// Returns the remaining arguments of each line that starts with these keywords.
-    func arguments(_ words: String...) -> [[String]] {
-      lines.filter { $0.starts(with: words) }.map { Array($0.dropFirst(words.count)) }
+    func arguments(after keywords: String...) -> [[String]] {
+      lines.filter { $0.starts(with: keywords) }.map { Array($0.dropFirst(keywords.count)) }
     }
 
-    func timeout(_ kind: String) -> Duration? {
-      arguments("timeout", kind).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "ms") }
+    func timeout(named kind: String) -> Duration? {
+      arguments(after: "timeout", kind).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "ms") }
     }
   }
 
@@ -46,7 +46,7 @@ struct HAProxyConfigParser {
       }
     }
     reader.config.logsRequests = reader.sections.contains {
-      $0.arguments("log").contains { ["stdout", "stderr"].contains($0.first) }
+      $0.arguments(after: "log").contains { ["stdout", "stderr"].contains($0.first) }
     }
     for section in reader.sections where ["frontend", "listen"].contains(section.kind) {
       reader.addFrontendRoutes(section)
@@ -55,10 +55,10 @@ struct HAProxyConfigParser {
   }
 
   private mutating func addFrontendRoutes(_ frontend: Section) {
-    for bind in frontend.arguments("bind") {
+    for bind in frontend.arguments(after: "bind") {
       guard let port = bind.first?.split(separator: ":").last.flatMap({ UInt16($0) }) else { continue }
       config.listen(on: port)
-      if bind.contains("ssl") || frontend.arguments("mode").last != ["http"] {
+      if bind.contains("ssl") || frontend.arguments(after: "mode").last != ["http"] {
         config.addRoute(
           ProxyRoute(port: port, action: .notModelled(bind.contains("ssl") ? "TLS termination" : "mode tcp in HAProxy"))
         )
@@ -66,7 +66,7 @@ struct HAProxyConfigParser {
       }
       var routes = directResponseRoutes(of: frontend, port: port)
       let choices =
-        frontend.arguments("use_backend") + (frontend.arguments("default_backend").suffix(1))
+        frontend.arguments(after: "use_backend") + (frontend.arguments(after: "default_backend").suffix(1))
         + (frontend.kind == "listen" ? [[frontend.name]] : [])
       for words in choices where !words.isEmpty {
         guard let match = parseCondition(in: words, of: frontend),
@@ -77,10 +77,10 @@ struct HAProxyConfigParser {
           break
         }
         var route = ProxyRoute(port: port, action: config.makeForwardAction(to: parseUpstream(backend)))
-        if !(frontend.arguments("option", "forwardfor") + backend.arguments("option", "forwardfor")).isEmpty {
+        if !(frontend.arguments(after: "option", "forwardfor") + backend.arguments(after: "option", "forwardfor")).isEmpty {
           route.requestHeaders = [.init("X-Forwarded-For", "$proxy_add_x_forwarded_for")]
         }
-        let set = frontend.arguments("http-request", "set-header") + backend.arguments("http-request", "set-header")
+        let set = frontend.arguments(after: "http-request", "set-header") + backend.arguments(after: "http-request", "set-header")
         route.requestHeaders += set.filter { $0.count == 2 && !$0[1].contains("%") }.map { .init($0[0], $0[1]) }
         routes += (directResponseRoutes(of: backend, port: port) + [route]).map { ProxyRoute($0, onlyIf: match) }
       }
@@ -90,33 +90,33 @@ struct HAProxyConfigParser {
 
   /// Returns the routes that HAProxy answers itself, before choosing a backend server.
   private func directResponseRoutes(of section: Section, port: UInt16) -> [ProxyRoute] {
-    var routes = section.arguments("monitor-uri").map {
+    var routes = section.arguments(after: "monitor-uri").map {
       ProxyRoute(port: port, match: .path($0.first ?? ""), action: .respond(200))
     }
-    routes += section.arguments("stats", "uri").map {
+    routes += section.arguments(after: "stats", "uri").map {
       ProxyRoute(
         port: port, match: .path(($0.first ?? "").prefix { $0 != "?" } + "*"),
         action: .notModelled("HAProxy's statistics page"))
     }
-    for words in section.arguments("http-request") + section.arguments("redirect").map({ ["redirect"] + $0 })
+    for words in section.arguments(after: "http-request") + section.arguments(after: "redirect").map({ ["redirect"] + $0 })
     where !words.isEmpty {
       if ["set-header", "add-header", "del-header", "capture", "set-var", "set-log-level"].contains(
         where: words[0].hasPrefix)
       {
         continue
       }
-      func wordAfter(_ key: String) -> String? { words.firstIndex(of: key).flatMap { words.dropFirst($0 + 1).first } }
+      func argumentAfter(_ keyword: String) -> String? { words.firstIndex(of: keyword).flatMap { words.dropFirst($0 + 1).first } }
       let match = parseCondition(in: words, of: section)
       let location =
-        wordAfter("scheme").map { $0 + "://$http_host$request_uri" } ?? wordAfter("location")
-        ?? wordAfter("prefix").map { $0 + "$request_uri" }
+        argumentAfter("scheme").map { $0 + "://$http_host$request_uri" } ?? argumentAfter("location")
+        ?? argumentAfter("prefix").map { $0 + "$request_uri" }
       var action = ProxyRoute.Action.notModelled("http-request \(words[0]) in HAProxy")
       if match != nil, words[0] == "redirect", let location {
-        action = .redirect(wordAfter("code").flatMap { Int($0) } ?? 302, to: location)
+        action = .redirect(argumentAfter("code").flatMap { Int($0) } ?? 302, to: location)
       }
-      if match != nil, words[0] == "deny" { action = .respond(wordAfter("deny_status").flatMap { Int($0) } ?? 403) }
+      if match != nil, words[0] == "deny" { action = .respond(argumentAfter("deny_status").flatMap { Int($0) } ?? 403) }
       if match != nil, words[0] == "return" {
-        action = .respond(wordAfter("status").flatMap { Int($0) } ?? 200, text: wordAfter("string") ?? "")
+        action = .respond(argumentAfter("status").flatMap { Int($0) } ?? 200, text: argumentAfter("string") ?? "")
       }
       routes.append(ProxyRoute(port: port, match: match ?? .all([]), action: action))
     }
@@ -124,10 +124,10 @@ struct HAProxyConfigParser {
   }
 
   private func parseUpstream(_ backend: Section) -> Upstream {
-    let common = backend.arguments("default-server").flatMap { $0 }
+    let common = backend.arguments(after: "default-server").flatMap { $0 }
     let lines =
-      backend.arguments("server").map { ($0, false) }
-      + backend.arguments("server-template").map { (Array($0.dropFirst()), true) }
+      backend.arguments(after: "server").map { ($0, false) }
+      + backend.arguments(after: "server-template").map { (Array($0.dropFirst()), true) }
     let servers = lines.filter { $0.0.count > 1 && !$0.0.contains("disabled") }.map { words, isTemplate in
       var server = Upstream.Server(words[1])
       let options = words + common
@@ -141,17 +141,17 @@ struct HAProxyConfigParser {
       return server
     }
     let avoidsDead =
-      (lines.flatMap(\.0) + common).contains("check") || !backend.arguments("option", "redispatch").isEmpty
+      (lines.flatMap(\.0) + common).contains("check") || !backend.arguments(after: "option", "redispatch").isEmpty
     return Upstream(
       name: backend.name, servers: servers, triesNext: avoidsDead,
-      connectTimeout: backend.timeout("connect") ?? .seconds(127),
-      answerTimeout: backend.timeout("server"))
+      connectTimeout: backend.timeout(named: "connect") ?? .seconds(127),
+      answerTimeout: backend.timeout(named: "server"))
   }
 
   /// Parses the `if` or `unless` condition of a line. Returns nil if it uses a test that is not modelled.
-  private func parseCondition(in words: [String], of section: Section) -> ProxyRoute.Match? {
-    guard let start = words.firstIndex(where: { $0 == "if" || $0 == "unless" }) else { return .all([]) }
-    var rest = words[(start + 1)...]
+  private func parseCondition(in arguments: [String], of section: Section) -> ProxyRoute.Match? {
+    guard let start = arguments.firstIndex(where: { $0 == "if" || $0 == "unless" }) else { return .all([]) }
+    var rest = arguments[(start + 1)...]
     var alternatives = [[ProxyRoute.Match]()]
     var isNegated = false
     while let word = rest.popFirst() {
@@ -159,20 +159,20 @@ struct HAProxyConfigParser {
       if word.hasPrefix("!") { isNegated = true }
       if ["or", "||", "!"].contains(word) { continue }
       let name = String(word.drop { $0 == "!" })
-      let tests = name == "{" ? [Array(rest.prefix { $0 != "}" })] : section.arguments("acl", name)
+      let tests = name == "{" ? [Array(rest.prefix { $0 != "}" })] : section.arguments(after: "acl", name)
       if name == "{" { rest = rest.dropFirst(tests[0].count + 1) }
       let known = tests.compactMap(Self.parseACLTest)
       if tests.isEmpty || known.count < tests.count { return nil }
       alternatives[alternatives.count - 1].append(exchange(&isNegated, with: false) ? .not(.any(known)) : .any(known))
     }
     let match = ProxyRoute.Match.any(alternatives.map { .all($0) })
-    return words[start] == "if" ? match : .not(match)
+    return arguments[start] == "if" ? match : .not(match)
   }
 
-  private static func parseACLTest(_ words: [String]) -> ProxyRoute.Match? {
-    let values = words.dropFirst().filter { $0 != "-i" }
+  private static func parseACLTest(_ arguments: [String]) -> ProxyRoute.Match? {
+    let values = arguments.dropFirst().filter { $0 != "-i" }
     if values.contains(where: { $0.hasPrefix("-") }) { return nil }
-    return switch words.first?.lowercased().replacing("req.", with: "") {
+    return switch arguments.first?.lowercased().replacing("req.", with: "") {
     case "hdr(host)": .any(values.map { .hostHeader($0) })
     case "hdr_beg(host)": .any(values.map { .hostHeader($0 + "*") })
     case "hdr_end(host)": .any(values.map { .hostHeader("*" + $0) })

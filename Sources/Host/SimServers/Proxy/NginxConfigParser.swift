@@ -45,7 +45,7 @@ struct NginxConfigParser {
       return ProxyConfig(.nginx, notModelling: "a configuration that /docker-entrypoint.d/\(name) writes")
     }
     do {
-      try reader.addRoutes(reader.parseConfigFile(path, depth: 0))
+      try reader.addRoutes(from: reader.parseConfigFile(path, depth: 0))
     } catch { return ProxyConfig(.nginx, error: "[emerg] 1#1: \(error.text)") }
     let usual = ProxyRoute.Action.files(root: "/usr/share/nginx/html", index: [], tries: [])
     let isUsual = reader.config.routes.allSatisfy { route in
@@ -127,7 +127,7 @@ struct NginxConfigParser {
 
   // MARK: Routes
 
-  private mutating func addRoutes(_ top: [Directive]) throws(SyntaxError) {
+  private mutating func addRoutes(from top: [Directive]) throws(SyntaxError) {
     http = top.filter { $0.name == "http" }.flatMap(\.block)
     let misplaced =
       top.first { ["server", "upstream", "location"].contains($0.name) }
@@ -174,7 +174,7 @@ struct NginxConfigParser {
   private mutating func buildServerRoutes(of server: Directive, port: UInt16) -> [ProxyRoute] {
     let outer = [http, server.block]
     if server.block.contains(where: { ["return", "rewrite", "if"].contains($0.name) }) {
-      return [buildRoute(outer, prefix: nil, port: port)]
+      return [buildRoute(nestedBlocks: outer, prefix: nil, port: port)]
     }
     let locations = server.block.filter { $0.name == "location" && $0.arguments.last?.hasPrefix("@") == false }
     func locationPath(_ location: Directive) -> String { location.arguments.last ?? "" }
@@ -184,7 +184,7 @@ struct NginxConfigParser {
     for location in locations {
       let mark = location.arguments.count > 1 ? location.arguments[0] : ""
       let own = buildRoute(
-        outer + [location.block], prefix: mark.hasPrefix("~") ? nil : locationPath(location), port: port)
+        nestedBlocks: outer + [location.block], prefix: mark.hasPrefix("~") ? nil : locationPath(location), port: port)
       switch mark {
       case "=": exact.append(ProxyRoute(own, onlyIf: .path(locationPath(location))))
       case "~", "~*":
@@ -209,23 +209,23 @@ struct NginxConfigParser {
         ? [prefix.route]
         : [ProxyRoute(prefix.route, onlyIf: noRegex)] + regexes.map { ProxyRoute($0, onlyIf: prefix.route.match) }
     }
-    return exact + ordered + regexes + [buildRoute(outer, prefix: nil, port: port)]
+    return exact + ordered + regexes + [buildRoute(nestedBlocks: outer, prefix: nil, port: port)]
   }
 
   /// Builds the route for the innermost of these nested configuration blocks.
-  private mutating func buildRoute(_ levels: [[Directive]], prefix: String?, port: UInt16) -> ProxyRoute {
+  private mutating func buildRoute(nestedBlocks levels: [[Directive]], prefix: String?, port: UInt16) -> ProxyRoute {
     let own = levels.last ?? []
-    func inheritedArguments(_ name: String) -> [[String]] {
+    func inheritedArguments(ofDirective name: String) -> [[String]] {
       levels.last { $0.contains { $0.name == name } }?.filter { $0.name == name }.map(\.arguments) ?? []
     }
-    func inheritedHeaders(_ name: String) -> [WebMessage.Header] {
-      inheritedArguments(name).filter { $0.count > 1 }.map { .init($0[0], $0[1]) }
+    func inheritedHeaders(ofDirective name: String) -> [WebMessage.Header] {
+      inheritedArguments(ofDirective: name).filter { $0.count > 1 }.map { .init($0[0], $0[1]) }
     }
-    var route = ProxyRoute(port: port, action: .respond(404), responseHeaders: inheritedHeaders("add_header"))
+    var route = ProxyRoute(port: port, action: .respond(404), responseHeaders: inheritedHeaders(ofDirective: "add_header"))
     let nested = levels.count > 2 && own.contains { $0.name == "location" } ? "a nested location" : nil
     let tries = own.last { $0.name == "try_files" }?.arguments ?? []
     let unknown =
-      Self.unmodelled.first { inheritedArguments($0).contains { $0 != ["off"] } }
+      Self.unmodelled.first { inheritedArguments(ofDirective: $0).contains { $0 != ["off"] } }
       ?? own.first { $0.name.includes("_lua") }?.name
     if let what = unknown ?? nested
       ?? tries.first(where: { $0.hasPrefix("@") || $0.includes(".php") }).map({ "try_files " + $0 })
@@ -253,23 +253,23 @@ struct NginxConfigParser {
         route.strippedPrefix = prefix ?? ""
         route.addedPrefix = path
       }
-      func parseTimeout(_ name: String) -> Duration {
-        inheritedArguments(name).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "s") }
+      func parseTimeout(ofDirective name: String) -> Duration {
+        inheritedArguments(ofDirective: name).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "s") }
           ?? .seconds(60)
       }
-      let servers = upstreamServers(of: String(authority), at: pass.origin, followsName: followsName)
+      let servers = upstreamServers(of: String(authority), at: pass.origin, resolvesPerRequest: followsName)
       let upstream = Upstream(
-        name: String(authority), servers: servers, triesNext: inheritedArguments("proxy_next_upstream") != [["off"]],
-        connectTimeout: parseTimeout("proxy_connect_timeout"), answerTimeout: parseTimeout("proxy_read_timeout"))
+        name: String(authority), servers: servers, triesNext: inheritedArguments(ofDirective: "proxy_next_upstream") != [["off"]],
+        connectTimeout: parseTimeout(ofDirective: "proxy_connect_timeout"), answerTimeout: parseTimeout(ofDirective: "proxy_read_timeout"))
       route.action =
-        servers.contains(where: \.resolvesPerRequest) && followsName && inheritedArguments("resolver").isEmpty
+        servers.contains(where: \.resolvesPerRequest) && followsName && inheritedArguments(ofDirective: "resolver").isEmpty
         ? .respond(502) : config.makeForwardAction(to: upstream)
-      route.requestHeaders = [.init("Host", String(authority))] + inheritedHeaders("proxy_set_header")
+      route.requestHeaders = [.init("Host", String(authority))] + inheritedHeaders(ofDirective: "proxy_set_header")
     } else {
       let alias = own.last { $0.name == "alias" }?.arguments.first
-      let root = alias ?? inheritedArguments("root").last?.first ?? "/etc/nginx/html"
+      let root = alias ?? inheritedArguments(ofDirective: "root").last?.first ?? "/etc/nginx/html"
       if alias != nil { route.strippedPrefix = prefix ?? "" }
-      let index = inheritedArguments("index").last ?? ["index.html"]
+      let index = inheritedArguments(ofDirective: "index").last ?? ["index.html"]
       route.action =
         index.contains { $0.hasSuffix(".php") }
         ? .notModelled("PHP behind nginx")
@@ -278,21 +278,21 @@ struct NginxConfigParser {
     return route
   }
 
-  private func upstreamServers(of authority: String, at origin: String, followsName: Bool) -> [Upstream.Server] {
-    func makeServer(_ words: [String], shownAs name: String, at origin: String, followsName: Bool) -> Upstream.Server {
-      var server = Upstream.Server(words[0])
-      server.resolvesPerRequest = followsName
-      server.isBackup = words.contains("backup")
-      if !followsName { server.unknownNameError = "[emerg] 1#1: host not found in upstream \"\(name)\" in \(origin)" }
+  private func upstreamServers(of authority: String, at origin: String, resolvesPerRequest followsName: Bool) -> [Upstream.Server] {
+    func makeServer(_ arguments: [String], shownAs name: String, at origin: String, resolvesPerRequest: Bool) -> Upstream.Server {
+      var server = Upstream.Server(arguments[0])
+      server.resolvesPerRequest = resolvesPerRequest
+      server.isBackup = arguments.contains("backup")
+      if !resolvesPerRequest { server.unknownNameError = "[emerg] 1#1: host not found in upstream \"\(name)\" in \(origin)" }
       return server
     }
     guard let group = http.first(where: { $0.name == "upstream" && $0.arguments == [authority] }) else {
       return [
-        makeServer([authority], shownAs: String(authority.prefix { $0 != ":" }), at: origin, followsName: followsName)
+        makeServer([authority], shownAs: String(authority.prefix { $0 != ":" }), at: origin, resolvesPerRequest: followsName)
       ]
     }
     return group.block.filter { $0.name == "server" && !$0.arguments.isEmpty && !$0.arguments.contains("down") }.map {
-      makeServer($0.arguments, shownAs: $0.arguments[0], at: $0.origin, followsName: $0.arguments.contains("resolve"))
+      makeServer($0.arguments, shownAs: $0.arguments[0], at: $0.origin, resolvesPerRequest: $0.arguments.contains("resolve"))
     }
   }
 }

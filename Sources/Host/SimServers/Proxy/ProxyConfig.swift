@@ -9,18 +9,18 @@ public enum ProxyKind: Hashable, Sendable {
   case other(name: String)
 
   /// Reads the proxy's configuration from a container. Returns nil for an nginx that only serves its default directory.
-  public func parseConfig(in place: ProgramEnvironment) -> ProxyConfig? {
-    let named = place.arguments.compactMap { $0.split(separator: "=").last.map(String.init) }.filter {
+  public func parseConfig(in context: ProgramEnvironment) -> ProxyConfig? {
+    let named = context.arguments.compactMap { $0.split(separator: "=").last.map(String.init) }.filter {
       $0.hasPrefix("/")
     }
-    if (usualPaths + named).contains(where: { PlaceholderFile.exists(at: $0, in: place) }) {
+    if (usualPaths + named).contains(where: { PlaceholderFile.exists(at: $0, in: context) }) {
       return ProxyConfig(self, notModelling: "a configuration for which an experiment has only a placeholder")
     }
     return switch self {
-    case .nginx: NginxConfigParser.parseConfig(in: place)
-    case .haproxy: HAProxyConfigParser.parseConfig(in: place)
-    case .caddy: CaddyConfigParser.parseConfig(in: place)
-    case .traefik(let major): TraefikConfigParser.parseConfig(in: place, major: major)
+    case .nginx: NginxConfigParser.parseConfig(in: context)
+    case .haproxy: HAProxyConfigParser.parseConfig(in: context)
+    case .caddy: CaddyConfigParser.parseConfig(in: context)
+    case .traefik(let major): TraefikConfigParser.parseConfig(in: context, majorVersion: major)
     case .other(let name): ProxyConfig(self, notModelling: "the configuration of \(name)")
     }
   }
@@ -56,9 +56,9 @@ public struct ProxyConfig: Hashable, Sendable {
 
   /// Creates a configuration for a proxy setup that the lab does not model. The proxy's ports are unknown, so the
   /// configuration listens on port 0, which matches any port.
-  init(_ kind: ProxyKind, notModelling what: String) {
+  init(_ kind: ProxyKind, notModelling feature: String) {
     self.init(kind)
-    addRoute(ProxyRoute(port: 0, action: .notModelled(what)))
+    addRoute(ProxyRoute(port: 0, action: .notModelled(feature)))
   }
 
   mutating func listen(on port: UInt16) { if !ports.contains(port) { ports.append(port) } }
@@ -94,19 +94,19 @@ struct ProxyRoute: Hashable, Sendable {
     case hostRegex(String)
     case method(String)
 
-    func matches(for request: WebMessage, ignoresCase: Bool) -> Bool {
-      func matchesWildcard(_ pattern: String, _ text: String) -> Bool {
+    func matches(_ request: WebMessage, ignoresCase: Bool) -> Bool {
+      func matchesWildcard(pattern: String, text: String) -> Bool {
         if pattern.hasSuffix("*") { return text.hasPrefix(pattern.dropLast()) }
         return pattern.hasPrefix("*") ? text.hasSuffix(pattern.dropFirst()) : pattern == text
       }
       return switch self {
-      case .all(let parts): parts.allSatisfy { $0.matches(for: request, ignoresCase: ignoresCase) }
-      case .any(let parts): parts.contains { $0.matches(for: request, ignoresCase: ignoresCase) }
-      case .not(let part): !part.matches(for: request, ignoresCase: ignoresCase)
-      case .path(let pattern) where ignoresCase: matchesWildcard(pattern.lowercased(), request.path.lowercased())
-      case .host(let pattern): matchesWildcard(pattern.lowercased(), request.hostName)
-      case .hostHeader(let pattern): matchesWildcard(pattern.lowercased(), request.header("Host")?.lowercased() ?? "")
-      case .path(let pattern): matchesWildcard(pattern, request.path)
+      case .all(let parts): parts.allSatisfy { $0.matches(request, ignoresCase: ignoresCase) }
+      case .any(let parts): parts.contains { $0.matches(request, ignoresCase: ignoresCase) }
+      case .not(let part): !part.matches(request, ignoresCase: ignoresCase)
+      case .path(let pattern) where ignoresCase: matchesWildcard(pattern: pattern.lowercased(), text: request.path.lowercased())
+      case .host(let pattern): matchesWildcard(pattern: pattern.lowercased(), text: request.hostName)
+      case .hostHeader(let pattern): matchesWildcard(pattern: pattern.lowercased(), text: request.header("Host")?.lowercased() ?? "")
+      case .path(let pattern): matchesWildcard(pattern: pattern, text: request.path)
       case .pathRegex(let pattern): (try? Regex(pattern).firstMatch(in: request.path)) != nil
       case .hostRegex(let pattern): (try? Regex(pattern).firstMatch(in: request.hostName)) != nil
       case .method(let method): request.method == method

@@ -4,14 +4,14 @@ import YAML
 
 /// Traefik settings by lower-case dotted key: the common form of flags, environment variables, labels and files.
 struct TraefikSettings: Hashable, Sendable {
-  struct Entry: Hashable, Sendable {
+  struct Setting: Hashable, Sendable {
     let key: String
     let value: String
   }
 
-  private(set) var entries: [Entry] = []
+  private(set) var entries: [Setting] = []
 
-  init(_ pairs: [(String, String)] = []) { entries = pairs.map { Entry(key: $0.lowercased(), value: $1) } }
+  init(_ pairs: [(String, String)] = []) { entries = pairs.map { Setting(key: $0.lowercased(), value: $1) } }
 
   /// Parses a YAML file, or a TOML file with one setting on each line.
   init(file text: String, named path: String) {
@@ -19,7 +19,7 @@ struct TraefikSettings: Hashable, Sendable {
       if let pairs = try? field.pairs(), !pairs.isEmpty { return pairs.forEach { addEntries($0.value) } }
       let texts = try? field.stringValues()
       if texts == nil { for element in (try? field.elements()) ?? [] { addEntries(element) } }
-      entries.append(Entry(key: field.path.lowercased(), value: texts?.joined(separator: ",") ?? ""))
+      entries.append(Setting(key: field.path.lowercased(), value: texts?.joined(separator: ",") ?? ""))
     }
     if !path.hasSuffix(".toml") {
       for document in (try? YAMLField.parseDocuments(of: text, file: path)) ?? [] { addEntries(document) }
@@ -31,7 +31,7 @@ struct TraefikSettings: Hashable, Sendable {
       let parts =
         line.hasPrefix("[") ? ["", ""] : line.split(separator: "=", maxSplits: 1).map { String($0).trimmed() }
       if parts.count == 2 {
-        entries.append(Entry(key: table + parts[0].lowercased(), value: parts[1].filter { !"\"'[]".contains($0) }))
+        entries.append(Setting(key: table + parts[0].lowercased(), value: parts[1].filter { !"\"'[]".contains($0) }))
       }
     }
   }
@@ -42,12 +42,12 @@ struct TraefikSettings: Hashable, Sendable {
     entries.contains { $0.key == key && $0.value != "false" || $0.key.hasPrefix(key + ".") }
   }
 
-  func commaSeparatedValues(_ key: String) -> [String] {
+  func commaSeparatedValues(forKey key: String) -> [String] {
     self[key]?.split(separator: ",").map { String($0).trimmed() } ?? []
   }
 
   /// Returns the settings under a key, with that prefix removed.
-  func section(_ key: String) -> TraefikSettings {
+  func section(under key: String) -> TraefikSettings {
     TraefikSettings(
       entries.filter { $0.key.hasPrefix(key + ".") }.map { (String($0.key.dropFirst(key.count + 1)), $0.value) })
   }
@@ -70,25 +70,25 @@ struct TraefikConfigParser {
   private let upstreams: [Upstream]
   private var config: ProxyConfig
 
-  static func parseConfig(in context: ProgramEnvironment, major: Int) -> ProxyConfig {
-    let kind = ProxyKind.traefik(major: major)
-    if major < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
+  static func parseConfig(in context: ProgramEnvironment, majorVersion: Int) -> ProxyConfig {
+    let kind = ProxyKind.traefik(major: majorVersion)
+    if majorVersion < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
     let settings = staticSettings(in: context)
-    if major > 2 && settings.isEnabled("providers.docker.swarmmode")
-      || major == 2 && settings.isEnabled("providers.swarm")
+    if majorVersion > 2 && settings.isEnabled("providers.docker.swarmmode")
+      || majorVersion == 2 && settings.isEnabled("providers.swarm")
     {
       return ProxyConfig(
         kind,
         error:
-          "command traefik error: failed to decode configuration: field not found, node: \(major == 2 ? "swarm" : "swarmMode")"
+          "command traefik error: failed to decode configuration: field not found, node: \(majorVersion == 2 ? "swarm" : "swarmMode")"
       )
     }
     let folder = settings["providers.file.directory"]
     let files =
       folder.map { folder in (context.list(folder) ?? []).map { folder + "/" + $0 } }
-      ?? settings.commaSeparatedValues("providers.file.filename")
+      ?? settings.commaSeparatedValues(forKey: "providers.file.filename")
     let fromFiles = files.reduce(TraefikSettings()) {
-      $0 + TraefikSettings(file: context.readTextFile($1) ?? "", named: $1).section("http")
+      $0 + TraefikSettings(file: context.readTextFile($1) ?? "", named: $1).section(under: "http")
     }
     var discovery = TraefikSwarmProvider(kind: kind, settings: settings, fromFiles: fromFiles)
     discovery.templateFile = files.first { context.readTextFile($0)?.includes("{{") == true }
@@ -108,7 +108,7 @@ struct TraefikConfigParser {
         )
       })
     let usual = ["/etc/traefik/traefik", "/traefik"].flatMap { [$0 + ".toml", $0 + ".yaml", $0 + ".yml"] }
-    for path in flags.commaSeparatedValues("configfile") + usual {
+    for path in flags.commaSeparatedValues(forKey: "configfile") + usual {
       if let text = context.readTextFile(path) { return TraefikSettings(file: text, named: path) }
     }
     if !flags.entries.isEmpty { return flags }
@@ -121,30 +121,30 @@ struct TraefikConfigParser {
 
   /// Builds the routes for all entry points and routers. `dynamic` holds the settings under `http`.
   static func buildConfig(
-    _ kind: ProxyKind, _ settings: TraefikSettings, dynamic: TraefikSettings, upstreams: [Upstream]
+    _ kind: ProxyKind, settings: TraefikSettings, dynamic: TraefikSettings, upstreams: [Upstream]
   ) -> ProxyConfig {
     var reader = TraefikConfigParser(
       settings: settings, dynamic: dynamic, upstreams: upstreams, config: ProxyConfig(kind))
     reader.config.logsRequests = settings.isEnabled("accesslog")
-    let points = settings.section("entrypoints")
+    let points = settings.section(under: "entrypoints")
     for name in points.names.isEmpty ? ["http"] : points.names
     where points["\(name).address"]?.hasSuffix("/udp") != true {
-      reader.addEntryPointRoutes(name, points.section(name))
+      reader.addEntryPointRoutes(named: name, entryPoint: points.section(under: name))
     }
     if settings.isEnabled("api.insecure") || settings.isEnabled("ping") && settings["ping.entrypoint"] == nil,
       !points.names.contains("traefik")
     {
-      reader.addEntryPointRoutes("traefik", TraefikSettings([("address", ":8080")]))
+      reader.addEntryPointRoutes(named: "traefik", entryPoint: TraefikSettings([("address", ":8080")]))
     }
     return reader.config
   }
 
-  private static func parseEntryPointPort(of point: TraefikSettings) -> UInt16 {
-    UInt16(point["address"]?.split(separator: ":").last?.prefix { $0 != "/" } ?? "") ?? 80
+  private static func parseEntryPointPort(of entryPoint: TraefikSettings) -> UInt16 {
+    UInt16(entryPoint["address"]?.split(separator: ":").last?.prefix { $0 != "/" } ?? "") ?? 80
   }
 
-  private mutating func addEntryPointRoutes(_ name: String, _ point: TraefikSettings) {
-    let port = Self.parseEntryPointPort(of: point)
+  private mutating func addEntryPointRoutes(named name: String, entryPoint: TraefikSettings) {
+    let port = Self.parseEntryPointPort(of: entryPoint)
     config.listen(on: port)
     if settings.isEnabled("ping"), settings["ping.entrypoint"]?.lowercased() ?? "traefik" == name {
       config.addRoute(ProxyRoute(port: port, match: .path("/ping"), action: .respond(200, text: "OK")))
@@ -152,29 +152,29 @@ struct TraefikConfigParser {
     if name == "traefik" {
       return config.addRoute(ProxyRoute(port: port, action: .notModelled("Traefik's API and dashboard")))
     }
-    if let target = point["http.redirections.entrypoint.to"]?.lowercased() {
+    if let target = entryPoint["http.redirections.entrypoint.to"]?.lowercased() {
       let other =
         target.hasPrefix(":")
-        ? UInt16(target.dropFirst()) ?? 443 : Self.parseEntryPointPort(of: settings.section("entrypoints.\(target)"))
+        ? UInt16(target.dropFirst()) ?? 443 : Self.parseEntryPointPort(of: settings.section(under: "entrypoints.\(target)"))
       let location =
-        "\(point["http.redirections.entrypoint.scheme"] ?? "https")://$host\(other == 443 ? "" : ":\(other)")$request_uri"
+        "\(entryPoint["http.redirections.entrypoint.scheme"] ?? "https")://$host\(other == 443 ? "" : ":\(other)")$request_uri"
       return config.addRoute(
         ProxyRoute(
           port: port,
-          action: .redirect(point["http.redirections.entrypoint.permanent"] == "false" ? 302 : 301, to: location)))
+          action: .redirect(entryPoint["http.redirections.entrypoint.permanent"] == "false" ? 302 : 301, to: location)))
     }
-    let routers = dynamic.section("routers").names.map { dynamic.section("routers.\($0)") }.filter {
-      $0.commaSeparatedValues("entrypoints").isEmpty
-        || $0.commaSeparatedValues("entrypoints").contains { $0.lowercased() == name }
+    let routers = dynamic.section(under: "routers").names.map { dynamic.section(under: "routers.\($0)") }.filter {
+      $0.commaSeparatedValues(forKey: "entrypoints").isEmpty
+        || $0.commaSeparatedValues(forKey: "entrypoints").contains { $0.lowercased() == name }
     }
     func priority(_ router: TraefikSettings) -> Int {
       router["priority"].flatMap { Int($0) } ?? router["rule"]?.count ?? 0
     }
-    func needsTLS(_ router: TraefikSettings) -> Bool { router.isEnabled("tls") || point.isEnabled("http.tls") }
+    func needsTLS(_ router: TraefikSettings) -> Bool { router.isEnabled("tls") || entryPoint.isEnabled("http.tls") }
     for router in routers.filter({ !needsTLS($0) }).sorted(by: { priority($0) > priority($1) }) {
       for route in buildRouterRoutes(
         of: router,
-        middlewares: point.commaSeparatedValues("http.middlewares") + router.commaSeparatedValues("middlewares"),
+        middlewares: entryPoint.commaSeparatedValues(forKey: "http.middlewares") + router.commaSeparatedValues(forKey: "middlewares"),
         port: port)
       { config.addRoute(route) }
     }
@@ -198,19 +198,19 @@ struct TraefikConfigParser {
       ProxyRoute.forwardedHeaders + [.init("X-Forwarded-Port", "$server_port"), .init("X-Real-Ip", "$remote_addr")]
     var upstream =
       upstreams.first { $0.name == withoutProviderSuffix(service) }
-      ?? fileProviderUpstream(withoutProviderSuffix(service))
+      ?? fileProviderUpstream(forService: withoutProviderSuffix(service))
     var prefixes = [String]()
     if upstream == nil, !service.hasSuffix("@internal"),
       !dynamic.isEnabled("services.\(withoutProviderSuffix(service)).weighted")
     {
       return []
     }
-    for middleware in middlewares.map({ dynamic.section("middlewares.\(withoutProviderSuffix($0))") }) {
+    for middleware in middlewares.map({ dynamic.section(under: "middlewares.\(withoutProviderSuffix($0))") }) {
       switch middleware.names.first {
       case nil: return []
       case "compress", "headers", "buffering": break
       case "retry": upstream?.triesNext = true
-      case "stripprefix": prefixes = middleware.commaSeparatedValues("stripprefix.prefixes")
+      case "stripprefix": prefixes = middleware.commaSeparatedValues(forKey: "stripprefix.prefixes")
       case "addprefix": route.addedPrefix = middleware["addprefix.prefix"] ?? ""
       case "redirectscheme":
         let location = "\(middleware["redirectscheme.scheme"] ?? "https")://$host$request_uri"
@@ -234,8 +234,8 @@ struct TraefikConfigParser {
   }
 
   /// Returns the upstream for a service that the file provider defines, or nil if there is none.
-  private func fileProviderUpstream(_ name: String) -> Upstream? {
-    let servers = dynamic.section("services.\(name).loadbalancer").entries.filter { $0.key.hasSuffix(".url") }.map {
+  private func fileProviderUpstream(forService name: String) -> Upstream? {
+    let servers = dynamic.section(under: "services.\(name).loadbalancer").entries.filter { $0.key.hasSuffix(".url") }.map {
       entry in
       var server = Upstream.Server(entry.value)
       server.resolvesPerRequest = true
@@ -252,16 +252,16 @@ enum TraefikRuleParser {
   static func parse(_ rule: String, isVersion2: Bool) -> ProxyRoute.Match? {
     var tokens = rule.matches(of: /`[^`]*`|"[^"]*"|&&|\|\||\w+|[!()]/).map { String($0.0) }[...]
     if tokens.count > 1_000 { return nil }
-    func parseOperands(by mark: String, _ part: () -> ProxyRoute.Match?) -> [ProxyRoute.Match]? {
+    func parseOperands(separatedBy separator: String, _ parseOperand: () -> ProxyRoute.Match?) -> [ProxyRoute.Match]? {
       var parts: [ProxyRoute.Match] = []
       repeat {
-        guard let next = part() else { return nil }
+        guard let next = parseOperand() else { return nil }
         parts.append(next)
-      } while tokens.first == mark && tokens.popFirst() != nil
+      } while tokens.first == separator && tokens.popFirst() != nil
       return parts
     }
     func parseExpression() -> ProxyRoute.Match? {
-      parseOperands(by: "||") { parseOperands(by: "&&", parseTerm).map { .all($0) } }.map { .any($0) }
+      parseOperands(separatedBy: "||") { parseOperands(separatedBy: "&&", parseTerm).map { .all($0) } }.map { .any($0) }
     }
     func parseTerm() -> ProxyRoute.Match? {
       guard let name = tokens.popFirst()?.lowercased() else { return nil }

@@ -20,15 +20,15 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   }
 
   private var provider: TraefikSettings {
-    settings.section(settings.isEnabled("providers.swarm") ? "providers.swarm" : "providers.docker")
+    settings.section(under: settings.isEnabled("providers.swarm") ? "providers.swarm" : "providers.docker")
   }
   private var readsSwarm: Bool {
     settings.isEnabled("providers.swarm") || settings.isEnabled("providers.docker.swarmmode")
   }
 
   func buildConfig(labels: TraefikSettings, upstreams: [Upstream]) -> ProxyConfig {
-    var config = TraefikConfigParser.buildConfig(kind, settings, dynamic: fromFiles + labels, upstreams: upstreams)
-    let others = settings.section("providers").names.filter {
+    var config = TraefikConfigParser.buildConfig(kind, settings: settings, dynamic: fromFiles + labels, upstreams: upstreams)
+    let others = settings.section(under: "providers").names.filter {
       !["swarm", "file", "providersthrottleduration"].contains($0) && !($0 == "docker" && readsSwarm)
     }
     let isRemote = provider["endpoint"]?.hasPrefix("unix:") == false
@@ -45,7 +45,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   mutating func pollServicesIfDue(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let due = nextPoll, due <= now else { return }
     nextPoll = nil
-    out.post(.ask(.own(0), EngineRequest("GET", "/services"), streams: false))
+    out.post(.ask(.outgoing(0), EngineRequest("GET", "/services"), streams: false))
   }
 
   /// Processes the Docker API's list of services or tasks. Returns the new configuration once both have arrived.
@@ -56,7 +56,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
       services = response.body
       out.post(
         .ask(
-          .own(0), EngineRequest("GET", "/tasks?filters=%7B%22desired-state%22:%5B%22running%22%5D%7D"), streams: false)
+          .outgoing(0), EngineRequest("GET", "/tasks?filters=%7B%22desired-state%22:%5B%22running%22%5D%7D"), streams: false)
       )
       return nil
     }
@@ -74,18 +74,18 @@ struct TraefikSwarmProvider: Hashable, Sendable {
     var upstreams = [Upstream]()
     for service in (try? JSON.parse(listed))?.array ?? [] {
       addRoutes(
-        service, tasks.filter { $0["ServiceID"] == service["ID"] }, in: context, &labels, &upstreams, into: &out)
+        forService: service, tasks: tasks.filter { $0["ServiceID"] == service["ID"] }, in: context, labels: &labels, upstreams: &upstreams, into: &out)
     }
     return buildConfig(labels: labels, upstreams: upstreams)
   }
 
   private func addRoutes(
-    _ service: JSON, _ tasks: [JSON], in context: ProgramEnvironment, _ labels: inout TraefikSettings,
-    _ upstreams: inout [Upstream],
+    forService service: JSON, tasks: [JSON], in context: ProgramEnvironment, labels: inout TraefikSettings,
+    upstreams: inout [Upstream],
     into out: inout Outbox<NetAction>
   ) {
     let all = TraefikSettings((service["Spec"]["Labels"].fields ?? []).map { ($0.key, $0.value.string ?? "") })
-    let own = all.section("traefik")
+    let own = all.section(under: "traefik")
     let name = String((service["Spec"]["Name"].string ?? "").lowercased().map { $0 == "_" ? "-" : $0 })
     let constraint = provider["constraints"]?.firstMatch(of: /Label\(`([^`]*)`,\s*`([^`]*)`\)/)
     let usesVirtual = own.isEnabled("docker.lbswarm") || own.isEnabled("swarm.lbswarm")
@@ -93,8 +93,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
       !tasks.isEmpty || usesVirtual,
       constraint.map({ all[$0.1.lowercased()] == String($0.2) }) ?? true
     else { return }
-    var http = own.section("http")
-    let declared = http.section("services").names
+    var http = own.section(under: "http")
+    let declared = http.section(under: "services").names
     let ports = declared.compactMap { http["services.\($0).loadbalancer.server.port"].flatMap { UInt16($0) } }
     if declared.isEmpty || ports.count < declared.count {
       return out.post(
@@ -126,7 +126,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
       }
       upstreams.append(Upstream(name: serviceName, servers: servers, connectTimeout: .seconds(30)))
     }
-    for router in http.section("routers").names.isEmpty ? [name] : http.section("routers").names {
+    for router in http.section(under: "routers").names.isEmpty ? [name] : http.section(under: "routers").names {
       let defaults =
         [("routers.\(router).rule", "Host(`\(name)`)")]
         + (declared.count == 1 ? [("routers.\(router).service", declared[0])] : [])

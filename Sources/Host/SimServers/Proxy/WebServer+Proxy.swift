@@ -34,39 +34,39 @@ struct ProxyState: Sendable {
 extension WebServer {
   /// Advances the reverse proxy on a DNS, upstream or timer event. Returns false if the web server needs the event too.
   mutating func stepProxy(
-    _ event: NetEvent, in place: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   )
     -> Bool
   {
     switch event {
     case .started: startProxy(at: now, into: &out)
-    case .resolved(let question, let answer): handleDNSAnswer(question.name, answer, in: place, at: now, into: &out)
+    case .resolved(let question, let answer): handleDNSAnswer(for: question.name, answer: answer, in: context, at: now, into: &out)
     case .answered(_, let response):
       if let config = proxy?.config {
-        proxy?.config = config.applyingDiscovery(response, in: place, at: now, into: &out)
+        proxy?.config = config.applyingDiscovery(response, in: context, at: now, into: &out)
       }
       reportUnmodelledFeatures(into: &out)
-    case .connected(.own(let number)):
+    case .connected(.outgoing(let number)):
       guard let forward = proxy?.forwards[number] else { break }
       proxy?.forwards[existing: number].isConnected = true
       proxy?.deadlines.set(number, to: forward.upstream.answerTimeout.map { now + $0 } ?? now + .hours(24))
-      out.post(.send(.own(number), forward.request.bytes))
-    case .received(.own(let number), let bytes):
+      out.post(.send(.outgoing(number), forward.request.bytes))
+    case .received(.outgoing(let number), let bytes):
       guard proxy?.forwards.contains(number) == true else { break }
       guard let answers = try? proxy?.forwards[existing: number].reader.parse(bytes) else {
-        return relayUpstreamResponse(nil, of: number, in: place, at: now, into: &out)
+        return relayUpstreamResponse(nil, for: number, in: context, at: now, into: &out)
       }
       if let answer = answers.last(where: { $0.status ?? 0 >= 200 }) {
-        return relayUpstreamResponse(answer, of: number, in: place, at: now, into: &out)
+        return relayUpstreamResponse(answer, for: number, in: context, at: now, into: &out)
       }
-    case .finished(.own(let number)), .reset(.own(let number)):
+    case .finished(.outgoing(let number)), .reset(.outgoing(let number)):
       let answer = proxy?.forwards.update(number) { $0.reader.finishAtEndOfStream() } ?? nil
-      return relayUpstreamResponse(answer, of: number, in: place, at: now, into: &out)
-    case .failed(.own(let number), let failure): tryNextServer(number, failure, in: place, at: now, into: &out)
+      return relayUpstreamResponse(answer, for: number, in: context, at: now, into: &out)
+    case .failed(.outgoing(let number), let failure): tryNextServer(for: number, after: failure, in: context, at: now, into: &out)
     case .due:
       proxy?.config.discovery?.pollServicesIfDue(at: now, into: &out)
       while let due = proxy?.deadlines.popFirst(upTo: now) {
-        tryNextServer(due.key, .timedOut, in: place, at: now, into: &out)
+        tryNextServer(for: due.key, after: .timedOut, in: context, at: now, into: &out)
       }
       return false
     default: return false
@@ -76,7 +76,7 @@ extension WebServer {
 
   private mutating func startProxy(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let config = proxy?.config else { return }
-    if let error = config.error { return reportFatalError(saying: error, into: &out) }
+    if let error = config.error { return reportFatalError(error, into: &out) }
     let early = config.upstreams.flatMap(\.servers).filter { !$0.resolvesPerRequest || $0.unknownNameError != nil }
     let names = early.map(\.host).filter { IPv4Address($0) == nil }
     proxy?.awaitedNames = names
@@ -85,7 +85,7 @@ extension WebServer {
     reportUnmodelledFeatures(into: &out)
   }
 
-  private func reportFatalError(saying error: String, into out: inout Outbox<NetAction>) {
+  private func reportFatalError(_ error: String, into out: inout Outbox<NetAction>) {
     out.post(.write(.error, Array((error + "\n").utf8)))
     if !site.isReloaded { out.post(.exit(1)) }
   }
@@ -98,7 +98,7 @@ extension WebServer {
   }
 
   private mutating func handleDNSAnswer(
-    _ name: String, _ answer: DNSLookupResult, in place: ProgramEnvironment, at now: Instant,
+    for name: String, answer: DNSLookupResult, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
     let found = if case .addresses(let addresses) = answer { addresses.sorted() } else { [IPv4Address]() }
@@ -106,31 +106,31 @@ extension WebServer {
     if proxy?.awaitedNames.contains(name) == true {
       proxy?.awaitedNames.removeAll { $0 == name }
       let errors = proxy?.config.upstreams.flatMap(\.servers).filter { $0.host == name }.compactMap(\.unknownNameError)
-      if found.isEmpty, let error = errors?.first { reportFatalError(saying: error, into: &out) }
+      if found.isEmpty, let error = errors?.first { reportFatalError(error, into: &out) }
     }
     for (number, forward) in proxy?.forwards ?? [:] where forward.awaitedNames.contains(name) {
       proxy?.forwards[existing: number].awaitedNames.removeAll { $0 == name }
-      if forward.awaitedNames.allSatisfy({ $0 == name }) { chooseServers(for: number, in: place, at: now, into: &out) }
+      if forward.awaitedNames.allSatisfy({ $0 == name }) { chooseUpstreamServers(for: number, in: context, at: now, into: &out) }
     }
   }
 
   // MARK: Requests
 
-  mutating func routeProxyRequest(_ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>)
+  mutating func routeProxyRequest(_ templateContext: TemplateContext, on socket: SocketNumber, into out: inout Outbox<NetAction>)
   {
-    guard let request = filling.request, let kind = proxy?.config.kind else { return }
+    guard let request = templateContext.request, let kind = proxy?.config.kind else { return }
     let port = connections[existing: socket].port
     let normal = kind == .nginx ? request.withNormalPath : request
     guard
       let route = proxy?.config.routes.first(where: {
-        [0, port].contains($0.port) && $0.match.matches(for: normal, ignoresCase: kind == .caddy)
+        [0, port].contains($0.port) && $0.match.matches(normal, ignoresCase: kind == .caddy)
       })
     else {
       let status = if kind == .haproxy { 503 } else if kind == .caddy { 200 } else { 404 }
-      return sendProxyResponse(status, nil, [], filling, socket, into: &out)
+      return sendProxyResponse(status: status, text: nil, headers: [], templateContext: templateContext, on: socket, into: &out)
     }
     let headers = route.responseHeaders.map {
-      WebMessage.Header($0.name, filling.expandNginxVariables($0.value, port: port))
+      WebMessage.Header($0.name, templateContext.expandNginxVariables($0.value, port: port))
     }
     let asked = route.strippedPrefix.isEmpty ? request.target : normal.target
     let rest =
@@ -140,18 +140,18 @@ extension WebServer {
     case .respond(444, _) where kind == .nginx: if removeConnection(socket, into: &out) { out.post(.close(socket)) }
     case .respond(let status, let text):
       sendProxyResponse(
-        status, text.map { filling.expandNginxVariables($0, port: port) }, headers, filling, socket, into: &out)
+        status: status, text: text.map { templateContext.expandNginxVariables($0, port: port) }, headers: headers, templateContext: templateContext, on: socket, into: &out)
     case .redirect(let status, let location):
       let absolute =
         kind == .nginx && location.hasPrefix("/")
         ? "http://$host" + (port == 80 ? "" : ":\(port)") + location : location
       sendProxyResponse(
-        status, nil, headers + [.init("Location", filling.expandNginxVariables(absolute, port: port))], filling, socket,
+        status: status, text: nil, headers: headers + [.init("Location", templateContext.expandNginxVariables(absolute, port: port))], templateContext: templateContext, on: socket,
         into: &out)
     case .notModelled(let what):
-      sendProxyResponse(501, "swarmlab: not modelled: \(what)\n", [], filling, socket, into: &out)
+      sendProxyResponse(status: 501, text: "swarmlab: not modelled: \(what)\n", headers: [], templateContext: templateContext, on: socket, into: &out)
     case .files(let root, let index, let tries):
-      serveProxyFile(String(target.prefix { $0 != "?" }), root, index: index, tries: tries, filling, socket, into: &out)
+      serveProxyFile(String(target.prefix { $0 != "?" }), documentRoot: root, indexFiles: index, candidatePaths: tries, templateContext: templateContext, on: socket, into: &out)
     case .forward(let upstream):
       var passed = WebMessage(
         start: "\(request.method) \(target) HTTP/1.1", headers: request.headers, body: request.body)
@@ -159,7 +159,7 @@ extension WebServer {
         route.requestHeaders + [.init("Connection", "close"), .init("Transfer-Encoding", ""), .init("Expect", "")]
       for header in own + (request.body.isEmpty ? [] : [.init("Content-Length", String(request.body.count))]) {
         passed.headers.removeAll { $0.name.lowercased() == header.name.lowercased() }
-        let value = filling.expandNginxVariables(header.value, port: port)
+        let value = templateContext.expandNginxVariables(header.value, port: port)
         if !value.isEmpty { passed.headers.append(.init(header.name, value)) }
       }
       let names = upstream.servers.filter { $0.resolvesPerRequest && IPv4Address($0.host) == nil }.map(\.host)
@@ -169,40 +169,40 @@ extension WebServer {
         client: socket, request: passed, route: route, upstream: upstream, awaitedNames: names,
         reader: WebMessageReader(isAnswer: true, answersHead: request.method == "HEAD"))
       exchanges[socket] = PendingHTTPExchange(
-        request: request, route: WebRoute(nil, "/*", ""), results: [], number: served)
+        request: request, route: WebRoute(nil, "/*", ""), results: [], number: requestCount)
       for name in names { out.post(.resolve(DNSLookup(name))) }
-      if names.isEmpty { chooseServers(for: number, in: filling.place, at: filling.now, into: &out) }
+      if names.isEmpty { chooseUpstreamServers(for: number, in: templateContext.place, at: templateContext.now, into: &out) }
     }
   }
 
   private mutating func serveProxyFile(
-    _ path: String, _ root: String, index: [String], tries: [String], _ filling: TemplateContext,
-    _ socket: SocketNumber,
+    _ path: String, documentRoot root: String, indexFiles: [String], candidatePaths: [String], templateContext: TemplateContext,
+    on socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
     func exists(_ name: String) -> Bool {
-      name.hasSuffix("/") ? filling.place.list(root + name) != nil : filling.place.read(root + name) != nil
+      name.hasSuffix("/") ? templateContext.place.list(root + name) != nil : templateContext.place.read(root + name) != nil
     }
-    let names = tries.map { $0.replacing("$uri", with: path).replacing("//", with: "/") }
+    let names = candidatePaths.map { $0.replacing("$uri", with: path).replacing("//", with: "/") }
     let chosen = String((names.dropLast().first(where: exists) ?? names.last ?? path).prefix { $0 != "?" })
     if chosen.hasPrefix("=") {
-      return sendProxyResponse(Int(chosen.dropFirst()) ?? 404, nil, [], filling, socket, into: &out)
+      return sendProxyResponse(status: Int(chosen.dropFirst()) ?? 404, text: nil, headers: [], templateContext: templateContext, on: socket, into: &out)
     }
     let name = chosen == path + "/" ? path : chosen
-    let found = index.first { exists((name.hasSuffix("/") ? name : name + "/") + $0) }
+    let found = indexFiles.first { exists((name.hasSuffix("/") ? name : name + "/") + $0) }
     if proxy?.config.kind == .nginx, found == nil, exists(name + "/") {
-      let location = WebMessage.Header("Location", "http://\(filling.request?.hostName ?? "")\(name)/")
+      let location = WebMessage.Header("Location", "http://\(templateContext.request?.hostName ?? "")\(name)/")
       return sendProxyResponse(
-        name.hasSuffix("/") ? 403 : 301, nil, name.hasSuffix("/") ? [] : [location], filling, socket, into: &out)
+        status: name.hasSuffix("/") ? 403 : 301, text: nil, headers: name.hasSuffix("/") ? [] : [location], templateContext: templateContext, on: socket, into: &out)
     }
     var folder = StaticFileDirectory(root)
-    folder.index = found ?? index.first ?? "index.html"
+    folder.index = found ?? indexFiles.first ?? "index.html"
     lastFile = nil
-    serveFile(PercentEncoding.decode(name.utf8), folder, filling, socket, into: &out)
+    serveFile(PercentEncoding.decode(name.utf8), from: folder, templateContext: templateContext, on: socket, into: &out)
   }
 
   private mutating func sendProxyResponse(
-    _ status: Int, _ text: String?, _ headers: [WebMessage.Header], _ filling: TemplateContext, _ socket: SocketNumber,
+    status: Int, text: String?, headers: [WebMessage.Header], templateContext: TemplateContext, on socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
     let reason = WebServerFlavor.reasons[status] ?? ""
@@ -210,7 +210,7 @@ extension WebServer {
     switch proxy?.config.kind {
     case _ where text != nil || status < 300: break
     case .nginx?:
-      page = ("text/html", filling.render(site.style.errorPage(status, server: site.server ?? site.style.server).body))
+      page = ("text/html", templateContext.render(site.style.errorPage(forStatus: status, server: site.server ?? site.style.server).body))
     case .haproxy? where status >= 400:
       let message = status == 503 ? "No server is available to handle this request.\n" : ""
       page = ("text/html", Array("<html><body><h1>\(status) \(reason)</h1>\n\(message)</body></html>\n".utf8))
@@ -226,16 +226,16 @@ extension WebServer {
     }
     var head = WebResponseHead(
       status: status, type: headers.last { $0.name.lowercased() == "content-type" }?.value ?? page.type)
-    head.own = headers.filter { $0.name.lowercased() != "content-type" }.map { ($0.name, Array($0.value.utf8)) }
-    sendResponse(head, page.body, filling, socket, into: &out)
+    head.routeHeaders = headers.filter { $0.name.lowercased() != "content-type" }.map { ($0.name, Array($0.value.utf8)) }
+    sendResponse(head, body: page.body, templateContext: templateContext, on: socket, into: &out)
   }
 
   // MARK: Upstreams
 
-  private mutating func chooseServers(
-    for number: Int, in place: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  private mutating func chooseUpstreamServers(
+    for socketNumber: Int, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
-    guard let upstream = proxy?.forwards[number]?.upstream, let known = proxy?.addresses else { return }
+    guard let upstream = proxy?.forwards[socketNumber]?.upstream, let known = proxy?.addresses else { return }
     func addresses(backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
       upstream.servers.filter { $0.isBackup == backup }.flatMap { server in
         (IPv4Address(server.host).map { [$0] } ?? known[server.host] ?? []).prefix(server.usesAllAddresses ? .max : 1)
@@ -246,16 +246,16 @@ extension WebServer {
     let counter = proxy?.roundRobinCounters[upstream.name] ?? 0
     proxy?.roundRobinCounters[upstream.name] = counter + 1
     let ordered = main.indices.map { main[(counter + $0) % main.count] } + addresses(backup: true)
-    proxy?.forwards[existing: number].untried = Array(ordered.prefix(upstream.triesNext ? .max : 1))
-    tryNextServer(number, nil, in: place, at: now, into: &out)
+    proxy?.forwards[existing: socketNumber].untried = Array(ordered.prefix(upstream.triesNext ? .max : 1))
+    tryNextServer(for: socketNumber, after: nil, in: context, at: now, into: &out)
   }
 
   /// Connects a request to its next upstream server, or responds with an error. `failure` is nil for the first attempt.
   private mutating func tryNextServer(
-    _ number: Int, _ failure: ConnectFailure?, in place: ProgramEnvironment, at now: Instant,
+    for socketNumber: Int, after failure: ConnectFailure?, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
-    guard var forward = proxy?.forwards[number], let kind = proxy?.config.kind else { return }
+    guard var forward = proxy?.forwards[socketNumber], let kind = proxy?.config.kind else { return }
     if kind == .nginx, let failure {
       let cause =
         switch failure {
@@ -264,7 +264,7 @@ extension WebServer {
         case .timedOut: "upstream timed out (110: Connection timed out)"
         }
       let line =
-        "[error] 30#30: *\(number) \(cause) while \(forward.isConnected ? "reading response header from" : "connecting to") upstream\n"
+        "[error] 30#30: *\(socketNumber) \(cause) while \(forward.isConnected ? "reading response header from" : "connecting to") upstream\n"
       out.post(.write(.error, Array(line.utf8)))
     }
     if forward.untried.isEmpty || forward.isConnected {
@@ -272,53 +272,53 @@ extension WebServer {
       let isUnavailable = kind == .haproxy && !forward.isConnected || forward.upstream.servers.isEmpty
       let gatewayStatus = isLate ? 504 : 502
       let status = isUnavailable ? 503 : gatewayStatus
-      _ = relayUpstreamResponse(nil, failingWith: status, of: number, in: place, at: now, into: &out)
+      _ = relayUpstreamResponse(nil, failingWith: status, for: socketNumber, in: context, at: now, into: &out)
       return
     }
-    closeUpstream(number, into: &out)
+    closeUpstream(for: socketNumber, into: &out)
     let next = forward.untried.removeFirst()
     let socket = (proxy?.lastSocket ?? 0) + 1
     proxy?.lastSocket = socket
     proxy?.forwards[socket] = forward
     proxy?.deadlines.set(socket, to: now + forward.upstream.connectTimeout)
-    if !next.isUnreachable { out.post(.dial(.own(socket), to: next.address)) }
+    if !next.isUnreachable { out.post(.dial(.outgoing(socket), to: next.address)) }
   }
 
-  private mutating func closeUpstream(_ number: Int, into out: inout Outbox<NetAction>) {
-    proxy?.forwards[number] = nil
-    proxy?.deadlines.cancel(number)
-    out.post(.close(.own(number)))
+  private mutating func closeUpstream(for socketNumber: Int, into out: inout Outbox<NetAction>) {
+    proxy?.forwards[socketNumber] = nil
+    proxy?.deadlines.cancel(socketNumber)
+    out.post(.close(.outgoing(socketNumber)))
   }
 
   /// Sends the upstream's response to the client, or the proxy's error page if `response` is nil.
   private mutating func relayUpstreamResponse(
-    _ answer: WebMessage?, failingWith status: Int = 502, of number: Int, in place: ProgramEnvironment, at now: Instant,
+    _ response: WebMessage?, failingWith status: Int = 502, for socketNumber: Int, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) -> Bool {
-    guard let forward = proxy?.forwards[number] else { return true }
-    closeUpstream(number, into: &out)
+    guard let forward = proxy?.forwards[socketNumber] else { return true }
+    closeUpstream(for: socketNumber, into: &out)
     guard let exchange = exchanges.removeValue(forward.client), let connection = connections[forward.client] else {
       return true
     }
     let filling = TemplateContext(
-      place: place, now: now, request: exchange.request, remote: connection.remote, number: exchange.number)
-    if let answer, let status = answer.status {
+      place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number)
+    if let response, let status = response.status {
       let own =
         ["connection", "content-length", "transfer-encoding", "keep-alive", "date"]
         + (site.style == .nginx ? ["server"] : [])
       let added = forward.route.responseHeaders.map {
         WebMessage.Header($0.name, filling.expandNginxVariables($0.value, port: connection.port))
       }
-      var head = WebResponseHead(status: status, type: answer.header("Content-Type") ?? "")
-      head.own = (answer.headers + added).filter { !(own + ["content-type"]).contains($0.name.lowercased()) }.map {
+      var head = WebResponseHead(status: status, type: response.header("Content-Type") ?? "")
+      head.routeHeaders = (response.headers + added).filter { !(own + ["content-type"]).contains($0.name.lowercased()) }.map {
         ($0.name, Array($0.value.utf8))
       }
-      sendResponse(head, answer.body, filling, forward.client, into: &out)
+      sendResponse(head, body: response.body, templateContext: filling, on: forward.client, into: &out)
     } else {
-      sendProxyResponse(status, nil, [], filling, forward.client, into: &out)
+      sendProxyResponse(status: status, text: nil, headers: [], templateContext: filling, on: forward.client, into: &out)
     }
     connections.update(forward.client) { $0.isIdleSince = now }
-    serveQueuedRequests(forward.client, in: place, at: now, into: &out)
+    serveQueuedRequests(on: forward.client, in: context, at: now, into: &out)
     return true
   }
 }

@@ -16,33 +16,33 @@ public enum RedisArgumentSplitter {
           word.append(byte)
           continue
         }
-        guard readQuoted(byte, &rest, into: &word), rest.first.map({ $0 <= 32 }) ?? true else { return nil }
+        guard readQuotedString(quote: byte, from: &rest, into: &word), rest.first.map({ $0 <= 32 }) ?? true else { return nil }
       }
       words.append(word)
     }
   }
 
   /// Reads a quoted string up to its closing quote. Returns false if there is none.
-  private static func readQuoted(_ quote: UInt8, _ rest: inout ArraySlice<UInt8>, into word: inout [UInt8]) -> Bool {
+  private static func readQuotedString(quote: UInt8, from rest: inout ArraySlice<UInt8>, into argument: inout [UInt8]) -> Bool {
     while let byte = rest.popFirst() {
       if byte == quote { return true }
       guard byte == UInt8(ascii: "\\"), let next = rest.first, quote == UInt8(ascii: "\"") || next == quote else {
-        word.append(byte)
+        argument.append(byte)
         continue
       }
       rest.removeFirst()
       switch next {
-      case UInt8(ascii: "n"): word.append(10)
-      case UInt8(ascii: "r"): word.append(13)
-      case UInt8(ascii: "t"): word.append(9)
+      case UInt8(ascii: "n"): argument.append(10)
+      case UInt8(ascii: "r"): argument.append(13)
+      case UInt8(ascii: "t"): argument.append(9)
       case UInt8(ascii: "x"):
         guard rest.count >= 2, let code = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16) else {
-          word.append(next)
+          argument.append(next)
           continue
         }
-        word.append(code)
+        argument.append(code)
         rest = rest.dropFirst(2)
-      default: word.append(next)
+      default: argument.append(next)
       }
     }
     return false

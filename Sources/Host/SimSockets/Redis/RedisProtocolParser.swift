@@ -3,11 +3,11 @@ public struct RedisProtocolError: Error, Hashable {
   /// The error message that a Redis server sends.
   public var message: String
   /// The invalid type byte, if that caused the error.
-  public var mark: UInt8?
+  public var typeByte: UInt8?
 
   init(_ message: String, mark: UInt8? = nil) {
     self.message = message
-    self.mark = mark
+    self.typeByte = mark
   }
 }
 
@@ -32,7 +32,7 @@ public struct RedisProtocolParser: Sendable {
     do {
       while offset < buffer.count {
         var next = offset
-        guard let reply = try parseValue(&next, depth: 0) else { break }
+        guard let reply = try parseValue(at: &next, depth: 0) else { break }
         offset = next
         replies.append(reply)
       }
@@ -47,7 +47,7 @@ public struct RedisProtocolParser: Sendable {
   }
 
   /// Parses the value at `offset` and advances past it. Returns nil if the value is incomplete.
-  private func parseValue(_ offset: inout Int, depth: Int) throws(RedisProtocolError) -> RedisReply? {
+  private func parseValue(at offset: inout Int, depth: Int) throws(RedisProtocolError) -> RedisReply? {
     guard let end = buffer[offset...].firstIndex(of: 10) else {
       if buffer.count - offset > 64 << 10 { throw RedisProtocolError("ERR Protocol error: too big inline request") }
       return nil
@@ -87,7 +87,7 @@ public struct RedisProtocolParser: Sendable {
           let got = String(decoding: [buffer[offset]], as: UTF8.self)
           throw RedisProtocolError("ERR Protocol error: expected '$', got '\(got)'")
         }
-        guard let value = try parseValue(&offset, depth: depth + 1) else { return nil }
+        guard let value = try parseValue(at: &offset, depth: depth + 1) else { return nil }
         values.append(value)
       }
       return .array(values)

@@ -34,7 +34,7 @@ public enum RedisReply: Hashable, Sendable {
 
   /// Appends the value's wire encoding to `bytes`.
   public func write(to bytes: inout [UInt8]) {
-    func appendNumberLine(_ mark: StaticString, _ number: Int) {
+    func appendNumberLine(prefix mark: StaticString, number: Int) {
       bytes.append(static: mark)
       bytes.append(decimal: number)
       bytes.append(static: "\r\n")
@@ -42,15 +42,15 @@ public enum RedisReply: Hashable, Sendable {
     switch self {
     case .status(let text): bytes.append(contentsOf: "+\(text)\r\n".utf8)
     case .error(let text): bytes.append(contentsOf: "-\(text)\r\n".utf8)
-    case .integer(let number): appendNumberLine(":", number)
+    case .integer(let number): appendNumberLine(prefix: ":", number: number)
     case .bulk(let value):
-      appendNumberLine("$", value.count)
+      appendNumberLine(prefix: "$", number: value.count)
       bytes.append(contentsOf: value)
       bytes.append(static: "\r\n")
-    case .null: appendNumberLine("$", -1)
-    case .nullArray: appendNumberLine("*", -1)
+    case .null: appendNumberLine(prefix: "$", number: -1)
+    case .nullArray: appendNumberLine(prefix: "*", number: -1)
     case .array(let values):
-      appendNumberLine("*", values.count)
+      appendNumberLine(prefix: "*", number: values.count)
       for value in values { value.write(to: &bytes) }
     }
   }

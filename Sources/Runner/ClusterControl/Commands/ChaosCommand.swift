@@ -6,16 +6,16 @@ import World
 
 /// Injects, heals and lists faults.
 package struct ChaosCommand: ParsableCommand {
-  package static let configuration: CommandConfiguration = makeConfiguration(adding: [])
+  package static let configuration: CommandConfiguration = makeConfiguration(addingSubcommands: [])
 
   package init() {}
 
-  package static func makeConfiguration(adding more: [any ParsableCommand.Type]) -> CommandConfiguration {
+  package static func makeConfiguration(addingSubcommands extraSubcommands: [any ParsableCommand.Type]) -> CommandConfiguration {
     CommandConfiguration(
       commandName: "chaos",
       abstract: "Inject, list and heal faults.",
       discussion: faultTable + "\n\n" + examples,
-      subcommands: [InjectFaultCommand.self, ListFaultsCommand.self] + more,
+      subcommands: [InjectFaultCommand.self, ListFaultsCommand.self] + extraSubcommands,
       defaultSubcommand: InjectFaultCommand.self)
   }
 
@@ -78,7 +78,7 @@ package struct ChaosCommand: ParsableCommand {
 
     func outputText(of reply: ControlReply) -> String {
       guard case .faultTable(let rows) = reply else { return "" }
-      return FaultParser.text(ofListing: rows)
+      return FaultParser.formatTable(rows: rows)
     }
   }
 }
@@ -88,7 +88,7 @@ extension FaultParser.ParseError {
 }
 
 extension JSON {
-  package static func strings(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
+  package static func stringArray(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
 
   package var strings: [String] { array?.compactMap(\.string) ?? [] }
 }

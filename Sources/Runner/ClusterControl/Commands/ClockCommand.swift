@@ -73,7 +73,7 @@ package struct ClockCommand: ParsableCommand {
     var command: ControlCommand { .clock(.speed(number ?? 1)) }
 
     func validate() throws {
-      if !ClockLimits.speeds.contains(number ?? 0) {
+      if !ClockCommandLimits.speeds.contains(number ?? 0) {
         throw ValidationError(
           "'\(factor)' is not a speed: a speed is a number from 0.001 to 1000000, such as 10 or 0.5.")
       }
@@ -100,7 +100,7 @@ package struct ClockCommand: ParsableCommand {
     @OptionGroup var lab: LabNameOption
     @Argument(help: "How far to go back, such as 30s or 5m.", transform: Duration.init(argument:)) var duration:
       Duration?
-    @Option(help: Instant.argumentHelp("Go back to this instant"), transform: Instant.init(argument:)) var to: Instant?
+    @Option(help: Instant.argumentHelp(purpose: "Go back to this instant"), transform: Instant.init(argument:)) var to: Instant?
     @Flag(help: "Return to where the lab was before the last rewind.") var undo: Bool = false
 
     var command: ControlCommand {
@@ -133,13 +133,13 @@ package struct ClockCommand: ParsableCommand {
     var command: ControlCommand { .clock(.step(events)) }
 
     func validate() throws {
-      if !ClockLimits.steps.contains(events) { throw ValidationError("a step takes 1 to 1000000 events") }
+      if !ClockCommandLimits.steps.contains(events) { throw ValidationError("a step takes 1 to 1000000 events") }
     }
   }
 }
 
 extension Instant {
-  package static func argumentHelp(_ purpose: String) -> ArgumentHelp {
+  package static func argumentHelp(purpose: String) -> ArgumentHelp {
     ArgumentHelp(
       "\(purpose) of virtual time, written as 75.5, 1:15 or 1m15s.", valueName: "instant")
   }

@@ -9,20 +9,20 @@ package protocol ClusterControlSubcommand: ParsableCommand {
   /// Formats the reply for standard output. Throws if the command must exit with a status other than 0.
   func outputText(of reply: ControlReply) throws -> String
   /// Formats the reply for the simulated shell of a lab file or of a dashboard terminal.
-  func promptOutputText(of reply: ControlReply) throws -> String
+  func labShellOutputText(of reply: ControlReply) throws -> String
 }
 
 extension ClusterControlSubcommand {
-  package func promptOutputText(of reply: ControlReply) throws -> String { try outputText(of: reply) }
+  package func labShellOutputText(of reply: ControlReply) throws -> String { try outputText(of: reply) }
 }
 
 /// The `--name` option, which selects a lab.
 package struct LabNameOption: ParsableArguments {
   @Option(help: ArgumentHelp("The name of the lab. $SWARMLAB_LAB sets the default.", valueName: "lab"))
-  package var name: String = LabName.standard
+  package var name: String = LabNameRules.standard
 
   package init() {}
 
   /// The text ` --name NAME` for use in suggested commands; empty for the default lab.
-  package var nameArgument: String { name == LabName.standard ? "" : " --name \(name)" }
+  package var nameArgument: String { name == LabNameRules.standard ? "" : " --name \(name)" }
 }

@@ -19,10 +19,10 @@ package struct ExplainCommand: ClusterControlSubcommand {
 
   package var command: ControlCommand { .explain(subject) }
 
-  package func outputText(of reply: ControlReply) -> String { explanationText(of: reply, isAtPrompt: false) }
-  package func promptOutputText(of reply: ControlReply) -> String { explanationText(of: reply, isAtPrompt: true) }
+  package func outputText(of reply: ControlReply) -> String { explanationText(of: reply, isInLabShell: false) }
+  package func labShellOutputText(of reply: ControlReply) -> String { explanationText(of: reply, isInLabShell: true) }
 
-  private func explanationText(of reply: ControlReply, isAtPrompt: Bool) -> String {
+  private func explanationText(of reply: ControlReply, isInLabShell: Bool) -> String {
     guard case .explanation(let explanation) = reply else { return "" }
     let steps = explanation.steps
     if json {
@@ -31,7 +31,7 @@ package struct ExplainCommand: ClusterControlSubcommand {
     }
     let lines =
       [explanation.state] + explanation.causes.map { "  - " + $0 } + [explanation.outlook]
-      + steps.map { "  " + (isAtPrompt ? formatStepForPrompt($0) : formatStepForTerminal($0)) }
+      + steps.map { "  " + (isInLabShell ? formatStepForLabShell($0) : formatStepForTerminal($0)) }
     return lines.map { $0.printable + "\n" }.joined()
   }
 
@@ -40,11 +40,11 @@ package struct ExplainCommand: ClusterControlSubcommand {
     return "swarmlab \(words[0])\(lab.nameArgument) \(Self.joinShellQuoted(words.dropFirst()))"
   }
 
-  private func formatStepForPrompt(_ step: ExplanationReply.RemedyCommandLine) -> String {
+  private func formatStepForLabShell(_ step: ExplanationReply.RemedyCommandLine) -> String {
     step.node.map { "\($0)# \(Self.joinShellQuoted(step.arguments))" } ?? formatStepForTerminal(step)
   }
 
-  private static func joinShellQuoted(_ words: some Sequence<String>) -> String {
-    words.map(\.shellWord).joined(separator: " ")
+  private static func joinShellQuoted(_ arguments: some Sequence<String>) -> String {
+    arguments.map(\.shellWord).joined(separator: " ")
   }
 }

@@ -38,7 +38,7 @@ package struct LoadTestCommand: ClusterControlSubcommand {
   package var command: ControlCommand { .tool(["load"] + words, at: .laptop) }
 
   package func validate() throws {
-    do { _ = try LoadPlan(words) } catch { throw ValidationError(error.reason) }
+    do { _ = try LoadTestOptions(arguments: words) } catch { throw ValidationError(error.reason) }
   }
 
   package func outputText(of reply: ControlReply) throws -> String {

@@ -4,24 +4,24 @@ import OSSupport
 extension ParsableCommand {
   /// Parses a command line with this command as the root command. For an unknown subcommand, the error lists the valid
   /// subcommands, whereas ArgumentParser would only report an unexpected argument.
-  package static func parseCommandLine(_ words: [String]) throws -> any ParsableCommand {
-    var words = words
-    let start = words.first == "help" ? 1 : 0
-    guard let name = words.dropFirst(start).first, !name.hasPrefix("-") else { return try parseAsRoot(words) }
+  package static func parseCommandLine(_ arguments: [String]) throws -> any ParsableCommand {
+    var arguments = arguments
+    let start = arguments.first == "help" ? 1 : 0
+    guard let name = arguments.dropFirst(start).first, !name.hasPrefix("-") else { return try parseAsRoot(arguments) }
     guard let verb = verbs.first(where: { $0._commandName == name }) else {
       throw LabError.malformed("there is no command '\(name)'. The commands are \(verbList). See `swarmlab --help`.")
     }
     let inner = verb.verbs.map { $0._commandName }
     // `clock --name x speed 2` means `clock speed --name x 2`: the parser accepts an option only after its subcommand.
-    let rest = words.dropFirst(start + 1)
+    let rest = arguments.dropFirst(start + 1)
     let length = if rest.first == "--name" { 2 } else if rest.first?.hasPrefix("--name=") == true { 1 } else { 0 }
     if let second = rest.dropFirst(length).first, inner.contains(second) {
-      words.insert(words.remove(at: start + 1 + length), at: start + 1)
+      arguments.insert(arguments.remove(at: start + 1 + length), at: start + 1)
     } else if let second = rest.first, !second.hasPrefix("-"), second != "help", !inner.isEmpty, name != "chaos" {
       throw LabError.malformed(
         "\(name) has no subcommand '\(second)'. It has \(verb.verbList). See `swarmlab \(name) --help`.")
     }
-    return try parseAsRoot(words)
+    return try parseAsRoot(arguments)
   }
 
   package static var verbs: [any ParsableCommand.Type] { configuration.subcommands }

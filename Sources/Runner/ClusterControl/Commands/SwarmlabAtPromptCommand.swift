@@ -18,36 +18,36 @@ package struct SwarmlabAtPromptCommand: ParsableCommand {
   package init() {}
 
   /// Returns the subcommands that may follow these arguments, for tab completion.
-  package static func completions(after words: [String]) -> [String] {
-    let verb = words.isEmpty ? self : verbs.first { [$0._commandName] == words }
+  package static func completions(after arguments: [String]) -> [String] {
+    let verb = arguments.isEmpty ? self : verbs.first { [$0._commandName] == arguments }
     return verb?.verbs.map { $0._commandName } ?? []
   }
 
   /// Runs a command line, and returns its exit status. `labNames` are the values that `--name` may have for this lab.
   package static func runCommandLine(
-    _ words: [String], on backend: any ClusterBackend, named names: [String], for program: any CLIHost & BlockingWaiter,
-    onlyLooking: Bool
+    _ arguments: [String], on backend: any ClusterBackend, labNames: [String], for program: any CLIHost & BlockingWaiter,
+    isReadOnly: Bool
   ) -> Int {
     do {
-      if words.first == "experiment" {
-        return try backend.perform(.experiment(Array(words.dropFirst())), for: program).exitStatus ?? 2
+      if arguments.first == "experiment" {
+        return try backend.perform(.experiment(Array(arguments.dropFirst())), for: program).exitStatus ?? 2
       }
-      if words.starts(with: ["chaos", "storm"]) {
-        return try backend.perform(.storm(Array(words.dropFirst(2))), for: program).exitStatus ?? 2
+      if arguments.starts(with: ["chaos", "storm"]) {
+        return try backend.perform(.storm(Array(arguments.dropFirst(2))), for: program).exitStatus ?? 2
       }
-      var parsed = try parseCommandLine(words)
+      var parsed = try parseCommandLine(arguments)
       guard let verb = parsed as? any ClusterControlSubcommand else {
         try parsed.run()
         return 0
       }
-      guard (names + [LabName.standard]).contains(verb.lab.name) else {
+      guard (labNames + [LabNameRules.standard]).contains(verb.lab.name) else {
         throw LabError.malformed("--name \(verb.lab.name): this prompt reaches only its own lab; leave the option out.")
       }
-      if onlyLooking, !verb.command.isReadOnly {
+      if isReadOnly, !verb.command.isReadOnly {
         throw LabError.malformed(
-          "\(words.joined(separator: " ")): a check must not change the lab; move this into its solution.")
+          "\(arguments.joined(separator: " ")): a check must not change the lab; move this into its solution.")
       }
-      program.write(Array(try verb.promptOutputText(of: backend.perform(verb.command, for: program)).utf8), to: .output)
+      program.write(Array(try verb.labShellOutputText(of: backend.perform(verb.command, for: program)).utf8), to: .output)
       return 0
     } catch let error as LabError {
       program.write(Array("swarmlab: \(error)\n".utf8), to: .error)

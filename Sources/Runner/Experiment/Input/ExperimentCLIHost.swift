@@ -28,11 +28,11 @@ final class ExperimentCLIHost: CLIHost {
   }
 
   /// Runs a docker command. If it fails, throws the last line of its standard error.
-  func runDocker(_ words: [String]) throws(ExperimentError) {
+  func runDocker(_ arguments: [String]) throws(ExperimentError) {
     errors = []
-    if DockerCommandLine.run(words, in: self) == 0 { return }
+    if DockerCommandLine.run(arguments, in: self) == 0 { return }
     let complaint = String(decoding: errors, as: UTF8.self).split(separator: "\n").last ?? ""
-    throw .cannotTell("`docker \(words.prefix(2).joined(separator: " "))` failed: \(complaint)")
+    throw .cannotTell("`docker \(arguments.prefix(2).joined(separator: " "))` failed: \(complaint)")
   }
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
@@ -69,7 +69,7 @@ final class ExperimentCLIHost: CLIHost {
   func fileMode(_ path: String) -> UInt16? { nil }
 
   private static let readOnly: HostFileError = HostFileError(reason: "read-only file system")
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) { throw Self.readOnly }
+  func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) { throw Self.readOnly }
   func makeFolder(_ path: String) throws(HostFileError) { throw Self.readOnly }
-  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) { throw Self.readOnly }
+  func setMode(of path: String, to mode: UInt16) throws(HostFileError) { throw Self.readOnly }
 }

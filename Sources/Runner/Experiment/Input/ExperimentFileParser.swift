@@ -16,7 +16,7 @@ package struct ExperimentFileParser {
   private static let listKeys: [String] = ["stacks", "probes", "update-to", "scenarios", "labels", "kinds"]
 
   /// Reads an experiment file, and returns one spec for each variant.
-  package static func parseSpecs(in path: String, _ input: ExperimentInputReader) throws(ExperimentError)
+  package static func parseSpecs(inFile path: String, using input: ExperimentInputReader) throws(ExperimentError)
     -> [ExperimentSpec]
   {
     let text = try input.readText(path)
@@ -29,11 +29,11 @@ package struct ExperimentFileParser {
         throw services.value.validationError("this is a stack file: write `swarmlab experiment -c \(path)`.")
       }
       var base = ExperimentFileParser(folder: path.lastIndex(of: "/").map { String(path[...$0]) } ?? "")
-      try base.readSettings(root, keys: keys)
+      try base.readSettings(from: root, allowedKeys: keys)
       var designs: [ExperimentSpec] = []
       for (name, field) in try root.pairs().first(where: { $0.key == "variants" })?.value.pairs() ?? [] {
         var variant = base
-        try variant.readSettings(field, keys: keys.filter { !["variants", "seeds"].contains($0) })
+        try variant.readSettings(from: field, allowedKeys: keys.filter { !["variants", "seeds"].contains($0) })
         variant.design.variant = name
         designs.append(variant.design)
       }
@@ -41,9 +41,9 @@ package struct ExperimentFileParser {
     } catch { throw .badInput(error.description) }
   }
 
-  private mutating func readSettings(_ root: YAMLField, keys: [String]) throws(YAMLFileError) {
+  private mutating func readSettings(from root: YAMLField, allowedKeys keys: [String]) throws(YAMLFileError) {
     let pairs = try root.pairs()
-    for (key, value) in pairs where !keys.contains(key) { throw value.unknownKeyError(keys) }
+    for (key, value) in pairs where !keys.contains(key) { throw value.unknownKeyError(validKeys: keys) }
     // In the order of `keys`: probes and scenarios take defaults from what comes before them.
     for (key, value) in keys.flatMap({ key in pairs.filter { $0.key == key } }) {
       if value.isNull, !Self.listKeys.contains(key) { continue }
@@ -55,9 +55,9 @@ package struct ExperimentFileParser {
       case "startup" where value.isText: design.startups[""] = try parseDuration(value)
       case "startup": for (image, time) in try value.pairs() { design.startups[image] = try parseDuration(time) }
       case "seeds": design.seeds = try value.intValue(in: ExperimentSpec.seedCounts)
-      case "for": design.window = try parseDuration(value, least: .seconds(1))
+      case "for": design.window = try parseDuration(value, minimum: .seconds(1))
       case "rate": design.rate = try value.intValue(in: ExperimentSpec.rates)
-      case "timeout": design.timeout = try parseDuration(value, least: .milliseconds(1))
+      case "timeout": design.timeout = try parseDuration(value, minimum: .milliseconds(1))
       case "probes": design.probes = try value.elements().map(parseProbe)
       case "thresholds": try readThresholds(value)
       case "update-to": design.updateFiles = try value.stringValues().map(resolvePath)
@@ -69,10 +69,10 @@ package struct ExperimentFileParser {
 
   private func resolvePath(_ text: String) -> String { text.hasPrefix("/") ? text : folder + text }
 
-  private func parseDuration(_ field: YAMLField, least: Duration = .zero) throws(YAMLFileError) -> Duration {
+  private func parseDuration(_ field: YAMLField, minimum: Duration = .zero) throws(YAMLFileError) -> Duration {
     let duration = try field.durationValue()
-    guard (least...ExperimentSpec.maxDuration).contains(duration) else {
-      throw field.validationError("write a duration from \(least) to 1h.")
+    guard (minimum...ExperimentSpec.maxDuration).contains(duration) else {
+      throw field.validationError("write a duration from \(minimum) to 1h.")
     }
     return duration
   }
@@ -85,7 +85,7 @@ package struct ExperimentFileParser {
       case "workers": design.workers = try value.intValue(in: ExperimentSpec.workerCounts)
       case "cpus": design.cpus = try value.intValue(in: 1...1_024)
       case "memory":
-        design.memoryBytes = ExperimentSpec.bytes(ofMemory: try value.stringValue())
+        design.memoryBytes = ExperimentSpec.parseMemorySize(try value.stringValue())
         if design.memoryBytes == nil { throw value.validationError("write a size such as 512M or 8G.") }
       case "labels":
         design.labels = []
@@ -94,7 +94,7 @@ package struct ExperimentFileParser {
             ExperimentSpec.NodeLabel(nodes: nodes, key: $0.key, value: $0.value, origin: labels.origin)
           }
         }
-      default: throw value.unknownKeyError(["managers", "workers", "cpus", "memory", "labels"])
+      default: throw value.unknownKeyError(validKeys: ["managers", "workers", "cpus", "memory", "labels"])
       }
     }
   }
@@ -113,7 +113,7 @@ package struct ExperimentFileParser {
 
   private mutating func readThresholds(_ field: YAMLField) throws(YAMLFileError) {
     for (key, value) in try field.pairs() where !value.isNull {
-      guard ["max-outage", "max-lost"].contains(key) else { throw value.unknownKeyError(["max-outage", "max-lost"]) }
+      guard ["max-outage", "max-lost"].contains(key) else { throw value.unknownKeyError(validKeys: ["max-outage", "max-lost"]) }
       let text = try value.stringValue()
       do { try key == "max-lost" ? design.thresholds.setMaxLost(text) : design.thresholds.setMaxOutage(text) } catch {
         throw value.validationError(error.reason + ".")
@@ -136,8 +136,8 @@ package struct ExperimentFileParser {
         probe.onlyConnects = probe.onlyConnects ?? false
       case "protocol": probe.onlyConnects = try value.parseChoice([("http", false), ("tcp", true)])
       case "rate": probe.rate = try value.intValue(in: ExperimentSpec.rates)
-      case "timeout": probe.timeout = try parseDuration(value, least: .milliseconds(1))
-      default: throw value.unknownKeyError(["port", "path", "host", "protocol", "rate", "timeout"])
+      case "timeout": probe.timeout = try parseDuration(value, minimum: .milliseconds(1))
+      default: throw value.unknownKeyError(validKeys: ["port", "path", "host", "protocol", "rate", "timeout"])
       }
     }
     if probe.port == 0 { throw field.validationError("`port` is missing: which published port to ask.") }
@@ -157,8 +157,8 @@ package struct ExperimentFileParser {
         case "name": scenario.name = try value.stringValue()
         case "steps": scenario.steps = try value.elements().map(parseStep)
         case "storm": scenario.storm = try parseStorm(value)
-        case "for": scenario.window = try parseDuration(value, least: .seconds(1))
-        default: throw value.unknownKeyError(["name", "steps", "storm", "for"])
+        case "for": scenario.window = try parseDuration(value, minimum: .seconds(1))
+        default: throw value.unknownKeyError(validKeys: ["name", "steps", "storm", "for"])
         }
       }
       if scenario.steps.isEmpty == (scenario.storm == nil) {
@@ -192,7 +192,7 @@ package struct ExperimentFileParser {
         do { actions.append(try FaultScenario.Action(fault: line)) } catch {
           throw value.validationError(error.reason + ".")
         }
-      default: throw value.unknownKeyError(["fault", "run", "update", "at", "when", "after"])
+      default: throw value.unknownKeyError(validKeys: ["fault", "run", "update", "at", "when", "after"])
       }
     }
     guard actions.count == 1 else { throw field.validationError("a step has one of `fault`, `run` and `update`.") }
@@ -219,13 +219,13 @@ package struct ExperimentFileParser {
       if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
       case "faults": storm.count = try value.intValue(in: 1...1_000)
-      case "over": storm.duration = try parseDuration(value, least: .seconds(1))
+      case "over": storm.duration = try parseDuration(value, minimum: .seconds(1))
       case "kinds":
         storm.kinds = []
         for kind in try value.elements() {
           storm.kinds.append(try kind.parseChoice(FaultScenario.RandomFaultSettings.allKinds.map { ($0.word, $0) }))
         }
-      default: throw value.unknownKeyError(["faults", "over", "kinds"])
+      default: throw value.unknownKeyError(validKeys: ["faults", "over", "kinds"])
       }
     }
     return storm

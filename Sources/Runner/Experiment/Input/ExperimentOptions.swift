@@ -79,12 +79,12 @@ package struct ExperimentOptions: ParsableArguments {
   }
 
   /// Returns a plan for each variant of the experiment.
-  package func makePlans(_ input: ExperimentInputReader, isReal: Bool = false) throws(ExperimentError)
+  package func makePlans(reading input: ExperimentInputReader, usesRealEngines isReal: Bool = false) throws(ExperimentError)
     -> [ExperimentPlan]
   {
     var plans: [ExperimentPlan] = []
     for var design in try file.map({ path throws(ExperimentError) in
-      try ExperimentFileParser.parseSpecs(in: path, input)
+      try ExperimentFileParser.parseSpecs(inFile: path, using: input)
     }) ?? [
       ExperimentSpec()
     ] {
@@ -96,76 +96,76 @@ package struct ExperimentOptions: ParsableArguments {
     return plans
   }
 
-  private func applyClusterOptions(to design: inout ExperimentSpec) throws(ExperimentError) {
-    design.managers =
-      try Self.validateRange(managers, "--managers", in: ExperimentSpec.managerCounts) ?? design.managers
-    design.workers = try Self.validateRange(workers, "--workers", in: ExperimentSpec.workerCounts) ?? design.workers
-    design.cpus = try Self.validateRange(cpus, "--cpus", in: 1...1_024) ?? design.cpus
+  private func applyClusterOptions(to spec: inout ExperimentSpec) throws(ExperimentError) {
+    spec.managers =
+      try Self.validateRange(of: managers, flag: "--managers", in: ExperimentSpec.managerCounts) ?? spec.managers
+    spec.workers = try Self.validateRange(of: workers, flag: "--workers", in: ExperimentSpec.workerCounts) ?? spec.workers
+    spec.cpus = try Self.validateRange(of: cpus, flag: "--cpus", in: 1...1_024) ?? spec.cpus
     if let memory {
-      guard let bytes = ExperimentSpec.bytes(ofMemory: memory) else {
+      guard let bytes = ExperimentSpec.parseMemorySize(memory) else {
         throw .badInput("--memory \(memory): write a size such as 512M or 8G.")
       }
-      design.memoryBytes = bytes
+      spec.memoryBytes = bytes
     }
     for text in label {
       guard let match = text.wholeMatch(of: /([^:=]+)[:=]([^=]+)=(.*)/) else {
         throw .badInput("--label \(text): write the nodes first, as in 'worker1,worker2:zone=a' or 'worker*:disk=ssd'.")
       }
-      design.labels.append(
+      spec.labels.append(
         ExperimentSpec.NodeLabel(
           nodes: String(match.1), key: String(match.2), value: String(match.3), origin: "--label"))
     }
   }
 
-  private func applyStackOptions(to design: inout ExperimentSpec) throws(ExperimentError) {
+  private func applyStackOptions(to spec: inout ExperimentSpec) throws(ExperimentError) {
     if !composeFiles.isEmpty {
-      design.stacks = [ExperimentSpec.Stack(name: design.stacks.first?.name ?? "s", files: composeFiles)]
+      spec.stacks = [ExperimentSpec.Stack(name: spec.stacks.first?.name ?? "s", files: composeFiles)]
     }
-    if let stack, !design.stacks.isEmpty { design.stacks[0].name = stack }
-    design.personas = personas ?? design.personas
+    if let stack, !spec.stacks.isEmpty { spec.stacks[0].name = stack }
+    spec.personas = personas ?? spec.personas
     for text in env {
       guard let match = text.wholeMatch(of: /(?s)([^=]+)=(.*)/) else {
         throw .badInput("--env \(text): write NAME=VALUE.")
       }
-      design.variables[String(match.1)] = String(match.2)
+      spec.variables[String(match.1)] = String(match.2)
     }
     for text in startup {
       let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
-      design.startups[parts.count == 2 ? parts[0] : ""] = try Self.parseDuration(
-        parts.last ?? "", "--startup", least: .zero)
+      spec.startups[parts.count == 2 ? parts[0] : ""] = try Self.parseDuration(
+        parts.last ?? "", flag: "--startup", minimum: .zero)
     }
   }
 
-  private func applyScenarioOptions(to design: inout ExperimentSpec) throws(ExperimentError) {
-    if !updateTo.isEmpty { design.updateFiles = updateTo }
-    if !fault.isEmpty { design.scenarios = [] }
-    for line in fault where !design.scenarios.contains(where: { $0.name == line.trimmed() }) {
-      design.scenarios.append(try FaultScenario(faults: line))
+  private func applyScenarioOptions(to spec: inout ExperimentSpec) throws(ExperimentError) {
+    if !updateTo.isEmpty { spec.updateFiles = updateTo }
+    if !fault.isEmpty { spec.scenarios = [] }
+    for line in fault where !spec.scenarios.contains(where: { $0.name == line.trimmed() }) {
+      spec.scenarios.append(try FaultScenario(faults: line))
     }
-    design.window = try Self.parseDuration(window, "--for", least: .seconds(1)) ?? design.window
-    design.timeout = try Self.parseDuration(timeout, "--timeout", least: .milliseconds(1)) ?? design.timeout
-    design.rate = try Self.validateRange(rate, "--rate", in: ExperimentSpec.rates) ?? design.rate
-    for index in design.probes.indices {
-      if rate != nil { design.probes[index].rate = design.rate }
-      if timeout != nil { design.probes[index].timeout = design.timeout }
+    spec.window = try Self.parseDuration(window, flag: "--for", minimum: .seconds(1)) ?? spec.window
+    spec.timeout = try Self.parseDuration(timeout, flag: "--timeout", minimum: .milliseconds(1)) ?? spec.timeout
+    spec.rate = try Self.validateRange(of: rate, flag: "--rate", in: ExperimentSpec.rates) ?? spec.rate
+    for index in spec.probes.indices {
+      if rate != nil { spec.probes[index].rate = spec.rate }
+      if timeout != nil { spec.probes[index].timeout = spec.timeout }
     }
     do {
-      if let maxOutage { try design.thresholds.setMaxOutage(maxOutage) }
-      if let maxLost { try design.thresholds.setMaxLost(maxLost) }
+      if let maxOutage { try spec.thresholds.setMaxOutage(maxOutage) }
+      if let maxLost { try spec.thresholds.setMaxLost(maxLost) }
     } catch { throw .badInput("--\(error.reason).") }
   }
 
-  static func validateRange(_ value: Int?, _ flag: String, in range: ClosedRange<Int>) throws(ExperimentError) -> Int? {
+  static func validateRange(of value: Int?, flag: String, in range: ClosedRange<Int>) throws(ExperimentError) -> Int? {
     guard let value, !range.contains(value) else { return value }
     throw .badInput("\(flag) \(value): write a number from \(range.lowerBound) to \(range.upperBound).")
   }
 
-  private static func parseDuration(_ text: String?, _ flag: String, least: Duration) throws(ExperimentError)
+  private static func parseDuration(_ text: String?, flag: String, minimum: Duration) throws(ExperimentError)
     -> Duration?
   {
     guard let text else { return nil }
-    guard let duration = Duration(parsing: text), (least...ExperimentSpec.maxDuration).contains(duration) else {
-      throw .badInput("\(flag) \(text): write a duration from \(least) to 1h, such as 30s.")
+    guard let duration = Duration(parsing: text), (minimum...ExperimentSpec.maxDuration).contains(duration) else {
+      throw .badInput("\(flag) \(text): write a duration from \(minimum) to 1h, such as 30s.")
     }
     return duration
   }

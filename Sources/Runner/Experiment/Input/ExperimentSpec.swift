@@ -64,7 +64,7 @@ package struct ExperimentSpec: Sendable {
   package init() {}
 
   /// Parses a memory size as written in a stack file: `512M`, `8G`, `8GiB`. Units are powers of 1024.
-  package static func bytes(ofMemory text: String) -> UInt64? {
+  package static func parseMemorySize(_ text: String) -> UInt64? {
     guard let match = text.lowercased().wholeMatch(of: /(\d{1,15}(?:\.\d+)?) ?([kmgt]?)i?b?/),
       let count = Double(match.1)
     else { return nil }

@@ -14,8 +14,8 @@ package struct RecordedExperimentInput: Sendable, Archivable {
 
   package mutating func archive(_ a: inout Archive) {
     a.field(&workingDirectory)
-    a.table(&files, "", [], key: { $0.field(&$1) }, value: { $0.field(&$1) })
-    a.table(&folders, "", [], key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.table(&files, blankKey: "", blankValue: [], key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.table(&folders, blankKey: "", blankValue: [], key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.field(&variables)
   }
 }

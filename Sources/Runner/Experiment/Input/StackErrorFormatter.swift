@@ -39,18 +39,18 @@ struct StackErrorFormatter {
   private var locationOfBestMatch: String {
     let words = Set(complaint.split { !($0.isLetter || $0.isNumber || "_-".contains($0)) }.map(String.init))
     var best = (score: 0, place: files[0].path)
-    func visit(_ field: YAMLField, score: Int) {
+    func searchForBestMatch(in field: YAMLField, score: Int) {
       for (key, value) in (try? field.pairs()) ?? [] {
         let score = score + (words.contains(key) ? 1 : 0)
         if words.contains(key), score > best.score { best = (score, "\(field.file):\(field.lineNumber(ofKey: key))") }
-        visit(value, score: score)
+        searchForBestMatch(in: value, score: score)
       }
       if case .sequence = field.node.content {
-        for element in (try? field.elements()) ?? [] { visit(element, score: score) }
+        for element in (try? field.elements()) ?? [] { searchForBestMatch(in: element, score: score) }
       }
     }
     for (path, text) in files {
-      for root in (try? YAMLField.parseDocuments(of: text, file: path)) ?? [] { visit(root, score: 0) }
+      for root in (try? YAMLField.parseDocuments(of: text, file: path)) ?? [] { searchForBestMatch(in: root, score: 0) }
     }
     return best.place
   }

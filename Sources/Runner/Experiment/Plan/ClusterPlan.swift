@@ -34,11 +34,11 @@ package struct ClusterPlan: Sendable {
       ($0["deploy"]["placement"]["constraints"].array ?? []).compactMap { try? Constraint($0.string ?? "") }
     }
     let firstNames = nodes.map(\.name)
-    if supplies { for own in rules { assignRequiredHostname(for: own, among: rules.flatMap { $0 }) } }
+    if supplies { for own in rules { assignRequiredHostname(for: own, allConstraints: rules.flatMap { $0 }) } }
     for label in design.labels {
       let meant = nodes.indices.filter { index in
         label.nodes.split(separator: ",").contains { pattern in
-          [nodes[index].name, firstNames[index]].contains { FaultParser.matches(String(pattern), $0) }
+          [nodes[index].name, firstNames[index]].contains { FaultParser.matchesGlob(pattern: String(pattern), name: $0) }
         }
       }
       if meant.isEmpty {
@@ -54,11 +54,11 @@ package struct ClusterPlan: Sendable {
       (Self.replicaCount(services[$0]), $0) < (Self.replicaCount(services[$1]), $1)
     }) {
       addRequiredLabels(
-        for: rules[index], replicas: Self.replicaCount(services[index]), besides: given, among: rules.flatMap { $0 })
+        for: rules[index], replicas: Self.replicaCount(services[index]), userLabelKeys: given, allConstraints: rules.flatMap { $0 })
     }
     for service in services where supplies { addRequiredGenericResources(for: service) }
-    findZones(services)
-    recordLabelAssumptions(besides: given)
+    findZoneLabels(services: services)
+    recordLabelAssumptions(userLabelKeys: given)
   }
 
   /// The nodes with their addresses and engine flags.
@@ -70,7 +70,7 @@ package struct ClusterPlan: Sendable {
 
   private func daemonFlags(of node: Node) -> DaemonFlags {
     let labels = node.engineLabels.map { "--label=\($0)=\($1)" }
-    return (try? DaemonFlags(sizeFlags + labels + node.genericResources.map { "--node-generic-resource=\($0)=\($1)" }))
+    return (try? DaemonFlags(arguments: sizeFlags + labels + node.genericResources.map { "--node-generic-resource=\($0)=\($1)" }))
       ?? DaemonFlags()
   }
 
@@ -78,14 +78,14 @@ package struct ClusterPlan: Sendable {
     service["deploy"]["mode"] == "global" ? .max : Int(service["deploy"]["replicas"].int ?? 1)
   }
 
-  private mutating func assignRequiredHostname(for rules: [Constraint], among all: [Constraint]) {
-    func isAskedFor(_ node: Node) -> Bool {
-      all.contains { $0.key == "node.hostname" && $0.op == .equal && $0.allowsPlanned(node) }
+  private mutating func assignRequiredHostname(for rules: [Constraint], allConstraints all: [Constraint]) {
+    func isNamedByConstraint(_ node: Node) -> Bool {
+      all.contains { $0.key == "node.hostname" && $0.op == .equal && $0.isSatisfied(byPlannedNode: node) }
     }
     guard let rule = rules.first(where: { $0.key == "node.hostname" && $0.op == .equal }),
-      !nodes.contains(where: rule.allowsPlanned),
+      !nodes.contains(where: rule.isSatisfied),
       let index = nodes.lastIndex(where: { node in
-        !isAskedFor(node) && rules.allSatisfy { $0.key != "node.role" || $0.allowsPlanned(node) }
+        !isNamedByConstraint(node) && rules.allSatisfy { $0.key != "node.role" || $0.isSatisfied(byPlannedNode: node) }
       }), !rule.value.isEmpty,
       rule.value.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) })
     else { return }
@@ -96,20 +96,20 @@ package struct ClusterPlan: Sendable {
   /// Adds the node labels that a service's constraints require. A single replica gets one node. Other services get
   /// all eligible nodes, or an equal share of them if the stacks require several values of a label.
   private mutating func addRequiredLabels(
-    for rules: [Constraint], replicas: Int, besides given: [String], among all: [Constraint]
+    for rules: [Constraint], replicas: Int, userLabelKeys: [String], allConstraints all: [Constraint]
   ) {
-    func isOpen(_ rule: Constraint) -> Bool {
-      rule.op == .equal && rule.label != nil && !given.contains(rule.key)
+    func requiresGeneratedLabel(_ rule: Constraint) -> Bool {
+      rule.op == .equal && rule.label != nil && !userLabelKeys.contains(rule.key)
     }
-    let wanted = rules.filter(isOpen)
-    let fitting = nodes.indices.filter { index in rules.allSatisfy { isOpen($0) || $0.allowsPlanned(nodes[index]) } }
+    let wanted = rules.filter(requiresGeneratedLabel)
+    let fitting = nodes.indices.filter { index in rules.allSatisfy { requiresGeneratedLabel($0) || $0.isSatisfied(byPlannedNode: nodes[index]) } }
     let values = wanted.map { rule in Set(all.filter { $0.key == rule.key }.map(\.value)).count }.max()
     guard let values else { return }
-    let having = fitting.count { index in wanted.allSatisfy { $0.allowsPlanned(nodes[index]) } }
+    let having = fitting.count { index in wanted.allSatisfy { $0.isSatisfied(byPlannedNode: nodes[index]) } }
     let free = fitting.reversed().filter { index in
-      !wanted.allSatisfy { $0.allowsPlanned(nodes[index]) }
+      !wanted.allSatisfy { $0.isSatisfied(byPlannedNode: nodes[index]) }
         && wanted.allSatisfy { rule in
-          rule.allowsPlanned(nodes[index])
+          rule.isSatisfied(byPlannedNode: nodes[index])
             || rule.label.map { !nodes[index][keyPath: $0.table].contains($0.key) } ?? false
         }
     }
@@ -130,7 +130,7 @@ package struct ClusterPlan: Sendable {
   }
 
   /// Finds the labels that define zones. If a service spreads over a label that no node has, assigns three zones.
-  private mutating func findZones(_ services: [JSON]) {
+  private mutating func findZoneLabels(services: [JSON]) {
     let spreads = services.flatMap { $0["deploy"]["placement"]["preferences"].array ?? [] }.compactMap {
       $0["spread"].string
     }
@@ -145,10 +145,10 @@ package struct ClusterPlan: Sendable {
     }
   }
 
-  private mutating func recordLabelAssumptions(besides given: [String]) {
+  private mutating func recordLabelAssumptions(userLabelKeys: [String]) {
     var holders = SortedMap<String, [String]>()
     for node in nodes {
-      for (key, value) in node.labels where !given.contains("node.labels." + key) {
+      for (key, value) in node.labels where !userLabelKeys.contains("node.labels." + key) {
         holders["node label \(key)=\(value)", default: []].append(node.name)
       }
       for (key, value) in node.engineLabels { holders["engine label \(key)=\(value)", default: []].append(node.name) }
@@ -167,13 +167,13 @@ extension Constraint {
 
   /// Returns whether a planned node satisfies the constraint. Returns true for attributes not known yet,
   /// such as the ID.
-  fileprivate func allowsPlanned(_ node: ClusterPlan.Node) -> Bool {
+  fileprivate func isSatisfied(byPlannedNode node: ClusterPlan.Node) -> Bool {
     let actual: String? =
       switch key {
       case "node.role": node.isManager ? "manager" : "worker"
       case "node.hostname": node.name
       default: label.map { node[keyPath: $0.table][$0.key] ?? "" }
       }
-    return actual.map(matchesValue) ?? true
+    return actual.map(isSatisfied) ?? true
   }
 }

@@ -38,7 +38,7 @@ package struct ExperimentPlan: Sendable {
     var unset: [String] = []
     for stack in design.stacks + later + [update].compactMap({ $0 }) {
       stacks.append(
-        (try Self.loadStack(stack, in: host, input, unset: &unset), input.absolutePath(stack.files[0] + "/..")))
+        (try Self.loadStack(stack, in: host, reading: input, unsetVariables: &unset), input.absolutePath(stack.files[0] + "/..")))
     }
     let all = stacks.flatMap(\.description.services.values)
     let first = SortedMap(stacks.prefix(design.stacks.count).flatMap(\.description.services))
@@ -57,7 +57,7 @@ package struct ExperimentPlan: Sendable {
       + cluster.assumptions + images.assumptions
       + Set(unset).sorted().map { "the variable \($0) is not set, so it has its default or is empty" }
     gaps = first.keys.filter { !services.contains($0) }.map { "\($0) is a job or has no replicas, and is not watched" }
-    try chooseProbes(first.filter { services.contains($0.key) })
+    try chooseProbes(forServices: first.filter { services.contains($0.key) })
     scenarios = design.scenarios.isEmpty ? standardScenarios(update: update) : design.scenarios
     if design.scenarios.isEmpty, cluster.zoneKeys.isEmpty {
       gaps.append("no zone is lost, as the nodes have none: add --label 'worker1,manager1:zone=a' and so on")
@@ -79,7 +79,7 @@ package struct ExperimentPlan: Sendable {
   }
 
   private static func loadStack(
-    _ stack: ExperimentSpec.Stack, in host: ExperimentCLIHost, _ input: ExperimentInputReader, unset: inout [String]
+    _ stack: ExperimentSpec.Stack, in host: ExperimentCLIHost, reading input: ExperimentInputReader, unsetVariables unset: inout [String]
   ) throws(ExperimentError) -> StackDescription {
     var texts: [(path: String, text: String)] = []
     for path in stack.files { texts.append((path, try input.readText(path))) }
@@ -99,7 +99,7 @@ package struct ExperimentPlan: Sendable {
     }
   }
 
-  private mutating func chooseProbes(_ services: [(key: String, value: JSON)]) throws(ExperimentError) {
+  private mutating func chooseProbes(forServices services: [(key: String, value: JSON)]) throws(ExperimentError) {
     var published: [AvailabilityProbe] = []
     for (name, service) in services {
       for port in service["ports"].array ?? [] {
@@ -116,7 +116,7 @@ package struct ExperimentPlan: Sendable {
       }
     }
     if design.probes.isEmpty {
-      let all = AvailabilityProbe.probesForTraefikRoutes(in: services, through: published) + published
+      let all = AvailabilityProbe.probesForTraefikRoutes(in: services, publishedPortProbes: published) + published
       probes = all.indices.filter { index in !all[..<index].contains { $0.name == all[index].name } }.map { all[$0] }
     }
     for var probe in design.probes {
@@ -132,7 +132,7 @@ package struct ExperimentPlan: Sendable {
   }
 
   private func standardScenarios(update: ExperimentSpec.Stack?) -> [FaultScenario] {
-    func scenario(_ name: String, _ action: FaultScenario.Action) -> FaultScenario {
+    func makeScenario(named name: String, action: FaultScenario.Action) -> FaultScenario {
       FaultScenario(name: name, steps: [.init(action: action)])
     }
     // A real node cannot be expected to have a power switch.
@@ -140,13 +140,13 @@ package struct ExperimentPlan: Sendable {
     let zones = cluster.zoneKeys.flatMap { key in
       Set(cluster.nodes.compactMap { $0.labels[key] }).sorted().map { "\(key)=\($0)" }
     }
-    var all = cluster.nodes.map { scenario("lose \($0.name)", .fault([lose.word, $0.name])) }
-    all.append(scenario("lose the leader", .fault([lose.word, "leader"])))
-    all += zones.map { scenario("lose \($0)", .fault([lose.word, "label:" + $0])) }
-    all.append(scenario("drain a node", .drain(nil)))
-    if cluster.managers > 2 || design.workers > 0 { all.append(scenario("partition", .partition)) }
-    all += services.map { scenario("kill a task of \($0)", .fault([FaultVerb.killTask.word, "one(\($0))"])) }
-    return all + [scenario("rolling update", .update(update))]
+    var all = cluster.nodes.map { makeScenario(named: "lose \($0.name)", action: .fault([lose.word, $0.name])) }
+    all.append(makeScenario(named: "lose the leader", action: .fault([lose.word, "leader"])))
+    all += zones.map { makeScenario(named: "lose \($0)", action: .fault([lose.word, "label:" + $0])) }
+    all.append(makeScenario(named: "drain a node", action: .drain(nil)))
+    if cluster.managers > 2 || design.workers > 0 { all.append(makeScenario(named: "partition", action: .partition)) }
+    all += services.map { makeScenario(named: "kill a task of \($0)", action: .fault([FaultVerb.killTask.word, "one(\($0))"])) }
+    return all + [makeScenario(named: "rolling update", action: .update(update))]
   }
 
   private func validateTriggers() throws(ExperimentError) {

@@ -48,7 +48,7 @@ package struct SimulatedImagePlan: Sendable {
       guard let reference = try? ImageReference(image), let persona = try? library.persona(for: reference) else {
         continue
       }
-      let isOwn = library.own.contains { $0.name == persona.name }
+      let isOwn = library.userPersonas.contains { $0.name == persona.name }
       let builtInKind: StandInImage.Kind = persona.usesGenericServer ? .generic : .builtIn
       let kind: StandInImage.Kind = isOwn ? .persona : builtInKind
       let names = [image, reference.familiarName, reference.lastComponent]

@@ -25,36 +25,36 @@ struct StackPrerequisites: Sendable {
     for stacks: [(description: StackDescription, folder: String)], _ input: ExperimentInputReader, reachesNodes: Bool
   ) {
     let descriptions = stacks.map(\.description)
-    func external(_ section: KeyPath<StackDescription, SortedMap<String, JSON>>, besides known: [String] = [])
+    func externalObjects(in section: KeyPath<StackDescription, SortedMap<String, JSON>>, excluding known: [String] = [])
       -> [String]
     {
       let entries = descriptions.flatMap { $0[keyPath: section] }
       let made = entries.filter { $0.value["external"].bool != true }.map(\.key) + known
       return Set(entries.map(\.key)).subtracting(made).sorted()
     }
-    networks = external(
-      \.networks, besides: ["host", "bridge", "none", "ingress"] + descriptions.map { $0.name + "_default" })
-    (secrets, configs) = (external(\.secrets), external(\.configs))
+    networks = externalObjects(
+      in: \.networks, excluding: ["host", "bridge", "none", "ingress"] + descriptions.map { $0.name + "_default" })
+    (secrets, configs) = (externalObjects(in: \.secrets), externalObjects(in: \.configs))
     assumptions =
       networks.map { "external network \($0) is an overlay" }
       + secrets.map { "external secret \($0) holds a placeholder" }
       + configs.map { "external config \($0) holds a placeholder" }
     guard reachesNodes else { return }
-    assumptions += external(\.volumes).map { "external volume \($0) is local to each node, and empty" }
-    createBindSources(of: stacks, input)
+    assumptions += externalObjects(in: \.volumes).map { "external volume \($0) is local to each node, and empty" }
+    createBindSources(of: stacks, reading: input)
     collectExternalServers(of: descriptions)
   }
 
   private mutating func collectExternalServers(of stacks: [StackDescription]) {
-    func options(_ object: JSON) -> SortedMap<String, String> {
+    func stringOptions(from object: JSON) -> SortedMap<String, String> {
       SortedMap((object.fields ?? []).map { ($0.key, $0.value.string ?? $0.value.text) })
     }
     let services = stacks.flatMap(\.services.values)
     let published = services.flatMap { $0["ports"].array ?? [] }.compactMap { $0["published"].int }
     let collectors = services.compactMap {
-      ExternalServerAddress(logDriver: $0["logging"]["driver"].string ?? "", options: options($0["logging"]["options"]))
+      ExternalServerAddress(logDriver: $0["logging"]["driver"].string ?? "", options: stringOptions(from: $0["logging"]["options"]))
     }
-    let shares = stacks.flatMap(\.volumes.values).compactMap { NetworkShare(volumeOptions: options($0["driver_opts"])) }
+    let shares = stacks.flatMap(\.volumes.values).compactMap { NetworkShare(volumeOptions: stringOptions(from: $0["driver_opts"])) }
     // A collector on each node is the stack's own if the stack publishes its port.
     let needed = (collectors + shares.map(\.server)).filter {
       $0.host != "127.0.0.1" || !published.contains(Int64($0.port))
@@ -64,7 +64,7 @@ struct StackPrerequisites: Sendable {
   }
 
   private mutating func createBindSources(
-    of stacks: [(description: StackDescription, folder: String)], _ input: ExperimentInputReader
+    of stacks: [(description: StackDescription, folder: String)], reading input: ExperimentInputReader
   ) {
     var tree = EngineDisk.freshMachine
     for (stack, folder) in stacks {
@@ -90,7 +90,7 @@ struct StackPrerequisites: Sendable {
         let name = path.split(separator: "/").last ?? ""
         let isFile = name.dropFirst().contains(".") && !name.hasSuffix(".d") || name == "Caddyfile"
         if !isFile { try? tree.makeDirectory(path, parents: true, at: .zero) }
-        try? tree.write(isFile ? path : path + "/" + PlaceholderFile.fileName, PlaceholderFile.contents, at: .zero)
+        try? tree.write(isFile ? path : path + "/" + PlaceholderFile.fileName, contents: PlaceholderFile.contents, at: .zero)
         assumptions.append("bind source \(path) is on every node, a placeholder \(isFile ? "file" : "folder")")
       }
     }
@@ -112,7 +112,7 @@ struct StackPrerequisites: Sendable {
     }
     guard let bytes = input.readFile(path, atMost: budget.bytes) else { return false }
     budget.bytes -= bytes.count
-    try? tree.write(path, bytes, at: .zero)
+    try? tree.write(path, contents: bytes, at: .zero)
     return true
   }
 }

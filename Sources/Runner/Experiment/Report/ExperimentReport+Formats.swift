@@ -28,10 +28,10 @@ extension ExperimentReport {
       ]
     }
     return [
-      "verdict": .string(verdict.rawValue), "reasons": .strings(conclusion.reasons), "seeds": .int(Int64(seeds.count)),
+      "verdict": .string(verdict.rawValue), "reasons": .stringArray(conclusion.reasons), "seeds": .int(Int64(seeds.count)),
       "scenarios": .array(sections.map(\.json)), "findings": .array(findings),
-      "assumed": .strings(mergeVariantLines(\.assumptions)),
-      "images": .array(images), "imageAdvice": .string(imageAdvice), "notCovered": .strings(gaps),
+      "assumed": .stringArray(mergeVariantLines(\.assumptions)),
+      "images": .array(images), "imageAdvice": .string(imageAdvice), "notCovered": .stringArray(gaps),
     ]
   }
 
@@ -63,7 +63,7 @@ extension ExperimentReport {
         ? ""
         : "<failure message=\"\(section.breaches[0].markupEscaped)\">\(section.breaches.joined(separator: "\n").markupEscaped)</failure>"
       let error =
-        section.verdict == .cannotTell ? "<error message=\"\((section.undecided ?? "").markupEscaped)\"/>" : ""
+        section.verdict == .cannotTell ? "<error message=\"\((section.inconclusiveReason ?? "").markupEscaped)\"/>" : ""
       return
         "    <testcase classname=\"swarmlab.experiment\" name=\"\(section.title.markupEscaped)\">\(failures)\(error)</testcase>\n"
     }
@@ -88,18 +88,18 @@ extension ExperimentReport.ScenarioSection {
         "name": .string(row.name), "service": .string(row.service), "outageSeconds": row.outage.json,
         "requestsLost": row.lost.json,
         "requests": Percentiles(row.samples.map { Double($0.measure.requests) }).json,
-        "endlessOutages": .int(Int64(row.endless)),
+        "endlessOutages": .int(Int64(row.unrecoveredRunCount)),
       ]
     }
     let counts = services.map { row -> JSON in
       [
-        "name": .string(row.name), "outageSeconds": row.outage.json, "endlessOutages": .int(Int64(row.endless)),
+        "name": .string(row.name), "outageSeconds": row.outage.json, "endlessOutages": .int(Int64(row.unrecoveredRunCount)),
         "fullStrengthSeconds": recoveryTime(of: row.name)?.json ?? .null,
       ]
     }
     return [
       "name": .string(title), "variant": .string(plan.design.variant), "verdict": .string(verdict.rawValue),
-      "reasons": .strings(breaches + [undecided].compactMap { $0 }), "runs": .int(Int64(runs.count)),
+      "reasons": .stringArray(breaches + [inconclusiveReason].compactMap { $0 }), "runs": .int(Int64(runs.count)),
       "worstSeed": worstRun.map { .int(Int64($0.seed)) } ?? .null, "probes": .array(probes), "services": .array(counts),
     ]
   }

@@ -4,10 +4,10 @@ import World
 /// The report as a self-contained HTML page without scripts.
 extension ExperimentReport {
   package var html: String {
-    func list(_ title: String, _ lines: [String]) -> String {
+    func htmlList(title: String, lines: [String]) -> String {
       lines.isEmpty ? "" : "<h2>\(title)</h2><ul>\(lines.map { "<li>\($0.markupEscaped)</li>" }.joined())</ul>"
     }
-    func cells(_ row: [String], _ tag: String) -> String {
+    func htmlCells(_ row: [String], tag: String) -> String {
       "<tr>\(row.map { "<\(tag)>\($0.markupEscaped)</\(tag)>" }.joined())</tr>"
     }
     let findings = weaknesses.map { weakness in
@@ -27,9 +27,9 @@ extension ExperimentReport {
       <p class="legend"><i class="up"></i>working <i class="short"></i>fewer replicas <i class="down"></i>down, or losing requests</p>
       \(sections.map { $0.renderChartsHTML(longestOutage: longest) }.joined(separator: "\n"))
       <h2>Findings</h2>\(findings.isEmpty ? "<p>None.</p>" : "<ol>\(findings.joined())</ol>")
-      <h2>Results</h2><table><thead>\(cells(table[0], "th"))</thead><tbody>\(table.dropFirst().map { cells($0, "td") }.joined())</tbody></table>
-      <p>\(Self.tableNote.markupEscaped)</p>\(list("Reasons for the verdict", conclusion.reasons))
-      \(list("Assumed", mergeVariantLines(\.assumptions)))\(list("Images", imageLines + [imageAdvice]))\(list("Not covered", gaps))
+      <h2>Results</h2><table><thead>\(htmlCells(table[0], tag: "th"))</thead><tbody>\(table.dropFirst().map { htmlCells($0, tag: "td") }.joined())</tbody></table>
+      <p>\(Self.tableNote.markupEscaped)</p>\(htmlList(title: "Reasons for the verdict", lines: conclusion.reasons))
+      \(htmlList(title: "Assumed", lines: mergeVariantLines(\.assumptions)))\(htmlList(title: "Images", lines: imageLines + [imageAdvice]))\(htmlList(title: "Not covered", lines: gaps))
       </main></body></html>
 
       """
@@ -57,36 +57,36 @@ extension ExperimentReport.ScenarioSection {
     let timeline = 180.0...720.0
     let dots = 780.0...1_040.0
     let bottom = rows.count * 20 + 2
-    func x(_ value: Double, of whole: Double, in range: ClosedRange<Double>) -> Int {
+    func xCoordinate(of value: Double, maximum whole: Double, in range: ClosedRange<Double>) -> Int {
       Int(range.lowerBound + (range.upperBound - range.lowerBound) * min(1, value / max(whole, 0.1)))
     }
-    func x(_ time: Duration) -> Int { x(time.inSeconds, of: run.window.inSeconds, in: timeline) }
+    func xCoordinate(of time: Duration) -> Int { xCoordinate(of: time.inSeconds, maximum: run.window.inSeconds, in: timeline) }
     var shapes: [String] = []
     for (index, row) in rows.enumerated() {
       let y = index * 20 + 4
-      func bars(_ times: [Outage], _ kind: String) -> [String] {
+      func svgBars(for times: [Outage], cssClass kind: String) -> [String] {
         times.map {
-          "<rect class=\"\(kind)\" x=\"\(x($0.start))\" y=\"\(y)\" width=\"\(max(2, x($0.end) - x($0.start)))\" height=\"14\"/>"
+          "<rect class=\"\(kind)\" x=\"\(xCoordinate(of: $0.start))\" y=\"\(y)\" width=\"\(max(2, xCoordinate(of: $0.end) - xCoordinate(of: $0.start)))\" height=\"14\"/>"
         }
       }
       let measure = row.samples.first { $0.seed == run.seed }?.measure
       shapes.append("<text x=\"0\" y=\"\(y + 11)\">\(String(row.name.suffix(26)).markupEscaped)</text>")
       shapes +=
-        bars([Outage(start: .zero, end: run.window)], "up") + bars(measure?.shortages ?? [], "short")
-        + bars(measure?.outages ?? [], "down")
+        svgBars(for: [Outage(start: .zero, end: run.window)], cssClass: "up") + svgBars(for: measure?.shortages ?? [], cssClass: "short")
+        + svgBars(for: measure?.outages ?? [], cssClass: "down")
       shapes.append("<line x1=\"780\" x2=\"1040\" y1=\"\(y + 7)\" y2=\"\(y + 7)\"/>")
       shapes += row.samples.prefix(500).map { seed, measure in
         let length = measure.outages.length
         return
-          "<circle cx=\"\(x(length.inSeconds, of: longestOutage, in: dots))\" cy=\"\(y + 7)\" r=\"5\"><title>seed \(seed): \(length.tenths) s</title></circle>"
+          "<circle cx=\"\(xCoordinate(of: length.inSeconds, maximum: longestOutage, in: dots))\" cy=\"\(y + 7)\" r=\"5\"><title>seed \(seed): \(length.tenths) s</title></circle>"
       }
     }
     shapes += run.performedSteps.map {
-      "<line class=\"step\" x1=\"\(x($0.time))\" x2=\"\(x($0.time))\" y1=\"1\" y2=\"\(bottom)\"><title>\($0.command.markupEscaped)</title></line>"
+      "<line class=\"step\" x1=\"\(xCoordinate(of: $0.time))\" x2=\"\(xCoordinate(of: $0.time))\" y1=\"1\" y2=\"\(bottom)\"><title>\($0.command.markupEscaped)</title></line>"
     }
     for (range, whole) in [(timeline, run.window.inSeconds), (dots, longestOutage)] {
       shapes += [0, 0.5, 1].map { share in
-        "<text text-anchor=\"middle\" x=\"\(x(share, of: 1, in: range))\" y=\"\(bottom + 12)\">\((whole * share).tenths) s</text>"
+        "<text text-anchor=\"middle\" x=\"\(xCoordinate(of: share, maximum: 1, in: range))\" y=\"\(bottom + 12)\">\((whole * share).tenths) s</text>"
       }
     }
     return

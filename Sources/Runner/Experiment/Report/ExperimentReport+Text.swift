@@ -8,13 +8,13 @@ extension ExperimentReport {
   var table: [[String]] {
     var lines = [["SCENARIO", "SERVICE", "OUTAGE MEDIAN", "P95", "MAX", "REQUESTS LOST", "FULL STRENGTH"]]
     for section in sections where !section.runs.isEmpty {
-      func strength(_ service: String?) -> String {
+      func recoveryTimeText(ofService service: String?) -> String {
         section.recoveryTime(of: service).map { $0.max == 0 ? "always" : "\($0.max.tenths) s" } ?? "never"
       }
       let rows = section.affectedRows
       if rows.isEmpty {
         lines.append([
-          section.title, "all", "0.0 s", "0.0 s", "0.0 s", section.ports.isEmpty ? "-" : "0", strength(nil),
+          section.title, "all", "0.0 s", "0.0 s", "0.0 s", section.ports.isEmpty ? "-" : "0", recoveryTimeText(ofService: nil),
         ])
       }
       for row in rows {
@@ -25,7 +25,7 @@ extension ExperimentReport {
           "\($0 >= shortestEndless ? ">" : "")\($0.tenths) s"
         }
         lines.append(
-          [section.title, row.name] + times + [row.isPort ? String(Int(row.lost.max)) : "-", strength(row.service)])
+          [section.title, row.name] + times + [row.isPort ? String(Int(row.lost.max)) : "-", recoveryTimeText(ofService: row.service)])
       }
     }
     return lines
@@ -42,12 +42,12 @@ extension ExperimentReport {
       let lines = table.map { zip($0, widths).map { $0.padded(to: $1) }.joined(separator: "   ").trimmed() }
       parts += [(lines + [Self.tableNote]).joined(separator: "\n"), findingsText]
     }
-    func list(_ title: String, _ lines: [String]) -> [String] {
+    func formatList(title: String, lines: [String]) -> [String] {
       lines.isEmpty ? [] : [([title] + lines).joined(separator: "\n  ")]
     }
     parts +=
-      list("Assumed", mergeVariantLines(\.assumptions)) + list("Images", imageLines + [imageAdvice])
-      + list("Not covered", gaps)
+      formatList(title: "Assumed", lines: mergeVariantLines(\.assumptions)) + formatList(title: "Images", lines: imageLines + [imageAdvice])
+      + formatList(title: "Not covered", lines: gaps)
     parts.append(([conclusion.summary] + conclusion.reasons).joined(separator: "\n  "))
     return (parts.joined(separator: "\n\n") + "\n").printable
   }
@@ -63,5 +63,5 @@ extension ExperimentReport {
 }
 
 extension ExperimentReport.AggregatedFinding {
-  var provenance: String { "Seen in \(formatCount(runs, "run")); this is from \"\(scenario)\", seed \(seed)." }
+  var provenance: String { "Seen in \(formatCount(runs, noun: "run")); this is from \"\(scenario)\", seed \(seed)." }
 }

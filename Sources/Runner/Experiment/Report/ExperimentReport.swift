@@ -28,7 +28,7 @@ package struct ExperimentReport {
     var outage: Percentiles { Percentiles(samples.map { $0.measure.outages.length.inSeconds }) }
     var lost: Percentiles { Percentiles(samples.map { Double($0.measure.lost) }) }
     /// The number of runs in which the outage lasted until the end.
-    var endless: Int { samples.count(where: \.measure.endsInOutage) }
+    var unrecoveredRunCount: Int { samples.count(where: \.measure.endsInOutage) }
   }
 
   struct ScenarioSection {
@@ -40,13 +40,13 @@ package struct ExperimentReport {
     let ports: [MeasurementRow]
     let services: [MeasurementRow]
     /// The reason why some or all runs gave no result.
-    let undecided: String?
+    let inconclusiveReason: String?
     /// For each port or service that exceeded a threshold, a description of its worst run.
     let breaches: [String]
 
     var verdict: Verdict {
       if !breaches.isEmpty { return .failed }
-      return undecided == nil ? .passed : .cannotTell
+      return inconclusiveReason == nil ? .passed : .cannotTell
     }
     var worstRun: ScenarioResult? { runs.reversed().max { $0.longestOutage < $1.longestOutage } }
 
@@ -55,7 +55,7 @@ package struct ExperimentReport {
       guard let first = runs.first(where: { !$0.skippedSteps.isEmpty }) else { return nil }
       let skipped = runs.reduce(0) { $0 + $1.skippedSteps.count }
       let drawn = runs.count * (scenario.storm?.count ?? 0)
-      return "\(title): skipped \(skipped) of \(formatCount(drawn, "fault")), first in seed \(first.seed): "
+      return "\(title): skipped \(skipped) of \(formatCount(drawn, noun: "fault")), first in seed \(first.seed): "
         + first.skippedSteps[0]
     }
 
@@ -158,18 +158,18 @@ package struct ExperimentReport {
 
   var headline: String {
     let clusters = mergeVariantLines {
-      ["\(formatCount($0.design.managers, "manager")) and \(formatCount($0.design.workers, "worker"))"]
+      ["\(formatCount($0.design.managers, noun: "manager")) and \(formatCount($0.design.workers, noun: "worker"))"]
     }
     let stacks = mergeVariantLines { $0.design.stacks.flatMap(\.files) }
     return
-      "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(formatCount(sections.count, "scenario")), \(formatCount(seeds.count, "seed")) each."
+      "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(formatCount(sections.count, noun: "scenario")), \(formatCount(seeds.count, noun: "seed")) each."
   }
 
   /// The verdict's summary line and its distinct reasons.
   var conclusion: (summary: String, reasons: [String]) {
     var undecided: [String] = []
-    for reason in sections.compactMap(\.undecided) {
-      let sharing = sections.filter { $0.undecided == reason }
+    for reason in sections.compactMap(\.inconclusiveReason) {
+      let sharing = sections.filter { $0.inconclusiveReason == reason }
       let line = (sharing.count == 1 ? sharing[0].title + ": " : "") + reason
       if !undecided.contains(line) { undecided.append(line) }
     }
@@ -186,8 +186,8 @@ package struct ExperimentReport {
 
 extension ExperimentReport.ScenarioSection {
   fileprivate init(_ scenario: FaultScenario, of plan: ExperimentPlan, _ all: [ScenarioResult]) {
-    let runs = all.filter { $0.undecided == nil }
-    func rows(_ measures: KeyPath<ScenarioResult, [ScenarioResult.AvailabilityMeasurement]>) -> [ExperimentReport
+    let runs = all.filter { $0.inconclusiveReason == nil }
+    func measurementRows(for measures: KeyPath<ScenarioResult, [ScenarioResult.AvailabilityMeasurement]>) -> [ExperimentReport
       .MeasurementRow]
     {
       var samples = SortedMap<String, [(seed: UInt64, measure: ScenarioResult.AvailabilityMeasurement)]>()
@@ -198,9 +198,9 @@ extension ExperimentReport.ScenarioSection {
         .init(name: $0.key, service: $0.value[0].measure.service, isPort: measures == \.ports, samples: $0.value)
       }
     }
-    let ports = rows(\.ports)
-    let services = rows(\.services)
-    var undecided = all.lazy.compactMap(\.undecided).first.map {
+    let ports = measurementRows(for: \.ports)
+    let services = measurementRows(for: \.services)
+    var undecided = all.lazy.compactMap(\.inconclusiveReason).first.map {
       runs.isEmpty ? $0 : "\($0) (\(all.count - runs.count) of \(all.count) seeds)"
     }
     if undecided == nil, !runs.contains(where: \.hadEffect) {
@@ -209,8 +209,8 @@ extension ExperimentReport.ScenarioSection {
     let breaches = (ports + services).flatMap { row -> [String] in
       let found = row.samples.sorted { $0.measure.outages.length > $1.measure.outages.length }.lazy.map {
         seed, measure in
-        plan.design.thresholds.breaches(
-          outage: measure.outages.length, hasEnded: !measure.endsInOutage, lost: measure.lost, of: measure.requests
+        plan.design.thresholds.describeExceededThresholds(
+          outage: measure.outages.length, hasEnded: !measure.endsInOutage, lostRequests: measure.lost, totalRequests: measure.requests
         )
         .map { "\(row.name): \($0) (seed \(seed))" }
       }
@@ -218,7 +218,7 @@ extension ExperimentReport.ScenarioSection {
     }
     self.init(
       plan: plan, scenario: scenario, title: plan.title(of: scenario), runs: runs, ports: ports, services: services,
-      undecided: undecided, breaches: breaches)
+      inconclusiveReason: undecided, breaches: breaches)
   }
 
   fileprivate var severity: [Double] {
@@ -259,4 +259,4 @@ extension Double {
   var tenths: String { Duration.milliseconds(Int64((self * 1_000).rounded())).tenths }
 }
 
-func formatCount(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+func formatCount(_ count: Int, noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }

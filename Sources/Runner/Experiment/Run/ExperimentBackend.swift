@@ -8,7 +8,7 @@ import World
 
 /// A cluster that an experiment can measure. Its nodes are numbered as in the experiment's plan.
 package protocol ExperimentBackend: ClusterBackend {
-  var faultContext: any FaultContext { get }
+  var faultContext: any FaultTargetCluster { get }
   /// How often the replicas are counted during a scenario.
   var samplingInterval: Duration { get }
   /// Whether any fault so far has stopped, delayed or refused something. Always true if the backend cannot know.
@@ -18,18 +18,18 @@ package protocol ExperimentBackend: ClusterBackend {
 
   /// Returns the reasons why a service lacks replicas, as `swarmlab explain` reports them. Empty on real engines.
   func missingReplicaCauses(of service: String) -> [String]
-  func injectFault(_ order: FaultParser.TimedFault) throws(LabError)
+  func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError)
   /// Counts the working replicas of each service that are reachable from the `observer` node.
   func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts
   /// Starts sending requests from outside the cluster to a node's port, until the probe is stopped.
-  func startProbe(_ probe: AvailabilityProbe, at entry: HostID) -> any RunningProbe
+  func startProbe(_ probe: AvailabilityProbe, at entryNode: HostID) -> any RunningProbe
   /// Returns a function that restores the current state, or nil if the backend cannot rewind.
   func makeRestorePoint() -> (() -> Void)?
 }
 
 package protocol RunningProbe: AnyObject {
   /// Removes and returns the requests lost since the last call. Requests are numbered from 0.
-  func takeLosses() -> [(number: Int, outcome: ProbeOutcome)]
+  func takeLosses() -> [(number: Int, outcome: ProbeFailure)]
   func stop()
 }
 
@@ -72,16 +72,16 @@ final class ExperimentClockWaiter: BlockingWaiter {
 }
 
 extension ExperimentBackend {
-  func makeEngineClient(at host: HostID) -> BlockingClient {
-    let place = LabLocation.node(firstNodeNames[host.index])
-    return BlockingClient(ExperimentClockWaiter(self)) { request throws(EngineUnreachableError) in
-      try self.open(request, at: place)
+  func makeEngineClient(at host: HostID) -> BlockingEngineClient {
+    let place = CommandMachine.node(firstNodeNames[host.index])
+    return BlockingEngineClient(ExperimentClockWaiter(self)) { request throws(EngineUnreachableError) in
+      try self.startEngineRequest(request, at: place)
     }
   }
 
   /// Sends an Engine API request to a node, and returns the JSON response. Throws on a status of 400 or above.
   @discardableResult
-  func callEngineAPI(_ method: String, _ path: String, _ body: JSON? = nil, at host: HostID) throws(ExperimentError)
+  func callEngineAPI(method: String, path: String, body: JSON? = nil, at host: HostID) throws(ExperimentError)
     -> JSON
   {
     let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]

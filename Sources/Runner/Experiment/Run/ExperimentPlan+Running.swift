@@ -5,12 +5,12 @@ extension ExperimentPlan {
   /// otherwise once for each scenario.
   ///
   /// `makeBackend` returns a formed swarm of the plan's nodes. `afterScenario` is called after each scenario.
-  package func runAllScenarios(seed: UInt64, prepare: () throws -> any ExperimentBackend, done: () -> Void) rethrows
+  package func runAllScenarios(seed: UInt64, makeBackend: () throws -> any ExperimentBackend, afterScenario: () -> Void) rethrows
     -> [ScenarioResult]
   {
     var results: [ScenarioResult] = []
     while results.count < scenarios.count {
-      let testbed = try prepare()
+      let testbed = try makeBackend()
       let steady: SteadyState
       do { steady = try SteadyState(of: self, on: testbed, seed: seed) } catch {
         return results
@@ -18,11 +18,11 @@ extension ExperimentPlan {
       }
       let restore = results.count + 1 < scenarios.count ? testbed.makeRestorePoint() : nil
       repeat {
-        let run = ScenarioRun(scenarios[results.count], of: self, from: steady, on: testbed, seed: seed)
+        let run = ScenarioExecutor(scenarios[results.count], of: self, from: steady, on: testbed, seed: seed)
         do { results.append(try run.run()) } catch {
           results.append(ScenarioResult(seed: seed, undecided: error.reason))
         }
-        done()
+        afterScenario()
         restore?()
       } while restore != nil && results.count < scenarios.count
     }
@@ -31,10 +31,10 @@ extension ExperimentPlan {
 
   /// Deploys the stacks and runs one scenario, calling `beforeFirstFault` just before the first fault is injected.
   package func runScenario(
-    _ scenario: FaultScenario, seed: UInt64, on testbed: any ExperimentBackend, beforeFirstFault: @escaping () -> Void
+    _ scenario: FaultScenario, seed: UInt64, on backend: any ExperimentBackend, beforeFirstFault: @escaping () -> Void
   ) throws(ExperimentError) -> ScenarioResult {
-    let run = ScenarioRun(
-      scenario, of: self, from: try SteadyState(of: self, on: testbed, seed: seed), on: testbed, seed: seed)
+    let run = ScenarioExecutor(
+      scenario, of: self, from: try SteadyState(of: self, on: backend, seed: seed), on: backend, seed: seed)
     run.beforeFirstFault = beforeFirstFault
     return try run.run()
   }

@@ -34,7 +34,7 @@ struct ExperimentFinding: Sendable, Archivable {
   mutating func archive(_ a: inout Archive) {
     var kindName = kind.rawValue
     a.field(&kindName)
-    if let known = Kind(rawValue: kindName) { kind = known } else { a.markBroken() }
+    if let known = Kind(rawValue: kindName) { kind = known } else { a.markCorrupt() }
     a.field(&service)
     a.field(&evidence)
     a.field(&remedy)
@@ -49,7 +49,7 @@ struct ScenarioImpact {
   var hungServices: Set<String> = []
   var isUpdate: Bool = false
 
-  mutating func recordFault(_ fault: Fault, selectors: [String], in cluster: any FaultContext) {
+  mutating func recordFault(_ fault: Fault, selectors: [String], in cluster: any FaultTargetCluster) {
     switch fault {
     case .kill, .powerCut, .stop, .wipe, .cut, .freeze:
       lostNodes.formUnion(fault.hosts.map(cluster.hostname))
@@ -137,46 +137,46 @@ struct OutageAnalysis {
     guard let after, service.endsShort, !observation.isProgressing else { return nil }
     let name = service.name
     let spec = serviceSpec(of: service)
-    func finding(_ kind: ExperimentFinding.Kind, _ evidence: String, _ remedy: String) -> ExperimentFinding {
+    func makeFinding(_ kind: ExperimentFinding.Kind, evidence: String, remedy: String) -> ExperimentFinding {
       ExperimentFinding(kind: kind, service: name, evidence: evidence, remedy: remedy)
     }
     let pending = after.tasks(of: name).last { $0.isWanted && $0.state == "pending" }?.error
-    func noCapacity(_ error: String, _ remedy: String) -> ExperimentFinding {
+    func makeNoCapacityFinding(error: String, remedy: String) -> ExperimentFinding {
       let messages = ["There was no capacity to reschedule \(name): \(error)."] + explain(name)
-      return finding(.noCapacity, messages.joined(separator: " "), remedy)
+      return makeFinding(.noCapacity, evidence: messages.joined(separator: " "), remedy: remedy)
     }
     if let pending, let remedy = TaskErrorCause.parseAll(in: pending).compactMap(capacityRemedy).first {
-      return noCapacity(pending, remedy)
+      return makeNoCapacityFinding(error: pending, remedy: remedy)
     }
     let constraints = spec["TaskTemplate"]["Placement"]["Constraints"].array?.compactMap(\.string) ?? []
     if !constraints.isEmpty,
       pending != nil || !spec["Mode"]["Global"].isNull && after.runningNodeNames(of: name).isEmpty
     {
-      return finding(
+      return makeFinding(
         .pinned,
-        "\(name) is pinned to \(steady.view.runningNodeNames(of: name).joined(separator: ", ")) by `\(constraints.joined(separator: "`, `"))`, and could not move.",
-        "Remove the constraint, or let more nodes meet it (--label). If it is there for a volume, move that to shared storage."
+        evidence: "\(name) is pinned to \(steady.view.runningNodeNames(of: name).joined(separator: ", ")) by `\(constraints.joined(separator: "`, `"))`, and could not move.",
+        remedy: "Remove the constraint, or let more nodes meet it (--label). If it is there for a volume, move that to shared storage."
       )
     }
-    if let pending { return noCapacity(pending, "Add a node.") }
+    if let pending { return makeNoCapacityFinding(error: pending, remedy: "Add a node.") }
     if causes.hungServices.contains(name), after.lastError(of: name) == nil {
-      return finding(
-        .hangUnnoticed, "A task of \(name) hung, and nothing noticed.", "Add a `healthcheck` that asks the server.")
+      return makeFinding(
+        .hangUnnoticed, evidence: "A task of \(name) hung, and nothing noticed.", remedy: "Add a `healthcheck` that asks the server.")
     }
     let policy = spec["TaskTemplate"]["RestartPolicy"]
     if policy["Condition"].string ?? "any" != "any" || policy["MaxAttempts"].int ?? 0 > 0,
       after.tasks(of: name).count(where: \.isWanted) < steady.replicas[name] ?? 0
     {
-      return finding(
-        .notRestarted, "A task of \(name) ended, and its restart policy did not replace it.",
-        "Remove `deploy.restart_policy.condition` and `max_attempts`.")
+      return makeFinding(
+        .notRestarted, evidence: "A task of \(name) ended, and its restart policy did not replace it.",
+        remedy: "Remove `deploy.restart_policy.condition` and `max_attempts`.")
     }
     guard let error = after.lastError(of: name) else { return nil }
     let remedy =
       TaskErrorCause.parseAll(in: error).contains(.missingImage)
       ? "Pull the image on every node in advance, or run a registry mirror."
       : "Remove that cause: the swarm keeps trying, also on the same node."
-    return finding(.tasksFail, "New tasks of \(name) failed: \(error).", remedy)
+    return makeFinding(.tasksFail, evidence: "New tasks of \(name) failed: \(error).", remedy: remedy)
   }
 
   private func capacityRemedy(for cause: TaskErrorCause) -> String? {
@@ -198,7 +198,7 @@ struct OutageAnalysis {
       remedy: "Lower `healthcheck.interval` and `timeout`, which are 30 s each unless set, or `retries`.")
   }
 
-  private func localVolumeNames(_ object: JSON?) -> [String] {
+  private func localVolumeNames(in object: JSON?) -> [String] {
     (object?["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"].array ?? []).filter { mount in
       let driver = mount["VolumeOptions"]["DriverConfig"]
       let isShared =
@@ -209,8 +209,8 @@ struct OutageAnalysis {
   }
 
   private func detectEmptyVolume(_ service: ScenarioResult.AvailabilityMeasurement) -> ExperimentFinding? {
-    for volume in localVolumeNames(steady.view.services[service.name]) {
-      let holders = steady.view.services.filter { localVolumeNames($0.value).contains(volume) }.flatMap {
+    for volume in localVolumeNames(in: steady.view.services[service.name]) {
+      let holders = steady.view.services.filter { localVolumeNames(in: $0.value).contains(volume) }.flatMap {
         steady.view.runningNodeNames(of: $0.key)
       }
       guard let node = after?.runningNodeNames(of: service.name).first(where: { !holders.contains($0) }) else {
@@ -272,7 +272,7 @@ struct OutageAnalysis {
     }
     // Two tasks at once must not write to one volume, so stop-first is right for such a service.
     guard !service.outages.isEmpty, causes.lostNodes.isEmpty,
-      localVolumeNames(steady.view.services[service.name]).isEmpty,
+      localVolumeNames(in: steady.view.services[service.name]).isEmpty,
       serviceSpec(of: service)["UpdateConfig"]["Order"] != "start-first"
     else { return nil }
     return ExperimentFinding(

@@ -7,7 +7,7 @@ import World
 final class ScenarioMonitor {
   struct LostRequest {
     let time: Duration
-    let outcome: ProbeOutcome
+    let outcome: ProbeFailure
   }
 
   private struct ActiveProbe {
@@ -57,13 +57,13 @@ final class ScenarioMonitor {
   }
 
   /// Starts the probes, or moves them away from nodes that a fault is about to hit, as a load balancer would.
-  func moveProbesOffNodes(_ victims: Set<HostID>) {
-    if exchange(&avoided, with: victims) == victims { return }
-    observer = testbed.firstNodeNames.indices.map { HostID($0) }.first { !victims.contains($0) } ?? observer
+  func moveProbesOffNodes(_ affectedNodes: Set<HostID>) {
+    if exchange(&avoided, with: affectedNodes) == affectedNodes { return }
+    observer = testbed.firstNodeNames.indices.map { HostID($0) }.first { !affectedNodes.contains($0) } ?? observer
     collectLosses()
     for (index, probe) in steady.probes.enumerated() {
-      let entry = steady.entryNode(of: probe, sparing: victims, on: testbed)
-      if let sender = senders[index], !victims.contains(sender.entry) || sender.entry == entry { continue }
+      let entry = steady.entryNode(of: probe, excluding: affectedNodes, on: testbed)
+      if let sender = senders[index], !affectedNodes.contains(sender.entry) || sender.entry == entry { continue }
       senders[index]?.running.stop()
       senders[index] = ActiveProbe(entry: entry, began: elapsed, running: testbed.startProbe(probe, at: entry))
     }
@@ -78,9 +78,9 @@ final class ScenarioMonitor {
       desired[index] = count.desired ?? desired[index]
       services[index].endsShort = count.serving < desired[index]
       services[index].endsInOutage = count.serving == 0 && desired[index] > 0
-      if services[index].endsShort { services[index].shortages.addInterval(previous, now) }
-      if services[index].endsInOutage { services[index].outages.addInterval(previous, now) }
-      if count.notListening > 0 { notListeningTimes[index].addInterval(previous, now) }
+      if services[index].endsShort { services[index].shortages.addInterval(from: previous, to: now) }
+      if services[index].endsInOutage { services[index].outages.addInterval(from: previous, to: now) }
+      if count.notListening > 0 { notListeningTimes[index].addInterval(from: previous, to: now) }
     }
     collectLosses()
     if !isAtFullStrength || isProgressing || census.leader == nil { lastDisruption = now }
@@ -109,7 +109,7 @@ final class ScenarioMonitor {
     collectLosses()
     for (probe, all) in zip(steady.probes, losses) {
       let times = all.map(\.time).filter { $0 < lastSample }
-      let outages = Outage.episodes(of: times, interval: probe.interval)
+      let outages = Outage.groupIntoOutages(lossTimes: times, requestInterval: probe.interval)
       result.ports.append(
         ScenarioResult.AvailabilityMeasurement(
           name: probe.name, service: probe.routedTo ?? probe.service, outages: outages,
@@ -122,7 +122,7 @@ final class ScenarioMonitor {
 }
 
 extension [Outage] {
-  fileprivate mutating func addInterval(_ start: Duration, _ end: Duration) {
+  fileprivate mutating func addInterval(from start: Duration, to end: Duration) {
     if last?.end == start { self[count - 1].end = end } else { append(Outage(start: start, end: end)) }
   }
 }

@@ -51,7 +51,7 @@ package struct ScenarioResult: Sendable, Archivable {
   /// For each of a storm's faults that could not be injected, the reason.
   var skippedSteps: [String] = []
   /// The reason why the run is inconclusive; nil if it has a result.
-  package var undecided: String?
+  package var inconclusiveReason: String?
   var window: Duration = .zero
   var hadEffect: Bool = false
   var ports: [AvailabilityMeasurement] = []
@@ -63,7 +63,7 @@ package struct ScenarioResult: Sendable, Archivable {
 
   package init(seed: UInt64, undecided: String) {
     self.seed = seed
-    self.undecided = undecided
+    self.inconclusiveReason = undecided
   }
 
   var longestOutage: Duration { (ports + services).map(\.outages.length).max() ?? .zero }
@@ -71,7 +71,7 @@ package struct ScenarioResult: Sendable, Archivable {
   package mutating func archive(_ a: inout Archive) {
     a.field(&seed)
     a.field(&performedSteps)
-    a.field(&undecided)
+    a.field(&inconclusiveReason)
     a.field(&window)
     a.field(&hadEffect)
     a.field(&ports)

@@ -5,16 +5,16 @@ import SimBase
 struct ProbeTrial {
   let probe: AvailabilityProbe
   /// The outcome of the first lost request; nil if none was lost.
-  let loss: ProbeOutcome?
+  let loss: ProbeFailure?
 }
 
 extension SteadyState {
   /// Tests the probes before any fault. Returns the usable probes, and a report line for each limited or dropped probe.
-  func findUsableProbes(_ all: [AvailabilityProbe], on testbed: any ExperimentBackend) throws(ExperimentError) -> (
+  func findUsableProbes(among candidates: [AvailabilityProbe], on backend: any ExperimentBackend) throws(ExperimentError) -> (
     probes: [AvailabilityProbe], gaps: [String]
   ) {
     var trials: [ProbeTrial] = []
-    for probe in all { trials.append(try runTrial(of: probe, on: testbed)) }
+    for probe in candidates { trials.append(try runTrial(of: probe, on: backend)) }
     return try Self.selectProbes(from: trials)
   }
 
@@ -59,19 +59,19 @@ extension SteadyState {
   }
 
   /// Tries a probe once for each replica, with HTTP and, if the port does not speak that, with a bare connection.
-  private func runTrial(of probe: AvailabilityProbe, on testbed: any ExperimentBackend) throws(ExperimentError)
+  private func runTrial(of probe: AvailabilityProbe, on backend: any ExperimentBackend) throws(ExperimentError)
     -> ProbeTrial
   {
     var probe = probe
-    var loss: ProbeOutcome?
+    var loss: ProbeFailure?
     for onlyConnects in probe.onlyConnects.map({ [$0] }) ?? [false, true] {
       probe.onlyConnects = onlyConnects
       var strict = probe
       strict.needsSuccess = true
-      let running = testbed.startProbe(strict, at: entryNode(of: probe, sparing: [], on: testbed))
+      let running = backend.startProbe(strict, at: entryNode(of: probe, excluding: [], on: backend))
       defer { running.stop() }
-      try testbed.advanceTime(
-        until: testbed.now + probe.timeout + probe.interval * Int64(min(20, replicas[probe.service] ?? 1)))
+      try backend.advanceTime(
+        until: backend.now + probe.timeout + probe.interval * Int64(min(20, replicas[probe.service] ?? 1)))
       loss = running.takeLosses().first?.outcome
       if loss == nil || loss?.status != nil { break }
     }

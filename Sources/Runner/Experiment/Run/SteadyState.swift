@@ -23,49 +23,49 @@ struct SteadyState {
   private static let manager: HostID = HostID(0)
 
   init(of plan: ExperimentPlan, on testbed: any ExperimentBackend, seed: UInt64) throws(ExperimentError) {
-    nodeNames = try Self.labelNodes(plan, on: testbed)
-    try Self.deployStacks(plan, on: testbed)
+    nodeNames = try Self.labelNodes(of: plan, on: testbed)
+    try Self.deployStacks(of: plan, on: testbed)
     replicas = try Self.awaitReplicas(of: plan.services, on: testbed, nodeNames: nodeNames)
     // A random delay makes faults meet every phase of the swarm's timers.
     var rng = SeededRNG(seed: seed, label: "experiment/phase")
     let discovery: Duration = plan.probes.contains(where: \.needsSuccess) ? Self.traefikPeriod : .zero
     try testbed.advanceTime(until: testbed.now + discovery + rng.duration(in: .zero ..< .seconds(5)))
     view = try SwarmStateSnapshot(on: testbed, at: Self.manager, nodeNames: nodeNames)
-    (probes, gaps) = try findUsableProbes(plan.probes, on: testbed)
+    (probes, gaps) = try findUsableProbes(among: plan.probes, on: testbed)
     // The report has a section of its own on images.
-    gaps += testbed.unmodelled.filter { !$0.hasSuffix(SimulationGap.standIn) }
+    gaps += testbed.unmodelled.filter { !$0.hasSuffix(UnsimulatedFeature.standIn) }
   }
 
   /// Returns the node to which a probe connects: the first that is not excluded and, for a host-mode port, runs a task.
-  func entryNode(of probe: AvailabilityProbe, sparing victims: Set<HostID>, on testbed: any ExperimentBackend) -> HostID
+  func entryNode(of probe: AvailabilityProbe, excluding excludedNodes: Set<HostID>, on backend: any ExperimentBackend) -> HostID
   {
-    let names = testbed.firstNodeNames
+    let names = backend.firstNodeNames
     let holders = view.runningNodeNames(of: probe.service)
     let candidates = names.indices.filter { !probe.isHostMode || holders.contains(names[$0]) }.map { HostID($0) }
-    return candidates.first { !victims.contains($0) } ?? candidates.first ?? Self.manager
+    return candidates.first { !excludedNodes.contains($0) } ?? candidates.first ?? Self.manager
   }
 
   /// Adds the planned labels to the nodes. Returns the nodes' names by ID.
-  private static func labelNodes(_ plan: ExperimentPlan, on testbed: any ExperimentBackend) throws(ExperimentError)
+  private static func labelNodes(of plan: ExperimentPlan, on backend: any ExperimentBackend) throws(ExperimentError)
     -> SortedMap<
       String, String
     >
   {
     var names = SortedMap<String, String>()
-    for node in try testbed.callEngineAPI("GET", "/nodes", at: manager).array ?? [] {
+    for node in try backend.callEngineAPI(method: "GET", path: "/nodes", at: manager).array ?? [] {
       let id = node["ID"].string ?? ""
       let name = node["Description"]["Hostname"].string ?? ""
       names[id] = name
       guard let labels = plan.cluster.nodes.first(where: { $0.name == name })?.labels, !labels.isEmpty else { continue }
-      let host = plan.makeCLIHost(on: testbed.makeEngineClient(at: manager))
+      let host = plan.makeCLIHost(on: backend.makeEngineClient(at: manager))
       try host.runDocker(["node", "update", id] + labels.flatMap { ["--label-add", "\($0)=\($1)"] })
     }
     return names
   }
 
-  private static func deployStacks(_ plan: ExperimentPlan, on testbed: any ExperimentBackend) throws(ExperimentError) {
-    for node in testbed.firstNodeNames where !plan.supplies.files.isEmpty {
-      do { try testbed.apply(plan.supplies.files, to: node) } catch { throw .cannotTell("\(error)") }
+  private static func deployStacks(of plan: ExperimentPlan, on backend: any ExperimentBackend) throws(ExperimentError) {
+    for node in backend.firstNodeNames where !plan.supplies.files.isEmpty {
+      do { try backend.applyFileChanges(plan.supplies.files, toNode: node) } catch { throw .cannotTell("\(error)") }
     }
     let data = JSON.string(Base64.encode(PlaceholderFile.contents))
     let objects: [(kind: String, names: [String], field: JSON.Field)] = [
@@ -74,34 +74,34 @@ struct SteadyState {
       ("configs", plan.supplies.configs, .init("Data", data)),
     ]
     for (kind, names, field) in objects where !names.isEmpty {
-      let existing = try testbed.callEngineAPI("GET", "/" + kind, at: manager).array?.map {
+      let existing = try backend.callEngineAPI(method: "GET", path: "/" + kind, at: manager).array?.map {
         $0["Name"].string ?? $0["Spec"]["Name"].string
       }
       for name in names where existing?.contains(name) != true {
-        try testbed.callEngineAPI(
-          "POST", "/\(kind)/create", .object([.init("Name", .string(name)), field]), at: manager)
+        try backend.callEngineAPI(
+          method: "POST", path: "/\(kind)/create", body: .object([.init("Name", .string(name)), field]), at: manager)
       }
     }
-    for stack in plan.design.stacks { try plan.makeCLIHost(on: testbed.makeEngineClient(at: manager)).deploy(stack) }
+    for stack in plan.design.stacks { try plan.makeCLIHost(on: backend.makeEngineClient(at: manager)).deploy(stack) }
   }
 
   /// Waits until every service has had all its replicas for `stablePeriod`. Returns each service's replica count.
   private static func awaitReplicas(
-    of services: [String], on testbed: any ExperimentBackend, nodeNames: SortedMap<String, String>
+    of services: [String], on backend: any ExperimentBackend, nodeNames: SortedMap<String, String>
   ) throws(ExperimentError) -> SortedMap<String, Int> {
     var services = services
-    let began = testbed.now
-    var calmSince = testbed.now
-    var nextLook = testbed.now + .seconds(20)
+    let began = backend.now
+    var calmSince = backend.now
+    var nextLook = backend.now + .seconds(20)
     while true {
-      try testbed.advanceTime(until: testbed.now + .milliseconds(500))
-      let counts = zip(services, testbed.countReplicas(of: services, from: manager).services)
+      try backend.advanceTime(until: backend.now + .milliseconds(500))
+      let counts = zip(services, backend.countReplicas(of: services, from: manager).services)
       let short = counts.filter { $0.1.serving != $0.1.desired || $0.1.serving == 0 }
-      if !short.isEmpty { calmSince = testbed.now }
-      if testbed.now - calmSince >= stablePeriod { return SortedMap(counts.map { ($0, $1.serving) }) }
-      if testbed.now < nextLook { continue }
-      nextLook = testbed.now + .seconds(20)
-      let view = try SwarmStateSnapshot(on: testbed, at: manager, nodeNames: nodeNames)
+      if !short.isEmpty { calmSince = backend.now }
+      if backend.now - calmSince >= stablePeriod { return SortedMap(counts.map { ($0, $1.serving) }) }
+      if backend.now < nextLook { continue }
+      nextLook = backend.now + .seconds(20)
+      let view = try SwarmStateSnapshot(on: backend, at: manager, nodeNames: nodeNames)
       for (name, count) in short {
         let tasks = view.tasks(of: name)
         if !tasks.isEmpty, tasks.allSatisfy({ $0.state == "complete" && !$0.isWanted }) {
@@ -112,23 +112,23 @@ struct SteadyState {
           tasks.isEmpty
           || tasks.contains { $0.isWanted && TaskErrorCause.parseAll(in: $0.error).contains(.noSuitableNode) }
         guard
-          isStuck || tasks.count(where: { !$0.error.isEmpty }) >= 4 && testbed.now - began > .minutes(2)
-            || testbed.now - began > timeout
+          isStuck || tasks.count(where: { !$0.error.isEmpty }) >= 4 && backend.now - began > .minutes(2)
+            || backend.now - began > timeout
         else { continue }
         throw .cannotTell(
-          "no steady state: \(name) has \(count.serving) of \(count.desired ?? 0) replicas: \(explainMissingReplicas(view, name))"
-            + testbed.missingReplicaCauses(of: name).map { "\n  - " + $0 }.joined())
+          "no steady state: \(name) has \(count.serving) of \(count.desired ?? 0) replicas: \(explainMissingReplicas(in: view, ofService: name))"
+            + backend.missingReplicaCauses(of: name).map { "\n  - " + $0 }.joined())
       }
       if services.isEmpty { throw .cannotTell("no steady state: the tasks of every service have ended") }
-      if testbed.now - began > timeout * 2 { throw .cannotTell("no steady state: replicas keep coming and going") }
+      if backend.now - began > timeout * 2 { throw .cannotTell("no steady state: replicas keep coming and going") }
     }
   }
 
-  private static func explainMissingReplicas(_ view: SwarmStateSnapshot, _ service: String) -> String {
-    if view.tasks(of: service).isEmpty {
+  private static func explainMissingReplicas(in snapshot: SwarmStateSnapshot, ofService service: String) -> String {
+    if snapshot.tasks(of: service).isEmpty {
       return "no node meets its constraints. Give the nodes what it needs with --label"
     }
-    guard let error = view.lastError(of: service) else { return "its tasks end, or do not become healthy" }
+    guard let error = snapshot.lastError(of: service) else { return "its tasks end, or do not become healthy" }
     guard let remedy = TaskErrorCause.parseAll(in: error).compactMap(setupRemedy).first else { return error }
     return "\(error). \(remedy)"
   }

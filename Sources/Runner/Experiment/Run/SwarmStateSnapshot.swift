@@ -22,13 +22,13 @@ struct SwarmStateSnapshot {
   let tasks: [Task]
 
   /// Fetches the services and tasks from a manager. `nodeNames` maps node IDs to names.
-  init(on testbed: any ExperimentBackend, at manager: HostID, nodeNames: SortedMap<String, String>)
+  init(on backend: any ExperimentBackend, at manager: HostID, nodeNames: SortedMap<String, String>)
     throws(ExperimentError)
   {
-    let objects = try testbed.callEngineAPI("GET", "/services", at: manager).array ?? []
+    let objects = try backend.callEngineAPI(method: "GET", path: "/services", at: manager).array ?? []
     services = SortedMap(objects.map { ($0["Spec"]["Name"].string ?? "", $0) })
     let names = SortedMap(services.map { ($0.value["ID"].string ?? "", $0.key) })
-    let all = try testbed.callEngineAPI("GET", "/tasks", at: manager).array ?? []
+    let all = try backend.callEngineAPI(method: "GET", path: "/tasks", at: manager).array ?? []
     tasks = all.sorted { $0["Version"]["Index"].int ?? 0 < $1["Version"]["Index"].int ?? 0 }.map { task in
       Task(
         id: task["ID"].string ?? "", service: names[task["ServiceID"].string ?? ""] ?? "",

@@ -8,7 +8,7 @@ import SimBase
 /// step, as does recovering from ad hoc commands that changed a later result. A running lab is rewound instead.
 public final class LabPlayback {
   /// The result of playing a step.
-  struct Outcome {
+  struct StepResult {
     /// The output to show.
     var lines: [String] = []
     /// A description of how the output differs from the lab file; nil if it matches.
@@ -31,17 +31,17 @@ public final class LabPlayback {
   private var runner: LabRunner
   private let fresh: () throws -> LabRunner
   /// The outcome of each playback step in the silent trial run of `rehearse`; empty before that run.
-  private var rehearsed: [Outcome] = []
+  private var rehearsed: [StepResult] = []
   private var hasStrayed = false
   private var prompted: [String] = []
 
   /// Creates a playback at the first step, on the running lab `live` if given. `makeRunner` must create an identical
   /// simulated cluster on every call.
-  package init(live: LabRunner? = nil, fresh: @escaping () throws -> LabRunner) throws {
+  package init(live: LabRunner? = nil, makeRunner: @escaping () throws -> LabRunner) throws {
     self.live = live
-    self.fresh = fresh
-    runner = try fresh()
-    cues = runner.document.cues
+    self.fresh = makeRunner
+    runner = try makeRunner()
+    cues = runner.document.playbackSteps
   }
 
   /// Plays all steps silently on a separate cluster, and returns the differences from the lab file.
@@ -52,7 +52,7 @@ public final class LabPlayback {
   }
 
   /// Silently plays all steps before a section. A running lab must already have been advanced to that section.
-  public func skip(to step: LabSection) { skip(to: cues.firstIndex { $0.line >= step.line } ?? cues.count) }
+  public func skip(to step: LabSection) { skip(toStepAt: cues.firstIndex { $0.line >= step.line } ?? cues.count) }
 
   /// Returns the next step, or nil at the end. Calls `showNotes` if the step begins a new section.
   func nextPlaybackStep() -> PlaybackStep? {
@@ -71,11 +71,11 @@ public final class LabPlayback {
   }
 
   /// Plays the next step.
-  func playNextStep() throws -> Outcome {
+  func playNextStep() throws -> StepResult {
     let cue = cues[position]
     var outcome = Self.playStep(cue, on: live ?? runner, isLive: isLive)
     if hasStrayed, !isLive, !rehearsed.isEmpty, !matchesRehearsal(outcome) {
-      try rewind(to: position)
+      try rewind(toStepAt: position)
       outcome = Self.playStep(cue, on: runner)
       outcome.isRecovered = true
     }
@@ -88,7 +88,7 @@ public final class LabPlayback {
   func goBack(before index: Int) throws -> Bool {
     guard let stop = cues[..<index].lastIndex(where: \.isStop) else { return false }
     guard isLive else {
-      try rewind(to: stop)
+      try rewind(toStepAt: stop)
       return true
     }
     guard let rewindLive else { throw LabError.refused("This lab cannot go back.") }
@@ -99,12 +99,12 @@ public final class LabPlayback {
   }
 
   /// Runs a presenter's ad hoc command on the given machine, unless the line names another: `worker1# docker ps`.
-  func runAdHocCommand(_ line: String, at place: LabLocation) -> [String] {
+  func runAdHocCommand(_ line: String, at location: CommandMachine) -> [String] {
     var own = LabCommand(
-      line: 0, place: place, script: line, expected: [], expectedLines: 0..<0, isUnordered: false, isRequired: false)
+      line: 0, machine: location, script: line, expected: [], expectedLines: 0..<0, isUnordered: false, isRequired: false)
     let first = line.prefix { $0 != " " }
-    if first == LabLocation.laptop.prompt || (first.count > 1 && first.hasSuffix("#") && !first.contains("=")) {
-      own.place = first.hasSuffix("#") ? .node(String(first.dropLast())) : .laptop
+    if first == CommandMachine.laptop.prompt || (first.count > 1 && first.hasSuffix("#") && !first.contains("=")) {
+      own.machine = first.hasSuffix("#") ? .node(String(first.dropLast())) : .laptop
       own.script = line.dropFirst(first.count).trimmed()
     }
     hasStrayed = true
@@ -120,43 +120,43 @@ public final class LabPlayback {
     return finding
   }
 
-  private func matchesRehearsal(_ outcome: Outcome) -> Bool {
+  private func matchesRehearsal(_ outcome: StepResult) -> Bool {
     // A command that matches the lab file is accepted, even if it differs from the rehearsal within a `...`.
     if case .command = cues[position].kind, outcome.difference == nil { return true }
     var unifier = OutputMatcher()
     return unifier.matches(expected: rehearsed[position].lines, actual: outcome.lines)
   }
 
-  private func rewind(to index: Int) throws {
+  private func rewind(toStepAt index: Int) throws {
     runner = try fresh()
     position = 0
     hasStrayed = false
-    skip(to: index)
+    skip(toStepAt: index)
   }
 
-  private func skip(to index: Int) {
+  private func skip(toStepAt index: Int) {
     for cue in cues[position..<index] where !isLive { _ = Self.playStep(cue, on: runner) }
     position = index
   }
 
-  private static func playStep(_ cue: PlaybackStep, on runner: LabRunner, isLive: Bool = false) -> Outcome {
-    switch cue.kind {
-    case .passage: return Outcome()
-    case .file(let file): return Outcome(lines: runner.writeFile(file).map { [$0] } ?? [])
+  private static func playStep(_ playbackStep: PlaybackStep, on runner: LabRunner, isLive: Bool = false) -> StepResult {
+    switch playbackStep.kind {
+    case .passage: return StepResult()
+    case .file(let file): return StepResult(lines: runner.writeFile(file).map { [$0] } ?? [])
     case .command(let command):
       let step = runner.runCommand(command)
       // A running lab has a different history, so only an unexpected exit status counts as a difference.
       let isForeseen = isLive ? command.acceptsExit(with: step.status) : step.verdict != .failed
-      return Outcome(lines: step.actual, difference: isForeseen ? nil : step.text)
+      return StepResult(lines: step.actual, difference: isForeseen ? nil : step.text)
     case .exercise(let check):
       // `lab test` also evaluates the check here, so playback has exactly the history that was tested.
       if !isLive { _ = runner.evaluateCheck(check) }
-      return Outcome()
-    case .solution(let command): return Outcome(lines: runner.runCommand(command).actual)
+      return StepResult()
+    case .solution(let command): return StepResult(lines: runner.runCommand(command).actual)
     case .verdict(let check):
       let finding = runner.evaluateCheck(check)
       let difference = "\(runner.report.file):\(check.line): not done after its solution: \(finding.text)"
-      return Outcome(lines: [finding.text], difference: finding.isPassed ? nil : difference)
+      return StepResult(lines: [finding.text], difference: finding.isPassed ? nil : difference)
     }
   }
 }

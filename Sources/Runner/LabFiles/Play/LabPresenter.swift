@@ -29,7 +29,7 @@ public struct LabPresenter {
   private var stage: PresenterTerminal
   private var ending: ExitReason?
   /// The machine whose prompt was shown last.
-  private var place = LabLocation.laptop
+  private var currentMachine = CommandMachine.laptop
   private var ownLines: [String] = []
 
   /// Creates a presenter that starts at the playback's current step.
@@ -45,12 +45,12 @@ public struct LabPresenter {
       differences.isEmpty
       ? "every step matches the file."
       : "\(differences.count) of the steps will differ from the file (-), as above (+)."
-    stage.printLines(differences + ["Rehearsed\(performance.isLive ? " on a fresh cluster" : ""): \(verdict)"], .remark)
-    stage.printLines(Self.legend, .faint)
+    stage.printLines(differences + ["Rehearsed\(performance.isLive ? " on a fresh cluster" : ""): \(verdict)"], style: .remark)
+    stage.printLines(Self.legend, style: .faint)
     while ending == nil {
       if let cue = performance.nextPlaybackStep() {
         try presentStep(cue)
-      } else if try waitForKey("The end. Enter leaves.", endsAtAnyKey: false) {
+      } else if try waitForKey(showing: "The end. Enter leaves.", endsAtAnyKey: false) {
         ending = .finished
       }
     }
@@ -58,12 +58,12 @@ public struct LabPresenter {
     return ending ?? .finished
   }
 
-  private mutating func presentStep(_ cue: PlaybackStep) throws {
-    switch cue.kind {
+  private mutating func presentStep(_ step: PlaybackStep) throws {
+    switch step.kind {
     case .passage(let passage):
       let lines = MarkdownRenderer(stage: stage).renderLines(of: passage)
       if !lines.isEmpty {
-        guard try waitForKey("…", endsAtAnyKey: true) else { return }
+        guard try waitForKey(showing: "…", endsAtAnyKey: true) else { return }
         stage.printLines((stage.endsWithGap ? [] : [""]) + lines + [""])
       }
       try playStepAndShowOutput()
@@ -76,44 +76,44 @@ public struct LabPresenter {
   private mutating func playStepAndShowOutput() throws {
     let outcome = try performance.playNextStep()
     if outcome.isRecovered {
-      stage.printLines(["Back on the rehearsed history: what was improvised is undone."], .remark)
+      stage.printLines(["Back on the rehearsed history: what was improvised is undone."], style: .remark)
     }
     show(output: outcome.lines)
     if performance.isLive, outcome.difference != nil {
-      stage.printLines(["The output differs from the file. \(Self.wayBack)"], .remark)
+      stage.printLines(["The output differs from the file. \(Self.wayBack)"], style: .remark)
     }
   }
 
   /// Waits for a key. Returns true to continue, and false if the presenter stepped back or quit.
-  private mutating func waitForKey(_ sign: String, endsAtAnyKey: Bool) throws -> Bool {
+  private mutating func waitForKey(showing indicator: String, endsAtAnyKey: Bool) throws -> Bool {
     while true {
-      stage.drawInputLine("", after: sign, .faint)
+      stage.drawInputLine("", after: indicator, style: .faint)
       switch stage.keys.next() {
       case .enter, .forward: return true
       case .letter(let letter) where letter != "!" && endsAtAnyKey: return true
       case .tab where endsAtAnyKey: return true
-      case let key: if try handleGlobalKey(by: key) { return false }
+      case let key: if try handleGlobalKey(key) { return false }
       }
     }
   }
 
   /// Types a command as keys are pressed. Returns true when it is entered, and false on stepping back or quitting.
   private mutating func typeCommand(_ command: LabCommand) throws -> Bool {
-    place = command.place
+    currentMachine = command.machine
     let script = LabCommand.removingTestDirective(performance.displayedScript(of: command))
     var count = 0
     while true {
-      stage.drawInputLine(String(script.prefix(count)), after: place.prompt.printable)
+      stage.drawInputLine(String(script.prefix(count)), after: currentMachine.prompt.printable)
       switch stage.keys.next() {
       case .letter(let letter) where letter != "!": count = min(script.count, count + Self.lettersPerKey)
       case .backspace: count = max(0, count - Self.lettersPerKey)
       case .tab: count = script.count
       case .forward where count < script.count: count = script.count
       case .enter, .forward:
-        stage.drawInputLine(script, after: place.prompt.printable)
+        stage.drawInputLine(script, after: currentMachine.prompt.printable)
         stage.finishInputLine()
         return true
-      case let key: if try handleGlobalKey(by: key) { return false }
+      case let key: if try handleGlobalKey(key) { return false }
       }
     }
   }
@@ -122,8 +122,8 @@ public struct LabPresenter {
   private mutating func runExercise(_ check: LabCheck) throws {
     let start = performance.position
     try playStepAndShowOutput()
-    place = check.goals[0].command.place
-    stage.printLines(["Your turn: type your own commands. Enter checks, Tab shows the solution."], .remark)
+    currentMachine = check.goals[0].command.machine
+    stage.printLines(["Your turn: type your own commands. Enter checks, Tab shows the solution."], style: .remark)
     while ending == nil {
       switch readLine() {
       case ("solve", _), (_, .tab), (_, .forward): return
@@ -132,25 +132,25 @@ public struct LabPresenter {
         stage.printLines([finding.text.printable])
         if finding.isPassed { return }
       case (let line, .enter): runAdHocCommand(line)
-      case (_, let key): if try handleGlobalKey(by: key, from: start) { return }
+      case (_, let key): if try handleGlobalKey(key, stepIndex: start) { return }
       }
     }
   }
 
   /// Handles the keys that work at every step. Returns true if the key leaves the current step.
-  private mutating func handleGlobalKey(by key: PresenterKey, from cue: Int? = nil) throws -> Bool {
+  private mutating func handleGlobalKey(_ key: PresenterKey, stepIndex: Int? = nil) throws -> Bool {
     switch key {
     case .quit: ending = .quit
     case .interrupt: ending = .interrupted
-    case .notes: stage.printLines(performance.notes, .remark)
+    case .notes: stage.printLines(performance.notes, style: .remark)
     case .letter("!"): if case (let line, .enter) = readLine(), !line.isEmpty { runAdHocCommand(line) }
     case .back:
       do {
-        let hasMoved = try performance.goBack(before: cue ?? performance.position)
-        stage.printLines([hasMoved ? "A step back." : "This is the first step."], .remark)
+        let hasMoved = try performance.goBack(before: stepIndex ?? performance.position)
+        stage.printLines([hasMoved ? "A step back." : "This is the first step."], style: .remark)
         return hasMoved
       } catch let refusal as LabError where performance.isLive {
-        stage.printLines(refusal.description.split(separator: "\n").map(String.init), .remark)
+        stage.printLines(refusal.description.split(separator: "\n").map(String.init), style: .remark)
       }
     case .letter, .enter, .tab, .backspace, .forward, .recall, .clear, .cancel, .other: break
     }
@@ -162,7 +162,7 @@ public struct LabPresenter {
     var line = ""
     var earlier = ownLines
     while true {
-      stage.drawInputLine(line, after: "!" + place.prompt.printable, .remark)
+      stage.drawInputLine(line, after: "!" + currentMachine.prompt.printable, style: .remark)
       switch stage.keys.next() {
       case .letter("!") where line.isEmpty: break
       case .letter(let letter): line.append(letter)
@@ -180,7 +180,7 @@ public struct LabPresenter {
   private mutating func runAdHocCommand(_ line: String) {
     stage.finishInputLine()
     ownLines.append(line)
-    if line == "quit" { ending = .quit } else { show(output: performance.runAdHocCommand(line, at: place)) }
+    if line == "quit" { ending = .quit } else { show(output: performance.runAdHocCommand(line, at: currentMachine)) }
   }
 
   /// Shows a command's output without the intermediate progress lines, which a terminal would have overwritten.

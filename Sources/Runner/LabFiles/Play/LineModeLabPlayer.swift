@@ -34,19 +34,19 @@ public struct LineModeLabPlayer {
   }
 
   private func showCommandLine(_ command: LabCommand) {
-    show("\(command.place.prompt.printable) \(performance.displayedScript(of: command))")
+    show("\(command.machine.prompt.printable) \(performance.displayedScript(of: command))")
   }
 
   private mutating func promptForCommand(_ command: LabCommand) {
     while true {
       showCommandLine(command)
       guard let line = readInputLine(), !line.isEmpty else { return }
-      performance.runAdHocCommand(line, at: command.place).forEach(show)
+      performance.runAdHocCommand(line, at: command.machine).forEach(show)
     }
   }
 
   private mutating func promptForExercise(_ check: LabCheck) {
-    let place = check.goals[0].command.place
+    let place = check.goals[0].command.machine
     show("Your turn at \(place.prompt.printable) Enter checks, `solve` shows the solution.")
     while let line = readInputLine(), line != "solve" {
       guard line.isEmpty else {

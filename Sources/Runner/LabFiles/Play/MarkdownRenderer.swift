@@ -13,8 +13,8 @@ struct MarkdownRenderer {
   func renderLines(of passage: [String]) -> [String] {
     var shown: [String] = []
     var rest = passage[...]
-    func take(while belongs: (String) -> Bool) -> [String] {
-      let taken = rest.prefix(while: belongs)
+    func consumeLines(while predicate: (String) -> Bool) -> [String] {
+      let taken = rest.prefix(while: predicate)
       rest.removeFirst(taken.count)
       return Array(taken)
     }
@@ -24,18 +24,18 @@ struct MarkdownRenderer {
       } else if line.hasPrefix("```") {
         let marks = line.prefix { $0 == "`" }
         let kind = line.dropFirst(marks.count).trimmed()
-        if kind.hasPrefix("file ") { shown.append(stage.applyingStyle(kind.dropFirst(5) + ":", .strong)) }
-        shown += take { !$0.hasPrefix(marks) }.map { "    " + stage.applyingStyle($0, .code) }
+        if kind.hasPrefix("file ") { shown.append(stage.styledText(kind.dropFirst(5) + ":", style: .strong)) }
+        shown += consumeLines { !$0.hasPrefix(marks) }.map { "    " + stage.styledText($0, style: .code) }
         _ = rest.popFirst()
       } else if Self.isHeading(line) {
-        let title = parseInlineMarkup(line.drop { $0 == "#" }.trimmed(), .strong)
-        shown += wrapParagraph(title) + [String(repeating: "─", count: min(width, columnWidth(title)))]
+        let title = parseInlineMarkup(line.drop { $0 == "#" }.trimmed(), style: .strong)
+        shown += wrapParagraph(title) + [String(repeating: "─", count: min(width, columnWidth(of: title)))]
       } else if line.hasPrefix("|") {
-        shown += renderTable([line] + take { $0.hasPrefix("|") })
+        shown += renderTable([line] + consumeLines { $0.hasPrefix("|") })
       } else {
         let bullet = Self.listMarker(of: line)
-        let paragraph = [String(line.dropFirst(bullet.count))] + take(while: Self.continuesParagraph)
-        shown += wrapParagraph(parseInlineMarkup(paragraph.map { $0.trimmed() }.joined(separator: " ")), after: bullet)
+        let paragraph = [String(line.dropFirst(bullet.count))] + consumeLines(while: Self.continuesParagraph)
+        shown += wrapParagraph(parseInlineMarkup(paragraph.map { $0.trimmed() }.joined(separator: " ")), afterMarker: bullet)
       }
     }
     return shown.last == "" ? shown.dropLast() : shown
@@ -56,10 +56,10 @@ struct MarkdownRenderer {
       && listMarker(of: line).isEmpty
   }
 
-  private func wrapParagraph(_ letters: [StyledCharacter], after bullet: String = "") -> [String] {
+  private func wrapParagraph(_ characters: [StyledCharacter], afterMarker bullet: String = "") -> [String] {
     var rows: [[StyledCharacter]] = []
-    for word in letters.split(whereSeparator: { $0.character == " " }).map(Array.init) {
-      if let row = rows.last, bullet.count + columnWidth(row) + 1 + columnWidth(word) <= width {
+    for word in characters.split(whereSeparator: { $0.character == " " }).map(Array.init) {
+      if let row = rows.last, bullet.count + columnWidth(of: row) + 1 + columnWidth(of: word) <= width {
         rows[rows.count - 1] += [(" ", word[0].style)] + word
       } else {
         rows.append(word)
@@ -72,14 +72,14 @@ struct MarkdownRenderer {
 
   private func renderTable(_ lines: [String]) -> [String] {
     let rows = lines.filter { !$0.allSatisfy("|-: ".contains) }.enumerated().map { row, line in
-      line.trimmed().split(separator: "|").map { parseInlineMarkup($0.trimmed(), row == 0 ? .strong : .plain) }
+      line.trimmed().split(separator: "|").map { parseInlineMarkup($0.trimmed(), style: row == 0 ? .strong : .plain) }
     }
     let widths = (0..<(rows.map(\.count).max() ?? 0)).map { column in
-      rows.map { column < $0.count ? columnWidth($0[column]) : 0 }.max() ?? 0
+      rows.map { column < $0.count ? columnWidth(of: $0[column]) : 0 }.max() ?? 0
     }
     return rows.map { cells in
       let padded = zip(cells.dropLast(), widths).map { cell, width -> String in
-        let gap: Int = width - columnWidth(cell) + 3
+        let gap: Int = width - columnWidth(of: cell) + 3
         return renderStyledText(cell) + "".padded(to: gap)
       }
       return padded.joined() + renderStyledText(cells.last ?? [])
@@ -87,24 +87,24 @@ struct MarkdownRenderer {
   }
 
   /// Parses inline Markdown into styled characters. Unclosed markup stays literal, and a link becomes its text.
-  private func parseInlineMarkup(_ text: String, _ style: PresenterTerminal.Style = .plain) -> [StyledCharacter] {
+  private func parseInlineMarkup(_ text: String, style: PresenterTerminal.Style = .plain) -> [StyledCharacter] {
     var found: [StyledCharacter] = []
     var rest = text[...]
-    func enclosed(_ opening: String, _ closing: String) -> String? {
+    func enclosedText(between opening: String, and closing: String) -> String? {
       let inside = rest.dropFirst(opening.count)
       guard rest.hasPrefix(opening), inside.first != " ", let end = inside.firstRange(of: closing) else { return nil }
       rest = inside[end.upperBound...]
       return String(inside[..<end.lowerBound])
     }
     while !rest.isEmpty {
-      if let code = enclosed("`", "`") {
+      if let code = enclosedText(between: "`", and: "`") {
         found += code.map { ($0, .code) }
-      } else if let strong = enclosed("**", "**") {
-        found += parseInlineMarkup(strong, .strong)
-      } else if let stressed = enclosed("*", "*") {
-        found += parseInlineMarkup(stressed, .stressed)
-      } else if rest.first == "[", rest.drop(while: { $0 != "]" }).hasPrefix("]("), let words = enclosed("[", "](") {
-        found += parseInlineMarkup(words, style)
+      } else if let strong = enclosedText(between: "**", and: "**") {
+        found += parseInlineMarkup(strong, style: .strong)
+      } else if let stressed = enclosedText(between: "*", and: "*") {
+        found += parseInlineMarkup(stressed, style: .stressed)
+      } else if rest.first == "[", rest.drop(while: { $0 != "]" }).hasPrefix("]("), let words = enclosedText(between: "[", and: "](") {
+        found += parseInlineMarkup(words, style: style)
         rest = rest.drop { $0 != ")" }.dropFirst()
       } else {
         found.append((rest.removeFirst(), style))
@@ -113,14 +113,14 @@ struct MarkdownRenderer {
     return found
   }
 
-  private func columnWidth(_ letters: [StyledCharacter]) -> Int { displayWidth(String(letters.map(\.character))) }
+  private func columnWidth(of characters: [StyledCharacter]) -> Int { displayWidth(String(characters.map(\.character))) }
 
-  private func renderStyledText(_ letters: [StyledCharacter]) -> String {
+  private func renderStyledText(_ characters: [StyledCharacter]) -> String {
     var text = ""
-    var rest = letters[...]
+    var rest = characters[...]
     while let style = rest.first?.style {
       let run = rest.prefix { $0.style == style }
-      text += stage.applyingStyle(String(run.map(\.character)), style)
+      text += stage.styledText(String(run.map(\.character)), style: style)
       rest.removeFirst(run.count)
     }
     return text

@@ -33,10 +33,10 @@ struct PlaybackStep {
 
 extension LabDocument {
   /// The lab's steps in playing order, with each solution placed at its check.
-  var cues: [PlaybackStep] {
+  var playbackSteps: [PlaybackStep] {
     var cues: [PlaybackStep] = []
     var unread = prose[...]
-    func read(before end: Int) {
+    func appendProseSteps(beforeLine end: Int) {
       while let first = unread.first, first < end {
         let stop = min(end, sections.first { $0.line > first }?.line ?? end)
         let lines = unread.prefix { $0 < stop }.map { source.lines[$0 - 1].text.printable }
@@ -44,24 +44,24 @@ extension LabDocument {
         cues.append(PlaybackStep(kind: .passage(lines), line: first))
       }
     }
-    func add(_ kinds: [PlaybackStep.Kind], line: Int) {
-      read(before: line)
+    func appendSteps(_ kinds: [PlaybackStep.Kind], line: Int) {
+      appendProseSteps(beforeLine: line)
       cues += kinds.map { PlaybackStep(kind: $0, line: line) }
     }
     for item in items {
       switch item {
-      case .command(let command): add([.command(command)], line: command.line)
+      case .command(let command): appendSteps([.command(command)], line: command.line)
       case .check(let check):
         let solutionCues = (solution(of: check)?.commands ?? []).map(PlaybackStep.Kind.solution)
-        add([.exercise(check)] + solutionCues + [.verdict(check)], line: check.line)
+        appendSteps([.exercise(check)] + solutionCues + [.verdict(check)], line: check.line)
       case .file(let file):
         let closingFence = file.line + file.text.utf8.count { $0 == UInt8(ascii: "\n") } + 1
-        read(before: closingFence + 1)
-        add([.file(file)], line: file.line)
+        appendProseSteps(beforeLine: closingFence + 1)
+        appendSteps([.file(file)], line: file.line)
       case .solution, .wrong: break
       }
     }
-    read(before: .max)
+    appendProseSteps(beforeLine: .max)
     return cues
   }
 

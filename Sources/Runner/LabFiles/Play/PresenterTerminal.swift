@@ -30,23 +30,23 @@ public struct PresenterTerminal {
 
   var columns: Int { max(measure(), 1) }
 
-  func applyingStyle(_ text: String, _ style: Style) -> String {
+  func styledText(_ text: String, style: Style) -> String {
     hasStyles && style != .plain ? "\u{1B}[\(style.rawValue)m\(text)\u{1B}[0m" : text
   }
 
   /// Prints finished lines, replacing the line that was being typed.
-  mutating func printLines(_ lines: [String], _ style: Style = .plain) {
-    write(erasure + lines.map { applyingStyle($0, style) + "\n" }.joined())
+  mutating func printLines(_ lines: [String], style: Style = .plain) {
+    write(erasure + lines.map { styledText($0, style: style) + "\n" }.joined())
     typed = ""
     endsWithGap = lines.last?.isEmpty ?? endsWithGap
   }
 
   /// Redraws the line that is being typed.
-  mutating func drawInputLine(_ text: String, after prompt: String, _ style: Style = .prompt) {
+  mutating func drawInputLine(_ text: String, after prompt: String, style: Style = .prompt) {
     let text = text.map { $0 == "\t" ? "    " : String($0) }.joined()
     let line = "\(prompt) \(text)"
     let hasGrown = !typed.isEmpty && line.hasPrefix(typed)
-    write(hasGrown ? String(line.dropFirst(typed.count)) : "\(erasure)\(applyingStyle(prompt, style)) \(text)")
+    write(hasGrown ? String(line.dropFirst(typed.count)) : "\(erasure)\(styledText(prompt, style: style)) \(text)")
     typed = line
   }
 

@@ -3,18 +3,18 @@ import NetTools
 import Shell
 import SimBase
 
-extension LabLocation {
+extension CommandMachine {
   /// The programs that exist only in the dashboard's terminals.
   package static let pagePrograms: [String] = ["help", "nano", "vi", "vim"]
 }
 
 extension BuiltInProgramProcess {
-  func runDashboardProgram(_ name: String, _ arguments: [String]) -> Int {
+  func runDashboardProgram(named name: String, arguments: [String]) -> Int {
     name == "help"
-      ? printMessage(helpText) : openInEditor(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, as: name)
+      ? printMessage(helpText) : openInEditor(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, editorName: name)
   }
 
-  private func openInEditor(_ paths: [String], as name: String) -> Int {
+  private func openInEditor(_ paths: [String], editorName name: String) -> Int {
     if paths.isEmpty { return printMessage("\(name): name the file to edit: \(name) FILE\n", status: 1) }
     let console = shell.console
     defer { console.editedFile = nil }
@@ -27,17 +27,17 @@ extension BuiltInProgramProcess {
   }
 
   private var helpText: String {
-    let all = Set(shell.place.programs + ShellLanguage.ownCommands).subtracting(LabLocation.pagePrograms + ["swarmlab"])
+    let all = Set(shell.place.programs + ShellLanguage.ownCommands).subtracting(CommandMachine.pagePrograms + ["swarmlab"])
     let docker = all.filter { $0.hasPrefix("docker") }
-    func list(_ names: some Sequence<String>) -> String { names.sorted().joined(separator: " ") }
+    func sortedList(of names: some Sequence<String>) -> String { names.sorted().joined(separator: " ") }
     return """
       This is swarmlab's built-in shell on \(shell.place.name). Tab completes, and Ctrl+C interrupts.
 
-      Docker: \(list(docker))
+      Docker: \(sortedList(of: docker))
       The lab: swarmlab \(SwarmlabAtPromptCommand.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
       Editor: vi FILE, nano FILE
-      Network: \(list(all.intersection(NetTool.names)))
-      Others: \(list(all.subtracting(docker).subtracting(NetTool.names)))
+      Network: \(sortedList(of: all.intersection(NetTool.names)))
+      Others: \(sortedList(of: all.subtracting(docker).subtracting(NetTool.names)))
 
       """
   }

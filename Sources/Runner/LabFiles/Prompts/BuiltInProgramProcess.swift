@@ -15,7 +15,7 @@ import Workloads
 final class BuiltInProgramProcess {
   let id: ExternalProcessID
   let command: ExternalCommand
-  let shell: ShellDriver
+  let shell: ShellProcessRunner
   var isFullyFed: Bool = false
   private(set) var isInterrupted: Bool = false
   /// Whether the shell has stopped waiting for the program.
@@ -29,7 +29,7 @@ final class BuiltInProgramProcess {
   /// The address of the Docker engine on the simulated client machine.
   private static let laptopAddress: String = "unix:///run/laptop.sock"
 
-  init(_ id: ExternalProcessID, _ command: ExternalCommand, in shell: ShellDriver) {
+  init(_ id: ExternalProcessID, _ command: ExternalCommand, in shell: ShellProcessRunner) {
     self.id = id
     self.command = command
     self.shell = shell
@@ -42,7 +42,7 @@ final class BuiltInProgramProcess {
   var backend: any ClusterBackend { shell.prompts.backend }
   var isVerb: Bool { words.first == "swarmlab" }
   private var scheduler: CooperativeScheduler { backend.scheduler }
-  private var place: LabLocation { shell.place }
+  private var place: CommandMachine { shell.place }
   private var words: [String] { command.arguments }
 
   /// Runs the program, and returns its exit status, or nil if there is no such program.
@@ -52,20 +52,20 @@ final class BuiltInProgramProcess {
     let prompts = shell.prompts
     if isVerb {
       return SwarmlabAtPromptCommand.runCommandLine(
-        rest, on: backend, named: [prompts.labName].compactMap { $0 }, for: self, onlyLooking: shell.console.isReadOnly)
+        rest, on: backend, labNames: [prompts.labName].compactMap { $0 }, for: self, isReadOnly: shell.console.isReadOnly)
     }
     if place == .laptop, let exec = NodeExecInvocation(words), backend.firstNodeNames.contains(exec.node) {
       return runOnNode(exec)
     }
     // The runner has already charged the start-up time of a command's first program. Each further one pays its own.
     prompts.startedPrograms += 1
-    if prompts.startedPrograms > 1 { scheduler.wait(atMost: PromptSessions.startTime) { self.isInterrupted } }
+    if prompts.startedPrograms > 1 { scheduler.wait(atMost: LabShellSessionPool.startTime) { self.isInterrupted } }
     if isInterrupted { return 130 }
     shell.files.syncWithNode()
-    if shell.console.size != nil, LabLocation.pagePrograms.contains(name) { return runDashboardProgram(name, rest) }
+    if shell.console.size != nil, CommandMachine.pagePrograms.contains(name) { return runDashboardProgram(named: name, arguments: rest) }
     if !place.programs.contains(name), !isInstalledOnNode(name) { return nil }
     defer { shell.files.pushLocalWrites() }
-    if backend.runsInCluster(words) { return runNetworkTool() }
+    if backend.isInClusterCommand(words) { return runNetworkTool() }
     switch name {
     case "docker": return runDocker(rest)
     case "docker-compose": return Int(ComposeCommandLine.run(rest, as: .standalone, in: self))
@@ -86,8 +86,8 @@ final class BuiltInProgramProcess {
     NodeAdminCommands.parseAdminCommand(words) != nil || PackageManager.hasInstalled(name, in: shell.files.tree)
   }
 
-  private func runDocker(_ words: [String]) -> Int {
-    Int(DockerCommandLine.run(words, in: self, plugins: [ComposeCommandLine.plugin]))
+  private func runDocker(_ arguments: [String]) -> Int {
+    Int(DockerCommandLine.run(arguments, in: self, plugins: [ComposeCommandLine.plugin]))
   }
 
   private func runNetworkTool() -> Int {
@@ -103,8 +103,8 @@ final class BuiltInProgramProcess {
     settings.isTerminal = exec.takesInput && terminals.contains(.input)
     let console = exec.takesInput && terminals.contains(.output) ? shell.console : SessionConsole()
     console.isReadOnly = shell.console.isReadOnly
-    let inner = ShellDriver(
-      exec.makeShellProcess(like: settings), at: node.place, files: node.files, console: console, among: shell.prompts
+    let inner = ShellProcessRunner(
+      exec.makeShellProcess(basedOn: settings), at: node.place, files: node.files, console: console, among: shell.prompts
     ) { [self] in write($1, to: $0 == .error ? .error : .output) }
     inner.send(.start)
     scheduler.startTask { [self] in
@@ -167,13 +167,13 @@ final class BuiltInProgramProcess {
     return makeEngineClient(of: .node(node))
   }
 
-  private func makeEngineClient(of place: LabLocation) -> any EngineClient {
-    BlockingClient(self) { [self] request throws(EngineUnreachableError) in
+  private func makeEngineClient(of location: CommandMachine) -> any EngineClient {
+    BlockingEngineClient(self) { [self] request throws(EngineUnreachableError) in
       let mayAsk =
         !isInterrupted || cleansUpAfterInterrupt || request.method == "GET"
         || request.target.hasSuffix("/kill?signal=INT")
       if isAbandoned || !mayAsk { throw EngineUnreachableError(reason: "context canceled") }
-      let exchange = try backend.open(request, at: place)
+      let exchange = try backend.startEngineRequest(request, at: location)
       exchanges = exchanges.filter { $0.end == nil } + [exchange]
       return exchange
     }
@@ -270,7 +270,7 @@ extension BuiltInProgramProcess: CLIHost {
   }
 }
 
-extension LabLocation {
+extension CommandMachine {
   /// The programs available on this machine, besides the shell's built-in commands.
   package var programs: [String] { self == .laptop ? Self.laptopPrograms : Self.nodePrograms }
 

@@ -11,25 +11,25 @@ package final class MachineFiles {
   package var tree: FileTree
   /// The error from the last failed attempt to send local writes to the node.
   var error: LabError?
-  private let place: LabLocation
+  private let place: CommandMachine
   private let backend: any ClusterBackend
   /// Whether `tree` is a view of a node's files.
   private var isView: Bool = false
   private let sizeLimit: Int
 
-  init(at place: LabLocation, among prompts: PromptSessions, _ tree: FileTree?) {
+  init(at place: CommandMachine, among prompts: LabShellSessionPool, _ tree: FileTree?) {
     self.place = place
     backend = prompts.backend
     sizeLimit = prompts.fileSpace
-    self.tree = tree ?? Self.initialTree(at: place, backend.now)
+    self.tree = tree ?? Self.initialTree(at: place, now: backend.now)
     self.tree.freeSpace = sizeLimit - self.tree.diskUsage()
   }
 
   /// Returns the initial files of a machine whose files the backend does not provide.
-  package static func initialTree(at place: LabLocation, _ now: Instant) -> FileTree {
+  package static func initialTree(at location: CommandMachine, now: Instant) -> FileTree {
     var files = FileTree()
     for path in ["/tmp", "/root", "/etc", "/home/you/lab"] { try? files.makeDirectory(path, parents: true, at: now) }
-    try? files.write("/etc/hostname", Array("\(place.name)\n".utf8), at: now)
+    try? files.write("/etc/hostname", contents: Array("\(location.name)\n".utf8), at: now)
     return files
   }
 
@@ -44,7 +44,7 @@ package final class MachineFiles {
     syncWithNode()
     do {
       try tree.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: backend.now)
-      try tree.write(path, bytes, at: backend.now)
+      try tree.write(path, contents: bytes, at: backend.now)
     } catch { return error.message }
     pushLocalWrites()
     return error.take()?.description
@@ -56,7 +56,7 @@ package final class MachineFiles {
     let changes = tree.takeWrites()
     tree.recordWrites()
     if changes.isEmpty { return }
-    do { try backend.apply(changes, to: place.name) } catch { self.error = error }
+    do { try backend.applyFileChanges(changes, toNode: place.name) } catch { self.error = error }
   }
 
   /// Sends the local writes to the node, and then fetches the node's current files.

@@ -46,8 +46,8 @@ struct NodeExecInvocation {
   }
 
   /// Returns the shell process that runs the command, based on the configuration of the node's shell.
-  func makeShellProcess(like prompt: ShellProcess.Configuration) -> ShellProcess {
-    var configuration = prompt
+  func makeShellProcess(basedOn baseConfiguration: ShellProcess.Configuration) -> ShellProcess {
+    var configuration = baseConfiguration
     configuration.isSession = false
     configuration.directory = directory ?? "/"
     for setting in environment {

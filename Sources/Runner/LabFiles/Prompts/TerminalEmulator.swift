@@ -11,11 +11,11 @@ package struct TerminalEmulator {
     guard bytes.contains(0x1B) || bytes.contains(0x0D) else { return bytes }
     var screen = TerminalEmulator()
     var rest = bytes[...]
-    while let byte = rest.popFirst() { screen.processByte(byte, &rest) }
+    while let byte = rest.popFirst() { screen.interpretByte(byte, remainingBytes: &rest) }
     return Array(screen.lines.joined(separator: [0x0A]))
   }
 
-  private mutating func processByte(_ byte: UInt8, _ rest: inout ArraySlice<UInt8>) {
+  private mutating func interpretByte(_ byte: UInt8, remainingBytes rest: inout ArraySlice<UInt8>) {
     switch byte {
     case 0x0D: column = 0
     case 0x0A:
@@ -26,7 +26,7 @@ package struct TerminalEmulator {
       let parameter = rest.prefix { (0x20..<0x40).contains($0) }
       rest = rest.dropFirst(parameter.count)
       applyEscapeSequence(
-        rest.popFirst() ?? 0, Int(String(decoding: parameter, as: UTF8.self)).map { min(max($0, 0), 1_000) })
+        finalByte: rest.popFirst() ?? 0, parameter: Int(String(decoding: parameter, as: UTF8.self)).map { min(max($0, 0), 1_000) })
     default:
       while lines[row].count < column { lines[row].append(0x20) }
       if column < lines[row].count { lines[row][column] = byte } else { lines[row].append(byte) }
@@ -34,12 +34,12 @@ package struct TerminalEmulator {
     }
   }
 
-  private mutating func applyEscapeSequence(_ order: UInt8, _ number: Int?) {
-    switch order {
-    case UInt8(ascii: "A"): row = max(0, row - (number ?? 1))
-    case UInt8(ascii: "B"): moveCursorDown(by: number ?? 1)
-    case UInt8(ascii: "G"): column = max(0, (number ?? 1) - 1)
-    case UInt8(ascii: "K"): lines[row] = number == 2 ? [] : Array(lines[row].prefix(column))
+  private mutating func applyEscapeSequence(finalByte: UInt8, parameter: Int?) {
+    switch finalByte {
+    case UInt8(ascii: "A"): row = max(0, row - (parameter ?? 1))
+    case UInt8(ascii: "B"): moveCursorDown(by: parameter ?? 1)
+    case UInt8(ascii: "G"): column = max(0, (parameter ?? 1) - 1)
+    case UInt8(ascii: "K"): lines[row] = parameter == 2 ? [] : Array(lines[row].prefix(column))
     default: break
     }
   }

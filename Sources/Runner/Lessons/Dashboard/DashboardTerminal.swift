@@ -10,11 +10,11 @@ import SimBase
 final class DashboardTerminal {
   /// Identifies a terminal. Each of the two panes has its own shell on a machine; lesson commands run in pane 0.
   struct ID: Hashable {
-    var place: LabLocation
+    var place: CommandMachine
     var pane: Int = 0
   }
 
-  let promptSession: PromptSession
+  let promptSession: LabShellSession
   private let pane: Int
   /// Whether the terminal has changes that the browser has not received.
   private(set) var hasUpdate = true
@@ -97,7 +97,7 @@ final class DashboardTerminal {
 
   /// Handles Ctrl+C. A second press kills the command, or a third press if the terminal is attached to a container.
   /// `line` is the text that was typed but not entered.
-  func interrupt(_ line: String) {
+  func interrupt(pendingLine line: String) {
     typed = []
     guard promptSession.isBusy else {
       appendOutput(prompt + line.printable + "^C\n")
@@ -120,13 +120,13 @@ final class DashboardTerminal {
   // MARK: Commands
 
   /// Runs a lesson command once the shell is idle. Returns false if it was interrupted.
-  func run(_ command: LabCommand, as script: String) -> Bool {
+  func runLessonCommand(_ command: LabCommand, script: String) -> Bool {
     scheduler.wait { [self] in !isRunningCommand && !isDrainingQueue }
     begun = []
     appendOutput(prompt + script.printable + "\n")
-    runExclusively(script, isScripted: true) {
+    runExclusively(script: script, isScripted: true) {
       _ = session.runner?.runCommand(
-        command, as: script, limit: command.isEndless ? LabRunner.Options().commandTimeout : nil)
+        command, typedAs: script, timeout: command.isEndless ? LabRunner.Options().commandTimeout : nil)
     }
     return interrupts == 0 || command.isEndless
   }
@@ -138,18 +138,18 @@ final class DashboardTerminal {
     let script = begun.joined(separator: "\n")
     if !ShellLanguage.isComplete(script) { return }
     begun = []
-    runExclusively(script, isScripted: false) {
+    runExclusively(script: script, isScripted: false) {
       let command = session.matchingNextCommand(typedAs: script, at: promptSession.place)
       if let command, pane == 0 {
-        _ = session.runner?.runCommand(command, as: script, limit: nil)
+        _ = session.runner?.runCommand(command, typedAs: script, timeout: nil)
       } else {
-        let status = promptSession.run(script, limit: nil).status
-        session.saveProgress(command.flatMap { $0.acceptsExit(with: status) ? .command($0) : nil })
+        let status = promptSession.runScript(script, timeout: nil).status
+        session.saveProgress(completing: command.flatMap { $0.acceptsExit(with: status) ? .command($0) : nil })
       }
     }
   }
 
-  private func runExclusively(_ script: String, isScripted: Bool, by work: () -> Void) {
+  private func runExclusively(script: String, isScripted: Bool, body work: () -> Void) {
     isRunningCommand = true
     interrupts = 0
     promptSession.console.isScripted = isScripted

@@ -46,7 +46,7 @@ package final class DashboardTerminalServer {
   private var scheduler: CooperativeScheduler { session.backend.scheduler }
 
   /// Handles the page's requests until it disconnects.
-  package func serve(hearing read: @escaping () -> String?) {
+  package func serveRequests(readLine read: @escaping () -> String?) {
     sendLessonChanges()
     scheduler.startTask(streamTerminalUpdates)
     scheduler.startTask { [self] in
@@ -58,16 +58,16 @@ package final class DashboardTerminalServer {
   private func handleRequest(_ request: JSON) {
     let name = request["place"].string ?? "laptop"
     let text = request["text"].string ?? ""
-    let place = name == "laptop" ? LabLocation.laptop : .node(name)
+    let place = name == "laptop" ? CommandMachine.laptop : .node(name)
     let id = DashboardTerminal.ID(place: place, pane: request["pane"] == 1 ? 1 : 0)
     switch request["do"].string {
     case "look":
-      func count(_ key: String) -> Int { Int(min(max(request[key].int ?? 0, 24), 500)) }
+      func clampedTerminalDimension(forKey key: String) -> Int { Int(min(max(request[key].int ?? 0, 24), 500)) }
       // On a narrower terminal, docker omits its progress bars.
-      findOrCreateTerminal(id).promptSession.console.size = (max(112, count("columns")), count("rows"))
+      findOrCreateTerminal(id).promptSession.console.size = (max(112, clampedTerminalDimension(forKey: "columns")), clampedTerminalDimension(forKey: "rows"))
     case "type": findOrCreateTerminal(id).sendInputLine(text)
     case "enter": findOrCreateTerminal(id).queueCommandLines(text)
-    case "interrupt": findOrCreateTerminal(id).interrupt(text)
+    case "interrupt": findOrCreateTerminal(id).interrupt(pendingLine: text)
     case "end": findOrCreateTerminal(id).endInput()
     case "complete":
       scheduler.startTask { [self] in
@@ -75,10 +75,10 @@ package final class DashboardTerminalServer {
         sendMessage([
           "is": "choices", "place": .string(name), "pane": .int(Int64(id.pane)), "text": .string(text),
           "word": .string(word),
-          "choices": .strings(choices),
+          "choices": .stringArray(choices),
         ])
       }
-    case "click": queueClickedBlock(Int(request["line"].int ?? 0))
+    case "click": queueClickedBlock(atLine: Int(request["line"].int ?? 0))
     case "open":
       openUploadedLesson(Base64.decode(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
     case "translate": if let other = session.lesson?.translation { switchLesson(other) }
@@ -86,7 +86,7 @@ package final class DashboardTerminalServer {
       let path = FileTree.absolutePath(
         request["path"].string ?? ".", from: findOrCreateTerminal(id).promptSession.directory)
       let result =
-        request["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, request)
+        request["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, request: request)
       sendMessage(["is": "reply", "id": request["id"], "result": result])
     case "close": findOrCreateTerminal(id).promptSession.console.editedFile = nil
     case "more": wantsMore = true
@@ -94,7 +94,7 @@ package final class DashboardTerminalServer {
     }
   }
 
-  private func sendMessage(_ news: JSON) { write(Array((news.text + "\n").utf8)) }
+  private func sendMessage(_ message: JSON) { write(Array((message.text + "\n").utf8)) }
   private func sendError(_ text: String) { sendMessage(["is": "trouble", "text": .string(text)]) }
 
   // MARK: Terminals
@@ -175,39 +175,39 @@ package final class DashboardTerminalServer {
   }
 
   /// Queues a clicked lesson part, which runs after the earlier ones. Ctrl+C drops the rest of the queue.
-  private func queueClickedBlock(_ line: Int) {
+  private func queueClickedBlock(atLine line: Int) {
     clicks.append(line)
     if clicks.count > 1 { return }
     scheduler.startTask { [self] in
       var goesOn = true
       while let line = clicks.first {
         var messages: [String] = []
-        if let name = session.lesson?.exerciseName(solvedAt: line) {
-          session.updateStudentResults { $0.recordSolutionUse(of: name) }
+        if let name = session.lesson?.exerciseName(ofSolutionAtLine: line) {
+          session.updateStudentResults { $0.recordSolutionUse(forExercise: name) }
         }
-        for item in session.lesson?.items(at: line) ?? [] where goesOn { goesOn = runLessonItem(item, &messages) }
+        for item in session.lesson?.items(atLine: line) ?? [] where goesOn { goesOn = runLessonItem(item, messages: &messages) }
         sendLessonChanges()
-        sendMessage(["is": "clicked", "line": .int(Int64(line)), "sentences": .strings(messages)])
+        sendMessage(["is": "clicked", "line": .int(Int64(line)), "sentences": .stringArray(messages)])
         clicks.removeFirst()
       }
     }
   }
 
   /// Runs a lesson item, and appends any error messages or hints. Returns false if it was interrupted.
-  private func runLessonItem(_ item: LabItem, _ messages: inout [String]) -> Bool {
+  private func runLessonItem(_ item: LabItem, messages: inout [String]) -> Bool {
     guard let runner = session.runner else { return false }
     switch item {
     case .command(let command):
       let script = LabCommand.removingTestDirective(runner.resolvedScript(of: command))
-      sendMessage(["is": "turn", "place": .string(command.place.name), "script": .string(script)])
-      return findOrCreateTerminal(DashboardTerminal.ID(place: command.place)).run(command, as: script)
+      sendMessage(["is": "turn", "place": .string(command.machine.name), "script": .string(script)])
+      return findOrCreateTerminal(DashboardTerminal.ID(place: command.machine)).runLessonCommand(command, script: script)
     case .file(let file): messages += [runner.writeFile(file)].compactMap { $0 }
     case .check(let check):
       let finding = runner.evaluateCheck(check)
       session.updateStudentResults { $0.recordCheckResult(finding) }
       let missing = finding.failures.map(\.message)
       if missing.isEmpty {
-        session.saveProgress(item)
+        session.saveProgress(completing: item)
       } else {
         messages += missing + [session.checkObstacle].compactMap { $0 }
       }

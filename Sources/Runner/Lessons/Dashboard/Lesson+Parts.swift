@@ -18,13 +18,13 @@ extension Lesson {
   private var solutions: [[LabCommand]] { document.checks.compactMap { document.solution(of: $0)?.commands } }
 
   /// Returns the items to run when the user clicks the block, solution, file or check that begins at a line.
-  func items(at line: Int) -> [LabItem] {
+  func items(atLine line: Int) -> [LabItem] {
     let commands = (blocks + solutions).first { $0.first?.line == line }
     return commands?.map(LabItem.command) ?? document.items.filter { $0.firstLine == line }
   }
 
   /// Returns the name of the exercise whose solution begins at a line.
-  func exerciseName(solvedAt line: Int) -> String? {
+  func exerciseName(ofSolutionAtLine line: Int) -> String? {
     document.checks.first { document.solution(of: $0)?.commands.first?.line == line }?.name
   }
 
@@ -34,7 +34,7 @@ extension Lesson {
     var prose = Set(document.prose)
     for case .file(let file) in document.items {
       prose.subtract(file.line...file.line + file.text.utf8.count { $0 == 0x0A } + 1)
-      let place = JSON.string(file.place.name)
+      let place = JSON.string(file.machine.name)
       parts.append(
         (
           file.line,
@@ -50,7 +50,7 @@ extension Lesson {
       parts.append(
         (
           first,
-          ["prose": .strings((first...).prefix(while: prose.contains).map { document.source.lines[$0 - 1].text })]
+          ["prose": .stringArray((first...).prefix(while: prose.contains).map { document.source.lines[$0 - 1].text })]
         ))
     }
     return .array(parts.sorted { $0.line < $1.line }.map(\.part))
@@ -60,8 +60,8 @@ extension Lesson {
     .array(
       commands.map {
         [
-          "line": .int(Int64($0.line)), "place": .string($0.place.name),
-          "expected": .strings($0.expected),
+          "line": .int(Int64($0.line)), "place": .string($0.machine.name),
+          "expected": .stringArray($0.expected),
         ]
       })
   }

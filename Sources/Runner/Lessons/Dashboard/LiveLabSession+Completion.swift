@@ -12,65 +12,65 @@ import World
 /// Tab completion in the dashboard's terminals.
 extension LiveLabSession {
   /// Returns the last word of a command line, and its possible completions.
-  func completeCommandLine(_ line: String, at place: LabLocation) -> (word: String, choices: [String]) {
+  func completeCommandLine(_ line: String, at location: CommandMachine) -> (word: String, choices: [String]) {
     let command = line.split(omittingEmptySubsequences: false) { "|;&(`\n".contains($0) }.last ?? ""
     var words = command.split(omittingEmptySubsequences: false) { " <>".contains($0) }.map(String.init)
     let word = words.removeLast()
     let isRedirection = command.dropLast(word.count).last { $0 != " " }.map("<>".contains) ?? false
     let all =
       isRedirection
-      ? pathCompletions(word, at: place)
-      : completionCandidates(for: word, after: words.filter { !$0.isEmpty }, at: place)
+      ? pathCompletions(for: word, at: location)
+      : completionCandidates(for: word, after: words.filter { !$0.isEmpty }, at: location)
     return (word, Set(all.filter { $0.hasPrefix(word) }).sorted())
   }
 
-  private func completionCandidates(for word: String, after words: [String], at place: LabLocation) -> [String] {
-    let rest = Array(words.dropFirst())
-    switch words.first {
-    case nil where !word.contains("/"): return place.programs + LabLocation.pagePrograms + ShellLanguage.ownCommands
+  private func completionCandidates(for prefix: String, after arguments: [String], at location: CommandMachine) -> [String] {
+    let rest = Array(arguments.dropFirst())
+    switch arguments.first {
+    case nil where !prefix.contains("/"): return location.programs + CommandMachine.pagePrograms + ShellLanguage.ownCommands
     case "swarmlab" where rest.first != "chaos": return SwarmlabAtPromptCommand.completions(after: rest)
     case "swarmlab" where rest == ["chaos"]: return FaultParser.verbs.map(\.word) + ["ls"]
     case "swarmlab" where rest.first == "chaos":
       return backend.nodeNames + ["all", "followers", "leader", "managers", "workers"]
     case "ping", "curl", "wget", "nc", "nslookup", "dig": return backend.nodeNames
     case "docker-machine": return rest.isEmpty ? [] : backend.nodeNames
-    case "docker-compose": return completionCandidates(for: word, after: ["docker", "compose"] + rest, at: place)
+    case "docker-compose": return completionCandidates(for: prefix, after: ["docker", "compose"] + rest, at: location)
     case "docker":
-      switch DockerShellCompletion(after: rest, wantsFlag: word.hasPrefix("-"), plugins: [ComposeCommandLine.outline]) {
-      case .words(let words): return words
-      case .names(let kind): return fetchObjectNames(of: kind, at: place) ?? pathCompletions(word, at: place)
+      switch DockerShellCompletion(after: rest, wantsFlag: prefix.hasPrefix("-"), plugins: [ComposeCommandLine.outline]) {
+      case .words(let arguments): return arguments
+      case .names(let kind): return fetchObjectNames(ofKind: kind, at: location) ?? pathCompletions(for: prefix, at: location)
       }
-    default: return pathCompletions(word, at: place)
+    default: return pathCompletions(for: prefix, at: location)
     }
   }
 
   /// Returns the names of an engine's objects of a kind, such as `SERVICE`, or nil for an unknown kind.
-  private func fetchObjectNames(of kind: String, at place: LabLocation) -> [String]? {
-    let engine = place == .laptop ? backend.firstNodeNames.first.map(LabLocation.node) ?? place : place
-    func list(_ path: String) -> [JSON] {
-      let answer = fetchJSON(path, at: engine)
+  private func fetchObjectNames(ofKind kind: String, at location: CommandMachine) -> [String]? {
+    let engine = location == .laptop ? backend.firstNodeNames.first.map(CommandMachine.node) ?? location : location
+    func fetchList(path: String) -> [JSON] {
+      let answer = fetchJSON(path: path, at: engine)
       return answer.array ?? answer["Volumes"].array ?? []
     }
     return switch kind {
-    case "SERVICE", "SECRET", "CONFIG": list("/\(kind.lowercased())s").compactMap { $0["Spec"]["Name"].string }
-    case "NETWORK", "VOLUME": list("/\(kind.lowercased())s").compactMap { $0["Name"].string }
-    case "STACK": list("/services").compactMap { $0["Spec"]["Labels"]["com.docker.stack.namespace"].string }
-    case "NODE": list("/nodes").compactMap { $0["Description"]["Hostname"].string }
+    case "SERVICE", "SECRET", "CONFIG": fetchList(path: "/\(kind.lowercased())s").compactMap { $0["Spec"]["Name"].string }
+    case "NETWORK", "VOLUME": fetchList(path: "/\(kind.lowercased())s").compactMap { $0["Name"].string }
+    case "STACK": fetchList(path: "/services").compactMap { $0["Spec"]["Labels"]["com.docker.stack.namespace"].string }
+    case "NODE": fetchList(path: "/nodes").compactMap { $0["Description"]["Hostname"].string }
     case "CONTAINER", "NAME":
-      list("/containers/json?all=1").flatMap { $0["Names"].strings }.map { String($0.dropFirst()) }
-    case "IMAGE": list("/images/json").flatMap { $0["RepoTags"].strings }
+      fetchList(path: "/containers/json?all=1").flatMap { $0["Names"].strings }.map { String($0.dropFirst()) }
+    case "IMAGE": fetchList(path: "/images/json").flatMap { $0["RepoTags"].strings }
     default: nil
     }
   }
 
   /// Returns the entries of the folder that a partial path names. Folders end in a slash.
-  private func pathCompletions(_ word: String, at place: LabLocation) -> [String] {
-    let prompt = prompts.session(at: place)
+  private func pathCompletions(for partialPath: String, at location: CommandMachine) -> [String] {
+    let prompt = prompts.session(at: location)
     prompt.files.syncWithNode()
-    let typed = word.lastIndex(of: "/").map { String(word[...$0]) } ?? ""
+    let typed = partialPath.lastIndex(of: "/").map { String(partialPath[...$0]) } ?? ""
     let folder = FileTree.absolutePath(
-      (typed.hasPrefix("~/") ? place.home + typed.dropFirst() : typed) + ".", from: prompt.directory)
-    return ((try? prompt.files.tree.listDirectory(folder)) ?? []).filter { !$0.hasPrefix(".") || word != typed }.map {
+      (typed.hasPrefix("~/") ? location.home + typed.dropFirst() : typed) + ".", from: prompt.directory)
+    return ((try? prompt.files.tree.listDirectory(folder)) ?? []).filter { !$0.hasPrefix(".") || partialPath != typed }.map {
       name in
       let quoted = name.map { $0.isLetter || $0.isNumber || "._-+=:,@".contains($0) ? "\($0)" : "\\\($0)" }.joined()
       return typed + quoted + (prompt.files.tree.isDirectory(FileTree.absolutePath(name, from: folder)) ? "/" : "")

@@ -11,15 +11,15 @@ extension LiveLabSession {
   private static let largestFile: Int = 4 << 20
 
   /// Returns a folder's `names`, or a file's `bytes` in Base64 and its `version`, which is empty for a new file.
-  func readFile(_ path: String, at place: LabLocation) -> JSON {
-    if let lack = place.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
-    let tree = syncedFiles(at: place).tree
+  func readFile(_ path: String, at location: CommandMachine) -> JSON {
+    if let lack = location.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
+    let tree = syncedFiles(at: location).tree
     do {
       if tree.isDirectory(path) {
         let names = try tree.listDirectory(path).map {
           $0 + (tree.isDirectory(FileTree.absolutePath($0, from: path)) ? "/" : "")
         }
-        return ["path": .string(path), "names": .strings(names)]
+        return ["path": .string(path), "names": .stringArray(names)]
       }
       let bytes = tree.exists(path) ? try tree.read(path) : []
       if bytes.count > Self.largestFile { return Self.fileTooLargeReply(path) }
@@ -30,25 +30,25 @@ extension LiveLabSession {
   }
 
   /// Writes the request's `bytes` to a file. Returns a `conflict` if the request has a `version` that is out of date.
-  func writeFile(_ path: String, at place: LabLocation, _ request: JSON) -> JSON {
-    if let lack = place.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
+  func writeFile(_ path: String, at location: CommandMachine, request: JSON) -> JSON {
+    if let lack = location.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
     guard let bytes = request["bytes"].string.flatMap({ Base64.decode($0) }) else {
       return ["error": "the file did not arrive whole"]
     }
     if bytes.count > Self.largestFile { return Self.fileTooLargeReply(path) }
-    let files = syncedFiles(at: place)
+    let files = syncedFiles(at: location)
     if !request["version"].isNull, request["version"] != Self.contentHash(of: path, in: files.tree) {
       return ["conflict": true]
     }
     if let error = files.write(bytes, to: path) { return ["error": .string("\(path): \(error)")] }
     saveProgress()
-    if place == .laptop, let storeError { return ["error": .string("\(path) is not stored: \(storeError)")] }
+    if location == .laptop, let storeError { return ["error": .string("\(path) is not stored: \(storeError)")] }
     return ["version": Self.contentHash(of: path, in: files.tree)]
   }
 
-  private func syncedFiles(at place: LabLocation) -> MachineFiles {
+  private func syncedFiles(at location: CommandMachine) -> MachineFiles {
     reloadProgress()
-    let files = prompts.session(at: place).files
+    let files = prompts.session(at: location).files
     files.syncWithNode()
     return files
   }

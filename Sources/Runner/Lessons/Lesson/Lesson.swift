@@ -31,14 +31,14 @@ package struct Lesson: Equatable, Sendable {
       }
     }
     commands = commandsByItem.flatMap { $0 }
-    let text = commandsByItem.map { $0.map { "\($0.place.name) \($0.script)\n" }.joined() }.joined(separator: "\0")
+    let text = commandsByItem.map { $0.map { "\($0.machine.name) \($0.script)\n" }.joined() }.joined(separator: "\0")
     commandHash = Base64.encode(SHA256.digest(text.utf8))
   }
 
   /// Loads the built-in lesson with this file name, or returns nil if there is none.
   package init?(builtIn name: String) {
     guard BuiltInLabs.lessons.contains(name),
-      let document = try? LabDocument(DecodedTextFile(BuiltInLabs.bytes(of: name)))
+      let document = try? LabDocument(DecodedTextFile(BuiltInLabs.contents(ofFile: name)))
     else { return nil }
     self.init(document, at: name)
   }
@@ -54,9 +54,9 @@ package struct Lesson: Equatable, Sendable {
 
   /// Parses the lab's stored copy of the lesson, or returns nil if it is corrupt. A copy from an earlier swarmlab
   /// version or from a saved lab has no checksum.
-  private static func parseStoredDocument(in kept: JSON, at path: String) -> LabDocument? {
-    guard let text = kept["text"].string else { return nil }
-    if let stored = kept["checksum"].string, stored != checksum(of: text, at: path) { return nil }
+  private static func parseStoredDocument(in storedJSON: JSON, at path: String) -> LabDocument? {
+    guard let text = storedJSON["text"].string else { return nil }
+    if let stored = storedJSON["checksum"].string, stored != checksum(of: text, at: path) { return nil }
     return try? LabDocument(text)
   }
 
@@ -82,7 +82,7 @@ package struct Lesson: Equatable, Sendable {
     try folder.create(plan)
     try save(in: folder)
     try prepare()
-    try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: CurrentProcess.log)
+    try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: CurrentProcess.log)
   }
 
   /// The lesson's file name.
@@ -110,7 +110,7 @@ package struct Lesson: Equatable, Sendable {
       return LabPlan.defaultNodeNames(managers: managers, workers: workers).map { LabNode(name: $0) }
     case .bare(var nodes):
       for (index, node) in nodes.enumerated() {
-        let address = node.address ?? LabNode.defaultAddress(index)
+        let address = node.address ?? LabNode.defaultAddress(forNodeAt: index)
         if IPv4Address(address) == nil {
           throw .refused("\(path): '\(address)' of \(node.name) is not an IPv4 address.".printable)
         }
@@ -124,13 +124,13 @@ package struct Lesson: Equatable, Sendable {
   func describeMismatch(with plan: LabPlan) -> String? {
     let wanted: [LabNode]
     do { wanted = try initialNodes() } catch { return "\(error)" }
-    func describe(_ names: [String], managers: Int) -> String {
+    func describeNodes(names: [String], managers: Int) -> String {
       let some = names.prefix(8).joined(separator: ", ") + (names.count > 8 ? " and \(names.count - 8) more" : "")
       return names.isEmpty ? "no nodes" : some + (managers == 0 ? " without a swarm" : " in a swarm")
     }
     if wanted.map(\.name) != plan.nodes.map(\.name) || managers != plan.managers {
-      return "This file begins with \(describe(wanted.map(\.name), managers: managers)), but lab \(plan.name) has "
-        + "\(describe(plan.nodes.map(\.name), managers: plan.managers))."
+      return "This file begins with \(describeNodes(names: wanted.map(\.name), managers: managers)), but lab \(plan.name) has "
+        + "\(describeNodes(names: plan.nodes.map(\.name), managers: plan.managers))."
     }
     for (wanted, node) in zip(wanted, plan.nodes) {
       if let address = wanted.address, address != node.address {

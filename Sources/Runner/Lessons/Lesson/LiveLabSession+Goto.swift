@@ -16,26 +16,26 @@ extension LiveLabSession {
   ///
   /// The session does not know what the student did by hand. So a command that fails with "already exists" is accepted,
   /// and a solution runs only if its check fails. `reportProgress` is called with a line for each action.
-  package func go(to step: LabSection, tell: (String) -> Void) throws(LabError) {
+  package func goToSection(_ step: LabSection, reportProgress: (String) -> Void) throws(LabError) {
     guard let runner else { return }
     if position > step.firstItem {
-      let instant = try goBack(before: step.firstItem)
-      tell("rewound to \(instant) s; `swarmlab clock rewind --undo` returns")
+      let instant = try goBack(beforeItemAt: step.firstItem)
+      reportProgress("rewound to \(instant) s; `swarmlab clock rewind --undo` returns")
     }
     let start = position
     var failedCommands: [String] = []
     for item in items.prefix(step.firstItem).dropFirst(start) {
       switch item {
-      case .command(let command): failedCommands += try runFastForwarded(command, by: runner, tell)
+      case .command(let command): failedCommands += try runFastForwarded(command, using: runner, reportProgress: reportProgress)
       case .file(let file):
-        tell("\(file.place.name): \(file.path)")
+        reportProgress("\(file.machine.name): \(file.path)")
         if let failure = runner.writeFile(file) {
           throw makeErrorWithResetHint("Line \(file.line) cannot be written: \(failure).")
         }
-      case .check(let check): try solveExercise(check, by: runner, tell)
+      case .check(let check): try solveExercise(check, using: runner, reportProgress: reportProgress)
       case .solution, .wrong: continue
       }
-      saveProgress(item)
+      saveProgress(completing: item)
       try requireProgressStored()
     }
     if failedCommands.isEmpty { return }
@@ -47,11 +47,11 @@ extension LiveLabSession {
   /// Rewinds the lab to before the first lesson item at or after the given line.
   package func goBack(toLine line: Int) throws(LabError) {
     reloadProgress()
-    _ = try goBack(before: items.firstIndex { $0.firstLine >= line } ?? items.count)
+    _ = try goBack(beforeItemAt: items.firstIndex { $0.firstLine >= line } ?? items.count)
   }
 
   /// Rewinds the lab to the last instant at which some lesson item before `index` was complete and no later item was.
-  private func goBack(before index: Int) throws(LabError) -> Instant {
+  private func goBack(beforeItemAt index: Int) throws(LabError) -> Instant {
     var progress = progress
     let limit = progress.instants.filter { $0.key >= index }.values.min() ?? .distantFuture
     guard let instant = progress.instants.filter({ $0.key < index && $0.value <= limit }).values.max() else {
@@ -73,10 +73,10 @@ extension LiveLabSession {
   }
 
   /// Returns the lesson's next command if the user's typed script is that command, and nil otherwise.
-  func matchingNextCommand(typedAs script: String, at place: LabLocation) -> LabCommand? {
-    func words(_ script: String) -> [Substring] { script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" } }
+  func matchingNextCommand(typedAs script: String, at location: CommandMachine) -> LabCommand? {
+    func splitIntoTokens(_ script: String) -> [Substring] { script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" } }
     for case .command(let command) in items.dropFirst(position) {
-      return command.place == place && words(bound.substitutingBoundIDs(command.script)) == words(script)
+      return command.machine == location && splitIntoTokens(bound.substitutingBoundIDs(command.script)) == splitIntoTokens(script)
         ? command : nil
     }
     return nil
@@ -99,19 +99,19 @@ extension LiveLabSession {
   }
 
   /// Runs a command with the clock fast-forwarded. Returns a message if it fails, and throws if the swarm is unusable.
-  private func runFastForwarded(_ command: LabCommand, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError)
+  private func runFastForwarded(_ command: LabCommand, using runner: LabRunner, reportProgress: (String) -> Void) throws(LabError)
     -> [String]
   {
-    tell("\(command.place.prompt) \(LabCommand.removingTestDirective(runner.resolvedScript(of: command)))")
+    reportProgress("\(command.machine.prompt) \(LabCommand.removingTestDirective(runner.resolvedScript(of: command)))")
     let step = backend.fastForwarding(after: .zero) { runner.runCommand(command) }
     let lines = step.actual
     let status = step.status
     if let failure = backend.failure { throw failure }
-    func says(_ phrases: String...) -> Bool { lines.contains { line in phrases.contains { line.includes($0) } } }
-    if command.acceptsExit(with: status) || says("already", "AlreadyExists", "File exists") { return [] }
+    func outputContains(anyOf phrases: String...) -> Bool { lines.contains { line in phrases.contains { line.includes($0) } } }
+    if command.acceptsExit(with: status) || outputContains(anyOf: "already", "AlreadyExists", "File exists") { return [] }
     let words = lines.dropLast().last { !$0.isEmpty } ?? lines.last ?? ""
     // Later commands would fail too. Stop before this one, so that the user can continue after repairing the lab.
-    if status == nil || says("Cannot connect to the Docker daemon", "does not have a leader", "DeadlineExceeded") {
+    if status == nil || outputContains(anyOf: "Cannot connect to the Docker daemon", "does not have a leader", "DeadlineExceeded") {
       let dead = backend.nodes.filter { !$0.isUp }.map(\.name).joined(separator: " ")
       let cure = dead.isEmpty ? "`swarmlab chaos ls` lists the faults" : "`swarmlab chaos restart \(dead)`"
       throw makeErrorWithResetHint(
@@ -120,20 +120,20 @@ extension LiveLabSession {
     return ["  line \(command.line): \(words)"]
   }
 
-  private func solveExercise(_ check: LabCheck, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError) {
-    var finding = runner.evaluateCheck(check, hurryingAfter: .zero)
+  private func solveExercise(_ check: LabCheck, using runner: LabRunner, reportProgress: (String) -> Void) throws(LabError) {
+    var finding = runner.evaluateCheck(check, fastForwardingAfter: .zero)
     if !finding.isPassed, let solution = lesson?.document.solution(of: check) {
-      for command in solution.commands { _ = try runFastForwarded(command, by: runner, tell) }
+      for command in solution.commands { _ = try runFastForwarded(command, using: runner, reportProgress: reportProgress) }
       // This lab's history is not the author's, and may take longer to settle.
       for seconds: Int64 in [0, 5, 30] where !finding.isPassed {
         _ = backend.fastForwarding(after: .zero) { backend.scheduler.wait(atMost: .seconds(seconds)) }
-        finding = runner.evaluateCheck(check, hurryingAfter: .zero)
+        finding = runner.evaluateCheck(check, fastForwardingAfter: .zero)
       }
       if !finding.isPassed {
         throw makeErrorWithResetHint("The solution is not enough after what was done in this lab.\n\(finding.text)")
       }
     }
-    tell(finding.text)
+    reportProgress(finding.text)
   }
 
   private static let wayOut = "`swarmlab lab goto --fresh …` recreates the lab, and discards its changes."

@@ -13,9 +13,9 @@ import SimBase
 ///
 /// `lab goto`, `lab check`, `lab play` and each dashboard page have their own session. Sessions share their state
 /// through the lab's `StoredProgress`.
-package final class LiveLabSession: ProgressStore {
+package final class LiveLabSession: LessonProgressStore {
   let backend: RunningLabBackend
-  let prompts: PromptSessions
+  let prompts: LabShellSessionPool
   private(set) var lesson: Lesson?
   /// Runs the lesson's commands and checks.
   package private(set) var runner: LabRunner?
@@ -29,7 +29,7 @@ package final class LiveLabSession: ProgressStore {
 
   package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {
     backend = try RunningLabBackend(folder)
-    prompts = PromptSessions(on: backend, labName: folder.name)
+    prompts = LabShellSessionPool(on: backend, labName: folder.name)
     if backend.plan.isConfined { prompts.fileSpace = StudentLimits.fileBytes }
     // This file tells the server that lessons may have started containers, so it must exist before any command runs.
     if !Files.exists(folder.progressPath) { try stored.write(to: folder, at: backend.exactNow) }
@@ -52,9 +52,9 @@ package final class LiveLabSession: ProgressStore {
     for (place, state) in before.prompts where place != .laptop {
       guard let own = state.files, let present = backend.files(of: place.name) else { continue }
       var merged = present
-      let first = MachineFiles.initialTree(at: place, own.entry("/etc/hostname")?.modified ?? .zero)
-      merged.mergeChangedEntries(own, beyond: first, fresh: Engine.freshMachineFiles)
-      try backend.apply(FileChanges(from: present, to: merged), to: place.name)
+      let first = MachineFiles.initialTree(at: place, now: own.entry("/etc/hostname")?.modified ?? .zero)
+      merged.mergeChangedEntries(from: own, changedSince: first, pristine: Engine.freshMachineFiles)
+      try backend.applyFileChanges(FileChanges(from: present, to: merged), toNode: place.name)
       stored.prompts[place]?.files = nil
     }
     if stored != before { try stored.write(to: backend.folder, at: backend.exactNow) }
@@ -88,8 +88,8 @@ package final class LiveLabSession: ProgressStore {
   package func observeWaits(with observer: @escaping WaitObserver) { backend.waitObserver = observer }
 
   /// Sends a GET request to a machine's engine. Returns `null` if no JSON response arrives within two seconds.
-  func fetchJSON(_ path: String, at place: LabLocation) -> JSON {
-    guard let exchange = try? backend.open(EngineRequest("GET", path), at: place) else { return .null }
+  func fetchJSON(path: String, at location: CommandMachine) -> JSON {
+    guard let exchange = try? backend.startEngineRequest(EngineRequest("GET", path), at: location) else { return .null }
     defer { exchange.close() }
     var body: [UInt8] = []
     while backend.scheduler.wait(atMost: .seconds(2), for: { exchange.hasBytes || exchange.end != nil }),
@@ -102,11 +102,11 @@ package final class LiveLabSession: ProgressStore {
 
   // MARK: Stored progress
 
-  package func recordItemRun(_ item: LabItem, _ step: LabCommandResult?) {
-    guard case .command(let command) = item, let step else { return saveProgress(item) }
+  package func recordItemRun(_ item: LabItem, result step: LabCommandResult?) {
+    guard case .command(let command) = item, let step else { return saveProgress(completing: item) }
     let binds = command.expected.contains { !OutputMatcher.generatedIDs(in: $0).isEmpty }
     saveProgress(
-      command.acceptsExit(with: step.status) ? item : nil, printed: binds ? Array(step.actual.prefix(500)) : [])
+      completing: command.acceptsExit(with: step.status) ? item : nil, output: binds ? Array(step.actual.prefix(500)) : [])
   }
 
   /// Reloads the progress file if another session has changed it.
@@ -120,7 +120,7 @@ package final class LiveLabSession: ProgressStore {
   }
 
   /// Persists the state of the shells, and marks `item` as completed.
-  func saveProgress(_ item: LabItem? = nil, printed: [String] = []) {
+  func saveProgress(completing item: LabItem? = nil, output printed: [String] = []) {
     reloadProgress()
     var progress = progress
     var doneAt: Instant?

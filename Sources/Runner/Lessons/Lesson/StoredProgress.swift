@@ -22,7 +22,7 @@ struct StoredProgress: Equatable {
   }
 
   var progress = Progress()
-  var prompts: [LabLocation: PromptState] = [:]
+  var prompts: [CommandMachine: ShellSessionState] = [:]
 
   init() {}
 
@@ -42,12 +42,12 @@ struct StoredProgress: Equatable {
       var files = FileTree()
       files.archive(&archive)
       if !archive.isValid { return }
-      var state = PromptState()
+      var state = ShellSessionState()
       state.files = files == FileTree() ? nil : files
       state.directory = prompt["directory"].string
       state.variables = prompt["variables"].string ?? ""
       state.functions = prompt["functions"].strings
-      prompts[prompt["node"].string.map(LabLocation.node) ?? .laptop] = state
+      prompts[prompt["node"].string.map(CommandMachine.node) ?? .laptop] = state
     }
   }
 
@@ -57,12 +57,12 @@ struct StoredProgress: Equatable {
     let prompts = states.map { place, prompt -> JSON in
       [
         "node": place == .laptop ? .null : .string(place.name), "directory": prompt.directory.map(JSON.string) ?? .null,
-        "variables": .string(prompt.variables), "functions": .strings(prompt.functions),
+        "variables": .string(prompt.variables), "functions": .stringArray(prompt.functions),
       ]
     }
     let kept: JSON = [
       "book": .string(progress.lesson), "done": .array(progress.done.map { .int(Int64($0)) }),
-      "printed": .array(progress.printed.map { [.int(Int64($0)), .strings($1)] }), "seats": .array(prompts),
+      "printed": .array(progress.printed.map { [.int(Int64($0)), .stringArray($1)] }), "seats": .array(prompts),
       "instants": .array(progress.instants.map { [.int(Int64($0)), .int($1.nanoseconds)] }),
       ProgressFileHistory.instantKey: .int(instant.nanoseconds),
     ]

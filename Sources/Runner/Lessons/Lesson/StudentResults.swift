@@ -94,7 +94,7 @@ package struct StudentResults: Equatable, Sendable {
   }
 
   private var stored: JSON {
-    let own = [JSON.Field("incomplete", .bool(isIncomplete)), JSON.Field("notices", .strings(notices))]
+    let own = [JSON.Field("incomplete", .bool(isIncomplete)), JSON.Field("notices", .stringArray(notices))]
     return .object((json.fields ?? []) + own)
   }
 
@@ -114,7 +114,7 @@ package struct StudentResults: Equatable, Sendable {
   }
 
   /// Updates the results file, repairing it if needed. It takes a lock, since each open dashboard page has a process.
-  package static func update(of folder: LabFolder, _ change: (inout StudentResults) -> Void) throws(LabError) {
+  package static func updateStoredResults(in folder: LabFolder, using change: (inout StudentResults) -> Void) throws(LabError) {
     // If the lab's folder does not exist, no dashboard page is open, and no lock is needed.
     let lock = Files.isFolder(folder.absolutePath) ? try FileLock(waitingFor: folder.absolutePath) : nil
     defer { withExtendedLifetime(lock) {} }
@@ -156,24 +156,24 @@ package struct StudentResults: Equatable, Sendable {
     for check in lesson.document.checks { updateResult(exercise: check.name) { _ in } }
   }
 
-  mutating func recordCheckResult(_ finding: CheckResult) {
-    if !finding.isPassed {
-      failingExercise = finding.name
-    } else if failingExercise == finding.name {
+  mutating func recordCheckResult(_ checkResult: CheckResult) {
+    if !checkResult.isPassed {
+      failingExercise = checkResult.name
+    } else if failingExercise == checkResult.name {
       failingExercise = ""
     }
-    updateResult(exercise: finding.name) {
+    updateResult(exercise: checkResult.name) {
       $0.checkCount += 1
-      $0.isPassed = $0.isPassed || finding.isPassed
-      $0.failure = finding.failures.map(\.message).joined(separator: " ")
+      $0.isPassed = $0.isPassed || checkResult.isPassed
+      $0.failure = checkResult.failures.map(\.message).joined(separator: " ")
     }
   }
 
-  mutating func recordSolutionUse(of name: String) {
+  mutating func recordSolutionUse(forExercise name: String) {
     updateResult(exercise: name) { if !$0.isPassed { $0.usedSolution = true } }
   }
 
-  private mutating func updateResult(exercise name: String, _ change: (inout Exercise) -> Void) {
+  private mutating func updateResult(exercise name: String, using change: (inout Exercise) -> Void) {
     let known = exercises.firstIndex { $0.lesson == lesson && $0.name == name }
     if known == nil { exercises.append(Exercise(lesson: lesson, name: name)) }
     change(&exercises[known ?? exercises.count - 1])
@@ -196,7 +196,7 @@ extension LiveLabSession {
     guard backend.plan.isConfined else { return }
     let next = nextItem
     do {
-      try StudentResults.update(of: backend.folder) {
+      try StudentResults.updateStoredResults(in: backend.folder) {
         $0.activeAt = WallClock.system.date().unixNanoseconds / 1_000_000_000
         $0.section = lesson?.document.sections.last { $0.firstItem <= next }?.title ?? ""
         change(&$0)

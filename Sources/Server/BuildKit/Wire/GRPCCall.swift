@@ -54,7 +54,7 @@ final class GRPCCall {
     connection?.finish(self, trailers: error?.trailers ?? [HTTPHeader("grpc-status", "0")])
   }
 
-  func cancel(_ error: GRPCError) { connection?.reset(self, error) }
+  func cancel(_ error: GRPCError) { connection?.reset(self, error: error) }
 
   func receive(_ bytes: ByteBuffer) {
     unread.writeImmutableBuffer(bytes)

@@ -45,7 +45,7 @@ public final class GRPCConnection {
     isClosed = true
     write = { _ in }
     self.hangUp = {}
-    for call in calls.values { endCall(call, .canceled) }
+    for call in calls.values { endCall(call, error: .canceled) }
     hangUp()
   }
 
@@ -59,7 +59,7 @@ public final class GRPCConnection {
     while !isClosed, let frame = try? channel.readInbound(as: HTTP2Frame.self) { handleFrame(frame) }
     flush()
     do { try channel.throwIfErrorCaught() } catch let error as NIOHTTP2Errors.StreamError {
-      if let call = calls[error.streamID] { endCall(call, .canceled) }
+      if let call = calls[error.streamID] { endCall(call, error: .canceled) }
     } catch { close() }
   }
 
@@ -70,7 +70,7 @@ public final class GRPCConnection {
       let headers = content.headers.map { HTTPHeader($0.name, $0.value) }
       if let serve, Int(stream) > lastStream {
         send([HTTPHeader(":status", "200"), Self.contentType], on: stream)
-        serve(registerCall(stream, headers))
+        serve(registerCall(on: stream, headers: headers))
       }
       if content.endStream { handleEnd(of: stream, trailers: headers) }
     case .data(let content):
@@ -79,29 +79,29 @@ public final class GRPCConnection {
       if size > 0 { send(.windowUpdate(windowSizeIncrement: size), on: .rootStream) }
       calls[stream]?.receive(bytes)
       if content.endStream { handleEnd(of: stream, trailers: []) }
-    case .rstStream: if let call = calls[stream] { endCall(call, .canceled) }
+    case .rstStream: if let call = calls[stream] { endCall(call, error: .canceled) }
     default: break
     }
   }
 
   private func handleEnd(of stream: HTTP2StreamID, trailers: [HTTPHeader]) {
     guard let call = calls[stream] else { return }
-    if serve == nil { reset(call, GRPCError(trailers: trailers)) } else { call.onEndOfInput() }
+    if serve == nil { reset(call, error: GRPCError(trailers: trailers)) } else { call.onEndOfInput() }
   }
 
   // MARK: Calls
 
   /// Calls a method of the peer. The metadata must fit into one frame (`GRPCCall.headerLimit`).
-  func startCall(_ method: String, _ metadata: [HTTPHeader] = []) -> GRPCCall {
+  func startCall(method: String, metadata: [HTTPHeader] = []) -> GRPCCall {
     let usual = [
       (":method", "POST"), (":scheme", "http"), (":path", method), (":authority", "localhost"), ("te", "trailers"),
     ]
-    let call = registerCall(HTTP2StreamID(lastStream + 2), usual.map(HTTPHeader.init) + [Self.contentType] + metadata)
+    let call = registerCall(on: HTTP2StreamID(lastStream + 2), headers: usual.map(HTTPHeader.init) + [Self.contentType] + metadata)
     send(call.headers, on: call.stream)
     return call
   }
 
-  private func registerCall(_ stream: HTTP2StreamID, _ headers: [HTTPHeader]) -> GRPCCall {
+  private func registerCall(on stream: HTTP2StreamID, headers: [HTTPHeader]) -> GRPCCall {
     let call = GRPCCall(on: self, stream: stream, headers: headers)
     calls[stream] = call
     lastStream = Int(stream)
@@ -112,16 +112,16 @@ public final class GRPCConnection {
   func finish(_ call: GRPCCall, trailers: [HTTPHeader]) {
     if serve == nil { return send(.data(.init(data: .byteBuffer(ByteBuffer()), endStream: true)), on: call.stream) }
     send(trailers, on: call.stream, isLast: true)
-    endCall(call, nil)
+    endCall(call, error: nil)
   }
 
   /// Cancels a call immediately with RST_STREAM.
-  func reset(_ call: GRPCCall, _ error: GRPCError?) {
+  func reset(_ call: GRPCCall, error: GRPCError?) {
     send(.rstStream(.cancel), on: call.stream)
-    endCall(call, error)
+    endCall(call, error: error)
   }
 
-  private func endCall(_ call: GRPCCall, _ error: GRPCError?) { calls.removeValue(forKey: call.stream)?.end(error) }
+  private func endCall(_ call: GRPCCall, error: GRPCError?) { calls.removeValue(forKey: call.stream)?.end(error) }
 
   // MARK: Sending
 

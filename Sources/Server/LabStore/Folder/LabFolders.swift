@@ -49,14 +49,14 @@ public struct LabFolders: Sendable {
   }
 
   /// Returns the folder for the lab with this name, whether or not the lab exists.
-  public func lab(_ name: String) -> LabFolder { LabFolder(folders: self, name: name) }
+  public func labFolder(named name: String) -> LabFolder { LabFolder(folders: self, name: name) }
 
   /// The existing labs, sorted by name.
-  public var labs: [LabFolder] { Files.names(in: state).map(lab).filter(\.exists) }
+  public var labs: [LabFolder] { Files.visibleEntryNames(in: state).map(labFolder).filter(\.exists) }
 
   /// Returns the lab with this name, or throws an error that lists the existing labs.
-  public func existingLab(_ name: String) throws(LabError) -> LabFolder {
-    let folder = lab(name)
+  public func existingLab(named name: String) throws(LabError) -> LabFolder {
+    let folder = labFolder(named: name)
     if folder.exists { return folder }
     try checkReadable()
     try Files.checkReadable(folder.path)
@@ -85,15 +85,15 @@ public struct LabFolders: Sendable {
   public func lock() throws(LabError) -> FileLock {
     let lock = try FileLock(waitingFor: state + "/.lock")
     // A leftover that cannot be removed must not block other labs. Creating a lab with its name reports the error.
-    for name in Files.names(in: state) { try? lab(name).removeIfAbandonedCopy(under: lock) }
+    for name in Files.visibleEntryNames(in: state) { try? labFolder(named: name).removeIfAbandonedCopy(under: lock) }
     return lock
   }
 
   /// Returns the first loopback block, from 127.99.0.0/16 up, that is not in `tried`, belongs to no lab and has no
   /// listener.
-  public func findFreeLoopbackBlock(besides tried: Set<Int> = []) throws(LabError) -> Int {
+  public func findFreeLoopbackBlock(excluding tried: Set<Int> = []) throws(LabError) -> Int {
     let taken = tried.union(labs.compactMap { try? $0.readPlan().block })
-    for block in 99..<255 where !taken.contains(block) && Loopback.isFree(block: block) {
+    for block in 99..<255 where !taken.contains(block) && LoopbackAddresses.isAddressBlockFree(secondOctet: block) {
       return block
     }
     throw .refused("no block of loopback addresses from 127.99.0.0/16 to 127.254.0.0/16 is free.")
@@ -194,12 +194,12 @@ public struct LabFolder: Sendable {
 
   /// Throws unless the lab has a machine with this name. Machines that were added after creation count.
   public func checkMachineExists(_ name: String) throws(LabError) {
-    if !Files.isSocket(sockets.nodeSocketPath(name)) { _ = try readPlan().index(of: name) }
+    if !Files.isSocket(sockets.nodeSocketPath(forNode: name)) { _ = try readPlan().nodeIndex(named: name) }
   }
 
   /// Returns the `DOCKER_HOST` value for the engine on this lab's simulated client machine, which is not a swarm node.
-  public func laptopHost() throws(LabError) -> String {
-    sockets.dockerHost(LabSockets.laptopName(besides: try readPlan().nodes.map(\.name)))
+  public func clientMachineDockerHost() throws(LabError) -> String {
+    sockets.dockerHost(forNode: LabSockets.clientMachineName(avoiding: try readPlan().nodes.map(\.name)))
   }
 
   /// The lab's sockets, at the path that its server chose, even if this process's environment selects another.
@@ -259,7 +259,7 @@ public struct LabFolder: Sendable {
   ///
   /// `listen` must open the control socket, which shows other processes that the folder is in use.
   package func createSocketFolder<T>(
-    _ plan: LabPlan, listen: (LabSockets) throws(LabError) -> T
+    for plan: LabPlan, listen: (LabSockets) throws(LabError) -> T
   ) throws(LabError) -> (LabSockets, T) {
     try Files.makeFolder(folders.runtime)
     let lock = try FileLock(waitingFor: folders.runtime)
@@ -268,7 +268,7 @@ public struct LabFolder: Sendable {
     for number in 1..<100 {
       let wanted = LabSockets(folder: folders.runtime + "/" + name + (number == 1 ? "" : "-\(number)"))
       try wanted.checkPathLengths(plan)
-      if try !wanted.claim(for: self, plan) { continue }
+      if try !wanted.claimFolder(for: self, plan: plan) { continue }
       try Files.write(Array(wanted.folder.utf8), to: socketsPointerPath)
       return (wanted, try listen(wanted))
     }

@@ -17,10 +17,10 @@ public enum LabFormat {
   public static let current = BuildInfo.folderFormat
 
   /// Returns the first line for a file of this kind, such as `swarmlab journal 2`.
-  static func headerLine(_ kind: String) -> [UInt8] { Array("swarmlab \(kind) \(current)\n".utf8) }
+  static func headerLine(forFileKind kind: String) -> [UInt8] { Array("swarmlab \(kind) \(current)\n".utf8) }
 
   /// Checks a file's first line for the kind and a known format, and returns the offset of the content.
-  static func validateHeaderLine(_ bytes: [UInt8], is kind: String, _ path: String) throws(LabError) -> Int {
+  static func validateHeaderLine(in bytes: [UInt8], fileKind kind: String, path: String) throws(LabError) -> Int {
     let beginning = Array("swarmlab \(kind) ".utf8)
     guard bytes.starts(with: beginning), let end = bytes.prefix(beginning.count + 8).firstIndex(of: 0x0A),
       let format = Int(String(decoding: bytes[beginning.count..<end], as: UTF8.self))

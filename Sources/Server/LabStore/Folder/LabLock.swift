@@ -60,7 +60,7 @@ public final class LabLock: Sendable {
 
   /// Returns the lock inherited from the parent process, or nil if this process was not started by `up`.
   public static func inherited(_ folder: LabFolder) -> LabLock? {
-    guard let lock = FileLock(inherited: descriptor), lock.refersTo(folder.pidPath) else { return nil }
+    guard let lock = FileLock(inherited: descriptor), lock.refersToFile(atPath: folder.pidPath) else { return nil }
     return LabLock(lock)
   }
 
@@ -72,15 +72,15 @@ public final class LabLock: Sendable {
 
   /// Writes this process's ID and the lab's status to the lock file. Returns false if the write fails.
   @discardableResult
-  package func writeStatus(_ standing: LabStatus) -> Bool {
-    lock.replaceContents(standing == .running ? "\(CurrentProcess.pid)" : "\(CurrentProcess.pid) \(standing.rawValue)")
+  package func writeStatus(_ newStatus: LabStatus) -> Bool {
+    lock.replaceContents(with: newStatus == .running ? "\(CurrentProcess.pid)" : "\(CurrentProcess.pid) \(newStatus.rawValue)")
   }
 }
 
 extension LabFolder {
   /// The process that holds the lab's lock, or nil if the lab is unlocked.
   public var holder: LabLockOwner? {
-    if !FileLock.isHeld(pidPath) { return nil }
+    if !FileLock.isHeld(atPath: pidPath) { return nil }
     let text = String(decoding: (try? Files.read(pidPath)) ?? [], as: UTF8.self)
     let words = text.prefix { $0 != "\n" }.split(separator: " ")
     // Servers of older builds write only their process ID, whatever their status.
@@ -111,7 +111,7 @@ extension LabFolder {
     #else
       let descriptors = "/proc/\(pid)/fd"
       guard let lock = FileIdentity(at: pidPath) else { return false }
-      return Files.names(in: descriptors).contains { FileIdentity(at: descriptors + "/" + $0) == lock }
+      return Files.visibleEntryNames(in: descriptors).contains { FileIdentity(at: descriptors + "/" + $0) == lock }
     #endif
   }
 }

@@ -80,14 +80,14 @@ public struct LabPlan: Sendable, Equatable {
   }
 
   /// Returns the index of the node with this name.
-  public func index(of name: String) throws(LabError) -> Int {
+  public func nodeIndex(named name: String) throws(LabError) -> Int {
     if let index = nodes.firstIndex(where: { $0.name == name }) { return index }
     throw .unknownNode(name, lab: self.name, known: nodes.map(\.name))
   }
 
   /// Returns the loopback address on the user's machine at which the node with this index can be reached.
   public func loopbackAddress(of node: Int) -> String {
-    Loopback.isSingleAddress ? Loopback.localhost : "127.\(block).\(node / 250).\(1 + node % 250)"
+    LoopbackAddresses.isSingleAddress ? LoopbackAddresses.localhost : "127.\(block).\(node / 250).\(1 + node % 250)"
   }
 }
 
@@ -157,12 +157,12 @@ extension LabPlan {
     guard let document = try? JSON.parse(bytes), let name = document["name"].string,
       let seed = document["seed"].string.flatMap({ UInt64($0) }), let managers = document["managers"].int,
       let speed = document["speed"].double, let block = document["block"].int, let nodes = document["nodes"].array,
-      (0...Int64(nodes.count)).contains(managers), (0...255).contains(block), ClockLimits.speeds.contains(speed)
+      (0...Int64(nodes.count)).contains(managers), (0...255).contains(block), ClockCommandLimits.speeds.contains(speed)
     else { return nil }
     var read: [Node] = []
     for node in nodes {
       guard let name = node["name"].string, let address = node["address"].string,
-        let daemon = try? DaemonFlags((node["dockerd"].array ?? []).compactMap(\.string), isLenient: true)
+        let daemon = try? DaemonFlags(arguments: (node["dockerd"].array ?? []).compactMap(\.string), isLenient: true)
       else { return nil }
       read.append(Node(name: name, address: address, daemon: daemon))
     }
@@ -202,7 +202,7 @@ public struct NodeAddressAllocator: Sendable {
   }
 
   /// Returns the address of the node with this index.
-  public func address(_ index: Int) throws(LabError) -> String {
+  public func address(forNodeAt index: Int) throws(LabError) -> String {
     let offset = (subnet.count >= 256 ? 100 : 1) + UInt64(index)
     if offset >= subnet.count - 1 {
       throw .malformed("subnet \(text) has no room for \(index + 1) nodes: give a wider one with --subnet.")

@@ -20,12 +20,12 @@ public struct LabSockets: Sendable {
   package var page: String { folder + "/" + LabSockets.pageName }
   package var proxy: String { folder + "/" + LabSockets.proxyName }
   /// Returns the path of a node's Engine API socket.
-  public func nodeSocketPath(_ name: String) -> String { folder + "/" + name + ".sock" }
+  public func nodeSocketPath(forNode name: String) -> String { folder + "/" + name + ".sock" }
   /// Returns the `DOCKER_HOST` value for a node's Engine API socket.
-  public func dockerHost(_ name: String) -> String { "unix://" + nodeSocketPath(name) }
+  public func dockerHost(forNode name: String) -> String { "unix://" + nodeSocketPath(forNode: name) }
 
   /// Returns a name for the simulated client machine and its socket that differs from all the given node names.
-  package static func laptopName(besides nodes: [String]) -> String {
+  package static func clientMachineName(avoiding nodes: [String]) -> String {
     ["host", "laptop", "laptop.docker"].first { !nodes.contains($0) } ?? "host.docker"
   }
 
@@ -36,7 +36,7 @@ public struct LabSockets: Sendable {
 
   /// Rejects socket paths that are too long. The system's limit is 107 bytes, and the real CLI panics beyond it.
   func checkPathLengths(_ plan: LabPlan) throws(LabError) {
-    let paths = plan.nodes.map { nodeSocketPath($0.name) } + [control]
+    let paths = plan.nodes.map { nodeSocketPath(forNode: $0.name) } + [control]
     if let longest = paths.max(by: { $0.utf8.count < $1.utf8.count }), longest.utf8.count > 100 {
       throw .pathTooLong(longest)
     }
@@ -89,15 +89,15 @@ public struct LabSockets: Sendable {
   }
 
   /// Whether a server is listening on the control socket in this folder.
-  private var isServed: Bool { SocketProbe.isListening(control) }
+  private var isServed: Bool { UnixSocketChecker.isListening(control) }
 
   /// Claims the folder for this lab and removes stale sockets.
   ///
   /// Returns false if a lab of the same name in another home owns the folder, or if other files use the socket names.
-  package func claim(for lab: LabFolder, _ plan: LabPlan) throws(LabError) -> Bool {
+  package func claimFolder(for lab: LabFolder, plan: LabPlan) throws(LabError) -> Bool {
     let names = LabSockets.socketNames(plan)
     if Files.exists(folder) {
-      if !Files.isOwnFolder(folder) || isServed { return false }
+      if !Files.isFolderOwnedByCurrentUser(folder) || isServed { return false }
       if let mark = OwnerMarker(at: markPath) {
         if !mark.identifiesLab(lab) && mark.ownerExists { return false }
         _ = try removeSockets(mark.names)
@@ -107,7 +107,7 @@ public struct LabSockets: Sendable {
     }
     try Files.makeFolder(folder)
     let wanted = Set(names)
-    if Files.allNames(in: folder).contains(where: wanted.contains) { return false }
+    if Files.allEntryNames(in: folder).contains(where: wanted.contains) { return false }
     try Files.write(OwnerMarker(lab: lab, names: names).bytes, to: markPath, synced: false)
     return true
   }
@@ -135,7 +135,7 @@ public struct LabSockets: Sendable {
   /// Removes the sockets with these names, and then the marker file and the folder if no other files remain.
   private func removeSockets(_ names: [String]) throws(LabError) -> LeftoverFolder? {
     for name in names where Files.isSocket(folder + "/" + name) { try Files.removeFile(folder + "/" + name) }
-    let others = Files.allNames(in: folder).filter { folder + "/" + $0 != markPath }
+    let others = Files.allEntryNames(in: folder).filter { folder + "/" + $0 != markPath }
     if !others.isEmpty { return LeftoverFolder(folder: folder, names: others.sorted()) }
     try Files.removeFile(markPath)
     return try Files.removeEmptyFolder(folder)
@@ -148,7 +148,7 @@ extension LabFolders {
 }
 
 /// Checks whether a process listens on a Unix socket.
-package enum SocketProbe {
+package enum UnixSocketChecker {
   /// Returns false only if the system confirms that nothing listens at the path.
   package static func isListening(_ path: String) -> Bool {
     #if canImport(Darwin)

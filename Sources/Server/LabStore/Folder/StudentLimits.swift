@@ -16,7 +16,7 @@ package enum StudentLimits {
   /// with its parent.
   package static func limitProcess(for plan: LabPlan, isServer: Bool = false) {
     if !plan.isConfined { return }
-    ResourceGuard.start(memoryBytes: 256 << 20, cpuPercent: 25, burstSeconds: 5, endsWithParent: !isServer)
+    ProcessResourceLimiter.start(memoryBytes: 256 << 20, cpuPercent: 25, burstSeconds: 5, endsWithParent: !isServer)
   }
 
   static func applyEngineLimits(_ engine: inout EngineConfig) {

@@ -28,7 +28,7 @@ package final class BlobStore {
   var collected: [[UInt8]: [UInt8]]?
 
   /// Creates a store. The folder is created when the first blob is written.
-  package init(_ folder: String, comeAgain: Bool = false) {
+  package init(_ folder: String, retainsWhileInUse comeAgain: Bool = false) {
     self.folder = folder
     self.comeAgain = comeAgain
   }
@@ -43,7 +43,7 @@ package final class BlobStore {
     let place = bytes.withUnsafeBytes { $0.baseAddress }
     let digest = place.flatMap { known[$0]?.digest } ?? SHA256.digest(bytes)
     if let place { known[place] = comeAgain ? (bytes, digest) : nil }
-    let path = blobPath(digest)
+    let path = blobPath(forDigest: digest)
     if used.contains(digest) { return digest }
     if collected != nil {
       collected?[digest] = bytes
@@ -59,8 +59,8 @@ package final class BlobStore {
   /// Reads and verifies the blob with this digest.
   package func get(_ digest: [UInt8]) throws(LabError) -> [UInt8] {
     damaged.insert(digest)
-    let bytes = try Files.read(blobPath(digest))
-    if SHA256.digest(bytes) != digest { throw .damaged(blobPath(digest), why: "its content does not match its digest") }
+    let bytes = try Files.read(blobPath(forDigest: digest))
+    if SHA256.digest(bytes) != digest { throw .damaged(blobPath(forDigest: digest), why: "its content does not match its digest") }
     damaged.remove(digest)
     used.insert(digest)
     if comeAgain, let place = bytes.withUnsafeBytes({ $0.baseAddress }) { known[place] = (bytes, digest) }
@@ -68,13 +68,13 @@ package final class BlobStore {
   }
 
   /// Stores a backup copy of a blob, for use if the first is damaged.
-  func writeBackupCopy(_ bytes: [UInt8], _ digest: [UInt8]) throws(LabError) {
-    let copy = blobPath(digest) + BlobStore.copySuffix
+  func writeBackupCopy(of bytes: [UInt8], digest: [UInt8]) throws(LabError) {
+    let copy = blobPath(forDigest: digest) + BlobStore.copySuffix
     if collected == nil, Files.size(of: copy) != bytes.count { try Files.write(bytes, to: copy, synced: false) }
   }
 
   /// Returns the error-correcting code of the blob with this digest.
-  package func repairCode(of bytes: [UInt8], _ digest: [UInt8]) -> ErrorCorrectingChecksum {
+  package func repairCode(of bytes: [UInt8], digest: [UInt8]) -> ErrorCorrectingChecksum {
     let code = codes[digest] ?? ErrorCorrectingChecksum(of: bytes)
     codes[digest] = code
     return code
@@ -114,17 +114,17 @@ package final class BlobStore {
 
   /// Deletes blobs that no record refers to any more.
   package func remove(_ digests: Set<[UInt8]>) {
-    for digest in digests { for suffix in ["", BlobStore.copySuffix] { try? Files.remove(blobPath(digest) + suffix) } }
+    for digest in digests { for suffix in ["", BlobStore.copySuffix] { try? Files.remove(blobPath(forDigest: digest) + suffix) } }
     known = known.filter { !digests.contains($0.value.digest) }
   }
 
   /// Deletes all files that are not in `used`, such as those left by a killed server.
   package func removeUnused() {
     let names = Set(used.map(hexText).flatMap { [$0, $0 + BlobStore.copySuffix] })
-    for name in Files.names(in: folder) where !names.contains(name) { try? Files.remove(folder + "/" + name) }
+    for name in Files.visibleEntryNames(in: folder) where !names.contains(name) { try? Files.remove(folder + "/" + name) }
   }
 
-  package func blobPath(_ digest: [UInt8]) -> String { folder + "/" + hexText(digest) }
+  package func blobPath(forDigest digest: [UInt8]) -> String { folder + "/" + hexText(digest) }
 }
 
 /// A placeholder type for testing whether an array's storage is uniquely referenced. `AnyObject` does not work,

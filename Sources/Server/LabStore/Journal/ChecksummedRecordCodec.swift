@@ -54,7 +54,7 @@ struct ChecksummedRecordCodec {
   /// Not inlined: where a caller ignores the record, Swift 6.3's optimiser frees the array before it has filled it.
   @inline(never) mutating func next() -> ReadResult {
     if offset == bytes.count { return .end }
-    if let content = verifiedContentRange(at: offset, length: readUInt32(offset)) {
+    if let content = verifiedContentRange(at: offset, length: readUInt32(at: offset)) {
       offset = content.upperBound
       return .record(Array(bytes[content]))
     }
@@ -66,7 +66,7 @@ struct ChecksummedRecordCodec {
     return hasRecordLater ? .damage : .torn
   }
 
-  private func readUInt32(_ index: Int) -> UInt32 {
+  private func readUInt32(at index: Int) -> UInt32 {
     index + 4 > bytes.count ? .max : bytes[index..<index + 4].reduce(0) { $0 << 8 | UInt32($1) }
   }
 
@@ -74,13 +74,13 @@ struct ChecksummedRecordCodec {
     let start = offset + ChecksummedRecordCodec.headSize
     guard start <= bytes.count, Int(length) <= bytes.count - start else { return nil }
     let content = start..<start + Int(length)
-    return UInt32(truncatingIfNeeded: FNV.hash(bytes[content])) == readUInt32(offset + 4) ? content : nil
+    return UInt32(truncatingIfNeeded: FNV.hash(bytes[content])) == readUInt32(at: offset + 4) ? content : nil
   }
 
   /// Returns the record at the offset if its only defect is one flipped bit in the length, checksum or content.
   private func repairedContent() -> (content: [UInt8], end: Int)? {
-    let length = readUInt32(offset)
-    let check = readUInt32(offset + 4)
+    let length = readUInt32(at: offset)
+    let check = readUInt32(at: offset + 4)
     for bit in 0..<UInt32(32) {
       if let content = verifiedContentRange(at: offset, length: length ^ 1 << bit), !content.isEmpty {
         return (Array(bytes[content]), content.upperBound)
@@ -109,11 +109,11 @@ struct ChecksummedRecordCodec {
 
   /// Whether more data follows the bad record. A crash tears only the last record, so this means damage.
   private var hasRecordLater: Bool {
-    let length = Int(readUInt32(offset))
+    let length = Int(readUInt32(at: offset))
     if length < bytes.count - offset - ChecksummedRecordCodec.headSize { return true }
     for start in offset + 1..<min(bytes.count, offset + ChecksummedRecordCodec.searchLimit)
-    where readUInt32(start) <= ChecksummedRecordCodec.repairLimit {
-      if let content = verifiedContentRange(at: start, length: readUInt32(start)), content.count > 2 { return true }
+    where readUInt32(at: start) <= ChecksummedRecordCodec.repairLimit {
+      if let content = verifiedContentRange(at: start, length: readUInt32(at: start)), content.count > 2 { return true }
     }
     return false
   }

@@ -65,7 +65,7 @@ package final class Journal {
   private var buffered: [UInt8] = []
 
   /// Creates a new journal, replacing any existing file.
-  init(creating path: String, bodies: BlobStore, _ header: JournalHeader) throws(LabError) {
+  init(creating path: String, bodies: BlobStore, header: JournalHeader) throws(LabError) {
     self.path = path
     self.bodies = bodies
     var archive = Archive()
@@ -73,7 +73,7 @@ package final class Journal {
     archive.field(&header.build)
     archive.field(&header.seed)
     archive.field(&header.epoch)
-    let beginning = LabFormat.headerLine("journal") + ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
+    let beginning = LabFormat.headerLine(forFileKind: "journal") + ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
     try Files.write(beginning, to: path)
     length = beginning.count
     file = open(path, O_RDWR | O_APPEND | O_CLOEXEC)
@@ -88,7 +88,7 @@ package final class Journal {
     if file < 0 { throw .system(doing: "write", path, errno) }
     if ftruncate(file, off_t(end)) != 0 { throw .system(doing: "write", path, errno) }
     length = end
-    bodyBytes = bodies.used.reduce(0) { $0 + Files.size(of: bodies.blobPath($1)) }
+    bodyBytes = bodies.used.reduce(0) { $0 + Files.size(of: bodies.blobPath(forDigest: $1)) }
   }
 
   deinit { close(file) }
@@ -124,7 +124,7 @@ package final class Journal {
   func flush() throws(LabError) {
     if buffered.isEmpty { return }
     defer { buffered.removeAll(keepingCapacity: buffered.count <= 1 << 20) }
-    if !Files.writeAll(file, buffered) {
+    if !Files.writeAll(toDescriptor: file, bytes: buffered) {
       let failure = errno
       ftruncate(file, off_t(length))
       throw .system(doing: "write", path, failure)
@@ -157,7 +157,7 @@ package final class Journal {
   }
 
   /// Replaces everything from an offset on with these encoded records.
-  func replaceRecords(from start: Int, by records: [UInt8]) throws(LabError) {
+  func replaceRecords(from start: Int, with records: [UInt8]) throws(LabError) {
     if ftruncate(file, off_t(start)) != 0 { throw .system(doing: "write", path, errno) }
     length = start
     buffered = records
@@ -167,8 +167,8 @@ package final class Journal {
   }
 
   /// Returns whether any record from an offset on is damaged, even by one bit. Bodies are not checked.
-  static func hasDamage(_ path: String, from start: Int) -> Bool {
-    guard let bytes = try? Files.read(path), let first = try? LabFormat.validateHeaderLine(bytes, is: "journal", path)
+  static func hasDamage(atPath path: String, from start: Int) -> Bool {
+    guard let bytes = try? Files.read(path), let first = try? LabFormat.validateHeaderLine(in: bytes, fileKind: "journal", path: path)
     else {
       return false
     }
@@ -179,12 +179,12 @@ package final class Journal {
 
   /// Reads a journal from an offset on, by default from its first record.
   package static func read(_ path: String, bodies: BlobStore, from start: Int = 0) throws(LabError) -> Contents {
-    try read(Files.read(path), of: path, bodies: bodies, from: start)
+    try parse(Files.read(path), path: path, bodies: bodies, from: start)
   }
 
   /// Parses bytes that were read from the journal at `path`.
-  static func read(_ bytes: [UInt8], of path: String, bodies: BlobStore, from start: Int) throws(LabError) -> Contents {
-    let headingEnd = try LabFormat.validateHeaderLine(bytes, is: "journal", path)
+  static func parse(_ bytes: [UInt8], path: String, bodies: BlobStore, from start: Int) throws(LabError) -> Contents {
+    let headingEnd = try LabFormat.validateHeaderLine(in: bytes, fileKind: "journal", path: path)
     var frames = ChecksummedRecordCodec(bytes, from: headingEnd)
     guard case .record(let first) = frames.next() else { throw .damaged(path, why: "its header cannot be read") }
     var archive = Archive(reading: first)
@@ -222,12 +222,12 @@ extension Journal {
       archive.writeRequestID(id)
       archive.field(&node)
       request.archiveHead(&archive)
-      try encode(body: request.body, isApart: request.body.count >= BlobStore.minimumSize, into: &archive)
+      try encode(body: request.body, storesAsBlob: request.body.count >= BlobStore.minimumSize, into: &archive)
     case .bytes(let id, let bytes):
       kind = 2
       archive.field(&kind)
       archive.writeRequestID(id)
-      try encode(body: bytes, isApart: bytes.count > Journal.inlineChunkLimit, into: &archive)
+      try encode(body: bytes, storesAsBlob: bytes.count > Journal.inlineChunkLimit, into: &archive)
     case .closeWriting(let id):
       kind = 3
       archive.field(&kind)
@@ -263,7 +263,7 @@ extension Journal {
       archive.field(&kind)
       archive.field(&node)
       let body = changes.archived()
-      try encode(body: body, isApart: body.count >= BlobStore.minimumSize, into: &archive)
+      try encode(body: body, storesAsBlob: body.count >= BlobStore.minimumSize, into: &archive)
     }
   }
 
@@ -271,7 +271,7 @@ extension Journal {
   /// writing them.
   private static let inlineChunkLimit = 64 << 10
 
-  private func encode(body: [UInt8], isApart: Bool, into archive: inout Archive) throws(LabError) {
+  private func encode(body: [UInt8], storesAsBlob isApart: Bool, into archive: inout Archive) throws(LabError) {
     var isApart = isApart
     archive.field(&isApart)
     let usedBefore = bodies.used.count
@@ -297,9 +297,9 @@ extension Journal {
       var request = EngineRequest("", "")
       archive.field(&node)
       request.archiveHead(&archive)
-      request.body = try decodeBody(&archive, bodies)
+      request.body = try decodeBody(from: &archive, bodies: bodies)
       record.input = .request(id, node: node, request)
-    case 2: record.input = .bytes(id, try decodeBody(&archive, bodies))
+    case 2: record.input = .bytes(id, try decodeBody(from: &archive, bodies: bodies))
     case 3: record.input = .closeWriting(id)
     case 4: record.input = .hangUp(id)
     case 5:
@@ -321,19 +321,19 @@ extension Journal {
       var kept = RealEngineReportRecord()
       archive.field(&node)
       archive.field(&kept)
-      if let report = kept.report { record.input = .real(node: node, report) } else { archive.markBroken() }
+      if let report = kept.report { record.input = .real(node: node, report) } else { archive.markCorrupt() }
     case 9:
       var node = 0
       archive.field(&node)
-      guard let changes = FileChanges(archived: try decodeBody(&archive, bodies)) else { fallthrough }
+      guard let changes = FileChanges(archived: try decodeBody(from: &archive, bodies: bodies)) else { fallthrough }
       record.input = .files(node: node, changes)
-    default: archive.markBroken()
+    default: archive.markCorrupt()
     }
     if !archive.isValid { throw .damaged(path, why: "a record has an unknown type") }
     return record
   }
 
-  private static func decodeBody(_ archive: inout Archive, _ bodies: BlobStore) throws(LabError) -> [UInt8] {
+  private static func decodeBody(from archive: inout Archive, bodies: BlobStore) throws(LabError) -> [UInt8] {
     var isApart = false
     archive.field(&isApart)
     var stored: [UInt8] = []
@@ -363,7 +363,7 @@ extension EngineRequest {
   fileprivate mutating func archiveHead(_ archive: inout Archive) {
     archive.field(&method)
     archive.field(&target)
-    archive.list(&headers, HTTPHeader("", "")) {
+    archive.list(&headers, blank: HTTPHeader("", "")) {
       $0.field(&$1.name)
       $0.field(&$1.value)
     }

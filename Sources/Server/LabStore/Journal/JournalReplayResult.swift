@@ -43,7 +43,7 @@ package struct RecordedHistory {
     let start = try StateFile.read(folder + "/start", bodies: blobs)
     if let damage = start.damage { throw .refused(damage) }
     if let lost = start.lost.first { throw .refused("\(lost.path) is damaged or missing.") }
-    let kept = try start.decodeWorld(plan, folder + "/start")
+    let kept = try start.decodeWorld(plan: plan, path: folder + "/start")
     world = ServedSimulation(plan, from: kept, epoch: start.serverState.epoch)
     number = start.serverState.epoch
     startBodies = blobs.used
@@ -80,7 +80,7 @@ public struct JournalReplayResult: Sendable {
     }
     let world = past.world
     _ = try JournalReplayer(world: world, build: past.journal.header.build, report: report)
-      .run(past.journal.records, to: .zero)
+      .replay(past.journal.records, to: .zero)
     return JournalReplayResult(
       inputs: past.journal.records.count, end: world.now(), traceHash: world.traceHash(), seed: plan.seed,
       shortfall: past.journal.isFull ? RecordedHistory.journalFullNotice : nil)

@@ -15,7 +15,7 @@ package struct JournalReplayer {
   }
 
   /// The result of a replay.
-  package struct Outcome: Equatable {
+  package struct ReplaySummary: Equatable {
     /// The highest request number.
     package var lastRequest: UInt64 = 0
     /// The requests that were still open.
@@ -42,17 +42,17 @@ package struct JournalReplayer {
   /// Runs the simulation to the end of the journal, or to `reached` if that is later. Outputs are discarded.
   ///
   /// `openRequests` lists the requests that are in progress at the start.
-  package func run(
-    _ records: [JournalRecord], to reached: Instant, parting: DivergencePolicy = .refused, open: [RequestID] = []
-  ) throws(LabError) -> Outcome {
+  package func replay(
+    _ records: [JournalRecord], to reached: Instant, onDivergence divergencePolicy: DivergencePolicy = .refused, openRequests open: [RequestID] = []
+  ) throws(LabError) -> ReplaySummary {
     let began = WallClock.system.monotonic()
     var reportedAt = began
-    var outcome = Outcome()
+    var outcome = ReplaySummary()
     var open = Set(open)
     for (index, record) in records.enumerated() {
-      runEvents(to: record.instant, &open)
+      runEvents(to: record.instant, openRequests: &open)
       if outcome.divergedAt == nil, world.replayHash() != record.replayHash {
-        if parting == .refused { throw divergenceError(index, records.count) }
+        if divergencePolicy == .refused { throw divergenceError(inputIndex: index, inputCount: records.count) }
         outcome.divergedAt = index
       }
       world.accept(record.input)
@@ -67,19 +67,19 @@ package struct JournalReplayer {
         report("replaying the journal: \(100 * (index + 1) / records.count) %")
       }
     }
-    runEvents(to: max(reached, world.now()), &open)
+    runEvents(to: max(reached, world.now()), openRequests: &open)
     outcome.open = open.sorted()
     return outcome
   }
 
-  private func runEvents(to instant: Instant, _ open: inout Set<RequestID>) {
+  private func runEvents(to instant: Instant, openRequests open: inout Set<RequestID>) {
     while world.run(until: instant, atMost: 1_024) == 1_024 { watch() }
     watch()
     _ = world.drainRealActions()
     for output in world.drainOutputs() where output.isLast { open.remove(output.request) }
   }
 
-  private func divergenceError(_ index: Int, _ count: Int) -> LabError {
+  private func divergenceError(inputIndex index: Int, inputCount count: Int) -> LabError {
     let other =
       build == BuildInfo.identity
       ? "" : " It was written by another build (\(build); this one is \(BuildInfo.identity))."

@@ -119,14 +119,14 @@ package final class LabStore {
   /// matches.
   ///
   /// - Returns: The error that prevented storing the journal if only the state was stored; otherwise nil.
-  func replaceHistory(from start: Int, by records: [UInt8]) throws(LabError) -> LabError? {
+  func replaceJournalRecords(from start: Int, with records: [UInt8]) throws(LabError) -> LabError? {
     var marked = serverState
     marked.hasGap = true
     marked.journalEnd = start
     hasFailed = true
-    try state.writeFullState(marked, world.encodeFullState(), keeping: startBodies)
+    try state.writeFullState(serverState: marked, simulationState: world.encodeFullState(), keepingBlobs: startBodies)
     hasFailed = false
-    do { try journal.replaceRecords(from: start, by: records) } catch {
+    do { try journal.replaceRecords(from: start, with: records) } catch {
       markJournalGap()
       return error
     }
@@ -157,9 +157,9 @@ package final class LabStore {
     do throws(LabError) {
       for part in parts {
         if part.isWhole {
-          try state.writeFullState(part.serverState, part.pieces, keeping: startBodies)
+          try state.writeFullState(serverState: part.serverState, simulationState: part.pieces, keepingBlobs: startBodies)
         } else {
-          try state.appendChanges(part.serverState, part.pieces)
+          try state.appendChanges(serverState: part.serverState, changes: part.pieces)
         }
       }
       if synced { try state.sync() }

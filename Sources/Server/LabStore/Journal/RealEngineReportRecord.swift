@@ -45,7 +45,7 @@ public struct RealEngineReportRecord: Archivable {
       kind = 7
       process = id
       numbers = [Int(code), isOutOfMemory ? 1 : 0]
-    case .talked(let id, let order):
+    case .performedNetworkAction(let id, let order):
       process = id
       encode(order)
     }
@@ -83,7 +83,7 @@ public struct RealEngineReportRecord: Archivable {
   /// The decoded report, or nil if the record is invalid.
   public var report: RealEngineReport? {
     let numbers = numbers + [0, 0, 0, 0]
-    let socket = numbers[0] < 0 ? SocketNumber.accepted(~numbers[0]) : .own(numbers[0])
+    let socket = numbers[0] < 0 ? SocketNumber.accepted(~numbers[0]) : .outgoing(numbers[0])
     let target = SocketAddress(IPv4Address(raw: UInt32(clamping: numbers[1])), UInt16(clamping: numbers[2]))
     switch kind {
     case 1: return Image(archived: bytes).map { .image($0, name: text) }
@@ -94,13 +94,13 @@ public struct RealEngineReportRecord: Archivable {
     case 6: return .wrote(process, numbers[0] == 1 ? .output : .error, bytes)
     case 7: return .exited(process, code: Int32(clamping: numbers[0]), isOutOfMemory: numbers[1] == 1)
     case 8 where RealEngineReportRecord.questions.indices.contains(numbers[0]):
-      return .talked(process, .resolve(DNSLookup(text, RealEngineReportRecord.questions[numbers[0]])))
-    case 9: return .talked(process, .dial(socket, to: target, over: numbers[3] == 0 ? .tcp : .udp))
-    case 10: return .talked(process, .send(socket, bytes))
-    case 11: return .talked(process, .finish(socket))
-    case 12: return .talked(process, .close(socket))
-    case 13: return .talked(process, .reset(socket))
-    case 14: return .talked(process, .echo(numbers[0], to: target.ip, hops: numbers[2]))
+      return .performedNetworkAction(process, .resolve(DNSLookup(text, RealEngineReportRecord.questions[numbers[0]])))
+    case 9: return .performedNetworkAction(process, .dial(socket, to: target, over: numbers[3] == 0 ? .tcp : .udp))
+    case 10: return .performedNetworkAction(process, .send(socket, bytes))
+    case 11: return .performedNetworkAction(process, .finish(socket))
+    case 12: return .performedNetworkAction(process, .close(socket))
+    case 13: return .performedNetworkAction(process, .reset(socket))
+    case 14: return .performedNetworkAction(process, .echo(numbers[0], to: target.ip, hops: numbers[2]))
     default: return nil
     }
   }
@@ -108,7 +108,7 @@ public struct RealEngineReportRecord: Archivable {
   public mutating func archive(_ a: inout Archive) {
     a.field(&kind)
     a.field(&process)
-    a.list(&numbers, 0) { $0.field(&$1) }
+    a.list(&numbers, blank: 0) { $0.field(&$1) }
     a.field(&text)
     a.field(&bytes)
   }
@@ -117,7 +117,7 @@ public struct RealEngineReportRecord: Archivable {
 extension SocketNumber {
   fileprivate var signed: Int {
     switch self {
-    case .own(let number): number
+    case .outgoing(let number): number
     case .accepted(let number): ~number
     }
   }

@@ -89,13 +89,13 @@ package final class StateFile {
   package var needsCompaction: Bool { file < 0 || length > limit }
 
   /// Replaces the file with one that contains the whole state.
-  package func writeFullState(_ serverState: ServerState, _ whole: [[UInt8]], keeping others: Set<[UInt8]> = [])
+  package func writeFullState(serverState: ServerState, simulationState whole: [[UInt8]], keepingBlobs others: Set<[UInt8]> = [])
     throws(LabError)
   {
     let before = bodies.used
     bodies.resetUsage()
     var written = 0
-    let bytes = LabFormat.headerLine("disks") + (try encodeStateRecord(serverState, whole, isWhole: true, &written))
+    let bytes = LabFormat.headerLine(forFileKind: "disks") + (try encodeStateRecord(serverState: serverState, changes: whole, isFullState: true, bytesWritten: &written))
     try bodies.sync()
     writeLengthFile(length: 0, synced: true)
     try Files.write(bytes, to: path)
@@ -112,21 +112,21 @@ package final class StateFile {
   }
 
   /// Returns the file that `writeFullState` would write, and its blobs by digest.
-  static func encodeInMemory(_ serverState: ServerState, _ whole: [[UInt8]]) throws(LabError)
+  static func encodeInMemory(serverState: ServerState, simulationState whole: [[UInt8]]) throws(LabError)
     -> (file: [UInt8], blobs: [[UInt8]: [UInt8]])
   {
     let bodies = BlobStore("")
     bodies.collected = [:]
     var written = 0
-    let record = try StateFile("", bodies: bodies).encodeStateRecord(serverState, whole, isWhole: true, &written)
-    return (LabFormat.headerLine("disks") + record, bodies.collected ?? [:])
+    let record = try StateFile("", bodies: bodies).encodeStateRecord(serverState: serverState, changes: whole, isFullState: true, bytesWritten: &written)
+    return (LabFormat.headerLine(forFileKind: "disks") + record, bodies.collected ?? [:])
   }
 
   /// Appends a change record. It survives a killed process at once, and a power cut after `sync`.
-  package func appendChanges(_ serverState: ServerState, _ changes: [[UInt8]]) throws(LabError) {
+  package func appendChanges(serverState: ServerState, changes: [[UInt8]]) throws(LabError) {
     var written = 0
-    let bytes = try encodeStateRecord(serverState, changes, isWhole: false, &written)
-    if !Files.writeAll(file, bytes) {
+    let bytes = try encodeStateRecord(serverState: serverState, changes: changes, isFullState: false, bytesWritten: &written)
+    if !Files.writeAll(toDescriptor: file, bytes: bytes) {
       let failure = errno
       ftruncate(file, off_t(length))
       throw .system(doing: "write", path, failure)
@@ -146,7 +146,7 @@ package final class StateFile {
     isDirty = false
   }
 
-  private func encodeStateRecord(_ serverState: ServerState, _ changes: [[UInt8]], isWhole: Bool, _ written: inout Int)
+  private func encodeStateRecord(serverState: ServerState, changes: [[UInt8]], isFullState isWhole: Bool, bytesWritten written: inout Int)
     throws(LabError)
     -> [UInt8]
   {
@@ -162,8 +162,8 @@ package final class StateFile {
       var stored = isApart ? try bodies.put(piece) : piece
       if bodies.used.count > usedBefore { written += piece.count }
       // A lost change can be replayed from the journal, but the fields of the whole state need a backup.
-      if isApart && isFields && isWhole { try bodies.writeBackupCopy(piece, stored) }
-      var code = isApart ? bodies.repairCode(of: piece, stored) : ErrorCorrectingChecksum()
+      if isApart && isFields && isWhole { try bodies.writeBackupCopy(of: piece, digest: stored) }
+      var code = isApart ? bodies.repairCode(of: piece, digest: stored) : ErrorCorrectingChecksum()
       archive.field(&isApart, adding: &code)
       archive.field(&stored)
     }
@@ -175,7 +175,7 @@ package final class StateFile {
     let note = open(path + ".length", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
     if note < 0 { return }
     defer { close(note) }
-    _ = Files.writeAll(note, ChecksummedRecordCodec.encodeRecord([Array(String(length).padded(to: 20).utf8)]))
+    _ = Files.writeAll(toDescriptor: note, bytes: ChecksummedRecordCodec.encodeRecord([Array(String(length).padded(to: 20).utf8)]))
     if synced { fsync(note) }
   }
 }

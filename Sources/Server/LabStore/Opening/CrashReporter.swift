@@ -37,7 +37,7 @@ package enum CrashReporter {
     #if canImport(Darwin)
       action.__sigaction_u.__sa_handler = { CrashReporter.report($0) }
     #else
-      action.__sigaction_handler.sa_handler = { CrashReporter.report($0) }
+      action.__sigaction_handler.sa_handler = { CrashReporter.reportCrash(signal: $0) }
     #endif
     action.sa_flags = SA_ONSTACK | Int32(bitPattern: UInt32(SA_RESETHAND))
     for cause in causes { sigaction(cause.signal, &action, nil) }
@@ -76,23 +76,23 @@ package enum CrashReporter {
     if input.isChange { strcpy(lastChange, lastInput) }
   }
 
-  private static func report(_ signal: Int32) {
-    report(signal, to: 2)
-    if let path { report(signal, to: open(path, O_WRONLY | O_CREAT | O_APPEND, 0o600)) }
+  private static func reportCrash(signal: Int32) {
+    writeCrashReport(signal: signal, to: 2)
+    if let path { writeCrashReport(signal: signal, to: open(path, O_WRONLY | O_CREAT | O_APPEND, 0o600)) }
     raise(signal)
   }
 
-  private static func report(_ signal: Int32, to file: Int32) {
-    func put(_ text: StaticString) { write(file, text.utf8Start, text.utf8CodeUnitCount) }
-    put("the lab's server crashed with ")
+  private static func writeCrashReport(signal: Int32, to file: Int32) {
+    func writeText(_ text: StaticString) { write(file, text.utf8Start, text.utf8CodeUnitCount) }
+    writeText("the lab's server crashed with ")
     var index = 0
     while causes[index].signal != signal { index += 1 }
-    put(causes[index].words)
-    put("; last input: ")
+    writeText(causes[index].words)
+    writeText("; last input: ")
     write(file, lastInput, strlen(lastInput))
-    put("; last change: ")
+    writeText("; last change: ")
     write(file, lastChange, strlen(lastChange))
-    put("\n")
+    writeText("\n")
   }
 }
 

@@ -37,7 +37,7 @@ extension LabOpener {
 
 extension JournalInput {
   /// Converts a simulation input. Returns nil for the kinds of input that the journal stores in a different form.
-  fileprivate init?(_ input: Input) {
+  fileprivate init?(_ input: SimulationInput) {
     switch input {
     case .request(let id, let node, let request): self = .request(id, node: node.index, request)
     case .bytes(let id, let bytes): self = .bytes(id, bytes)

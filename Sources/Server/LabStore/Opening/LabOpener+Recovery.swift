@@ -74,17 +74,17 @@ extension LabOpener {
     for (content, isLatest) in [(state, state.damage == nil), (try readState(folder.startPath), false)] {
       var usable = content
       usable.changes = Array(content.changes.prefix { !$0.contains([]) })
-      guard !usable.changes.isEmpty, let kept = try? usable.decodeWorld(plan, folder.disksPath) else { continue }
+      guard !usable.changes.isEmpty, let kept = try? usable.decodeWorld(plan: plan, path: folder.disksPath) else { continue }
       remark("\(damage) \(aside)")
       if !isLatest || usable.changes.count < content.changes.count {
         remark("the lab is as it was after \(kept.now - Instant.zero) of virtual time: what was changed later is lost.")
       }
       let users = content.lost.filter { !$0.substitute.isEmpty }.flatMap { lost in
-        let users = kept.itemNames(of: lost.substitute, planned: plan.nodes.map(\.name))
+        let users = kept.itemNames(withContent: lost.substitute, initialNodeNames: plan.nodes.map(\.name))
         return users.isEmpty ? ["log lines, a pushed image, or data that was removed since"] : users
       }
       for user in Set(users).sorted() { remark("damaged or lost: \(user).") }
-      return try startFromDisks(kept, content.serverState)
+      return try startFromDisks(kept, serverState: content.serverState)
     }
     throw .refused(
       "\(damage) Neither the journal nor an earlier state can take its place, and nothing was changed. Put the file back "
@@ -116,10 +116,10 @@ extension LabOpener {
     ]
     for (file, end, undone) in candidates {
       guard let state = try? StateFile.read("\(old)/\(file)", bodies: BlobStore(old + "/blobs"), upTo: end),
-        !state.changes.isEmpty, state.lost.isEmpty, let kept = try? state.decodeWorld(plan, file)
+        !state.changes.isEmpty, state.lost.isEmpty, let kept = try? state.decodeWorld(plan: plan, path: file)
       else { continue }
       remark("\(last). To open the lab, \(undone) are undone. \(backupNotice)")
-      return try startFromDisks(kept, state.serverState)
+      return try startFromDisks(kept, serverState: state.serverState)
     }
     return nil
   }
@@ -139,11 +139,11 @@ extension LabOpener {
   }
 
   /// Copies the lab's files to another folder. Blobs and bodies are immutable, so they are hard-linked.
-  func preserveFiles(in target: String, by copy: (String, String) throws(LabError) -> Void) throws(LabError) {
+  func preserveFiles(in target: String, using copy: (String, String) throws(LabError) -> Void) throws(LabError) {
     try Files.remove(target)
     for store in ["bodies", "blobs"] {
       try Files.makeFolder("\(target)/\(store)")
-      for name in Files.names(in: "\(folder.path)/\(store)") {
+      for name in Files.visibleEntryNames(in: "\(folder.path)/\(store)") {
         link("\(folder.path)/\(store)/\(name)", "\(target)/\(store)/\(name)")
       }
     }

@@ -57,7 +57,7 @@ package struct LabOpener {
     self.progress = progress
     self.remark = remark
     bodies = BlobStore(folder.bodiesPath)
-    blobs = BlobStore(folder.blobsPath, comeAgain: true)
+    blobs = BlobStore(folder.blobsPath, retainsWhileInUse: true)
   }
 
   package func open() throws(LabError) -> OpenedLab {
@@ -87,7 +87,7 @@ package struct LabOpener {
     }
     // A start replaces these files or appends to them, so links preserve what they hold.
     try? preserveFiles(in: folder.beforeStartPath) { link($0, $1) }
-    return try startFromDisks(state.decodeWorld(plan, folder.disksPath), serverState)
+    return try startFromDisks(state.decodeWorld(plan: plan, path: folder.disksPath), serverState: serverState)
   }
 
   private func createNewLab() throws(LabError) -> OpenedLab {
@@ -96,11 +96,11 @@ package struct LabOpener {
     for path in folder.historyPaths + [folder.formedPath] { try Files.remove(path) }
     let world = ServedSimulation(plan)
     let header = JournalHeader(build: BuildInfo.identity, seed: plan.seed)
-    let journal = try Journal(creating: folder.journalPath, bodies: bodies, header)
+    let journal = try Journal(creating: folder.journalPath, bodies: bodies, header: header)
     var serverState = ServerState()
     serverState.speed = plan.speed
     return OpenedLab(
-      world: world, store: makeLabStore(world, journal, StateFile(folder.disksPath, bodies: blobs), serverState))
+      world: world, store: makeLabStore(simulation: world, journal: journal, stateFile: StateFile(folder.disksPath, bodies: blobs), serverState: serverState))
   }
 
   // MARK: From the history
@@ -122,20 +122,20 @@ package struct LabOpener {
     }
     serverState.isStopped = false
     serverState.hasGap = false
-    let reached = (try? state.decodeWorld(plan, folder.disksPath))?.now ?? .zero
+    let reached = (try? state.decodeWorld(plan: plan, path: folder.disksPath))?.now ?? .zero
     var watched = Instant.zero
     let replay = JournalReplayer(world: past.world, build: past.journal.header.build, report: progress) {
       if past.world.now() - watched < .seconds(1) { return }
       watched = past.world.now()
       CrashReporter.resetWatchdog()
     }
-    let outcome = try replay.run(past.journal.records, to: reached)
+    let outcome = try replay.replay(past.journal.records, to: reached)
     serverState.epoch = past.number
     let journal = try Journal(resuming: folder.journalPath, bodies: past.bodies, at: past.journal.end)
     return OpenedLab(
       world: past.world,
       store: makeLabStore(
-        past.world, journal, StateFile(folder.disksPath, bodies: blobs), serverState, past.startBodies),
+        simulation: past.world, journal: journal, stateFile: StateFile(folder.disksPath, bodies: blobs), serverState: serverState, initialStateBlobs: past.startBodies),
       lastRequest: outcome.lastRequest, orphans: outcome.open)
   }
 
@@ -152,7 +152,7 @@ package struct LabOpener {
     }
     if past.journal.repairedCount > 0 { remark("\(folder.journalPath) had a flipped bit, which was corrected.") }
     let outcome = try JournalReplayer(world: past.world, build: past.journal.header.build, report: progress)
-      .run(records, to: folder.reachedInFormat1, parting: .accepted)
+      .replay(records, to: folder.reachedInFormat1, onDivergence: .accepted)
     if let parted = outcome.divergedAt {
       remark(
         "the lab was made by an older swarmlab (\(past.journal.header.build)); from input \(parted + 1) of \(records.count) on "
@@ -161,7 +161,7 @@ package struct LabOpener {
     let journal = try Journal(resuming: folder.journalPath, bodies: bodies, at: end)
     var serverState = ServerState()
     serverState.speed = plan.speed
-    let store = makeLabStore(past.world, journal, StateFile(folder.disksPath, bodies: blobs), serverState)
+    let store = makeLabStore(simulation: past.world, journal: journal, stateFile: StateFile(folder.disksPath, bodies: blobs), serverState: serverState)
     if outcome.divergedAt != nil { store.markJournalGap() }
     return OpenedLab(world: past.world, store: store, lastRequest: outcome.lastRequest, orphans: outcome.open)
   }
@@ -169,10 +169,10 @@ package struct LabOpener {
   // MARK: From the disks
 
   /// Boots the machines from their persisted disks, and starts a new journal.
-  func startFromDisks(_ persisted: PersistedWorld, _ serverState: ServerState) throws(LabError) -> OpenedLab {
+  func startFromDisks(_ persisted: PersistedWorld, serverState: ServerState) throws(LabError) -> OpenedLab {
     // A damaged journal is preserved for now: this epoch is appended to it, and the next epoch replaces the file.
     let start =
-      Journal.hasDamage(folder.journalPath, from: serverState.journalStart) ? Files.size(of: folder.journalPath) : 0
+      Journal.hasDamage(atPath: folder.journalPath, from: serverState.journalStart) ? Files.size(of: folder.journalPath) : 0
     if start > 0 {
       remark("\(Files.absolutePath(folder.journalPath)) is damaged. It stays until the next start, and is not used.")
     }
@@ -186,24 +186,24 @@ package struct LabOpener {
     serverState.isStopped = false
     let state = StateFile(folder.disksPath, bodies: blobs)
     let whole = persisted.fullEncoding
-    try state.writeFullState(serverState, whole)
+    try state.writeFullState(serverState: serverState, simulationState: whole)
     try Files.write(Files.read(folder.disksPath), to: folder.startPath)
     let header = JournalHeader(build: BuildInfo.identity, seed: plan.seed, epoch: serverState.epoch)
     let journal =
       try start > 0
       ? Journal(resuming: folder.journalPath, bodies: bodies, at: start)
-      : Journal(creating: folder.journalPath, bodies: bodies, header)
+      : Journal(creating: folder.journalPath, bodies: bodies, header: header)
     serverState.hasGap = false
     for store in [bodies, blobs] { store.removeUnused() }
     CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
     let world = ServedSimulation(plan, from: persisted, epoch: serverState.epoch)
     for notice in world.simulation.world.migrationNotices { remark(notice) }
-    return OpenedLab(world: world, store: makeLabStore(world, journal, state, serverState, blobs.used), isBooting: true)
+    return OpenedLab(world: world, store: makeLabStore(simulation: world, journal: journal, stateFile: state, serverState: serverState, initialStateBlobs: blobs.used), isBooting: true)
   }
 
   private func makeLabStore(
-    _ world: ServedSimulation, _ journal: Journal, _ state: StateFile, _ serverState: ServerState,
-    _ startBodies: Set<[UInt8]> = []
+    simulation world: ServedSimulation, journal: Journal, stateFile state: StateFile, serverState: ServerState,
+    initialStateBlobs startBodies: Set<[UInt8]> = []
   ) -> LabStore {
     LabStore(world: world, journal: journal, state: state, serverState: serverState, startBodies: startBodies)
   }
@@ -211,8 +211,8 @@ package struct LabOpener {
 
 extension StateFile.Content {
   /// Decodes the simulation's persisted state from the records.
-  package func decodeWorld(_ plan: LabPlan, _ path: String) throws(LabError) -> PersistedWorld {
-    var kept = PersistedWorld(nodes: plan.nodes.count)
+  package func decodeWorld(plan: LabPlan, path: String) throws(LabError) -> PersistedWorld {
+    var kept = PersistedWorld(nodeCount: plan.nodes.count)
     for change in changes where !change.isEmpty && (change.contains([]) || !kept.applyChanges(change)) {
       throw .damaged(path, why: "a record is invalid")
     }

@@ -35,7 +35,7 @@ package struct CommandLog {
     fileprivate let isPrune: Bool
 
     /// Returns whether the response to this request shows that it changed nothing.
-    package func hadNoEffect(status: Int, body: DatedBytes, at now: Instant) -> Bool {
+    package func hadNoEffect(status: Int, body: DatePlaceholderBuffer, at now: Instant) -> Bool {
       // A change that has timed out may still take effect.
       if status >= 500 { return now - instant < .seconds(5) }
       if status >= 300 { return true }

@@ -28,7 +28,7 @@ package struct ProgressFileHistory {
   init(of folder: LabFolder) { path = folder.progressPath }
 
   /// Adds the file as a version if it has changed.
-  mutating func recordVersionIfChanged(at present: CommandLog.Position) throws(LabError) {
+  mutating func recordVersionIfChanged(at currentPosition: CommandLog.Position) throws(LabError) {
     let found = FileStamp(path)
     if found == stamp { return }
     let bytes = found == nil ? [] : try Files.read(path)
@@ -36,10 +36,10 @@ package struct ProgressFileHistory {
     var archive = Archive(reading: bytes)
     var text: [UInt8] = []
     archive.field(&text)
-    var position = present
+    var position = currentPosition
     // After a recovery, the file may be from an instant that the lab has not reached.
     if let written = (try? JSON.parse(text))?[Self.instantKey].int {
-      position.instant = min(present.instant, Instant(nanoseconds: written))
+      position.instant = min(currentPosition.instant, Instant(nanoseconds: written))
     }
     var head = Archive()
     head.field(&text)

@@ -9,7 +9,7 @@ import World
 /// It can go back as far as the start of the server. A rewind truncates the journal, so the lab's folder always holds
 /// a single history. The removed part stays in memory for `undo`.
 package final class Rewinder {
-  package enum Target {
+  package enum RewindDestination {
     case instant(Instant)
     case beforeLastCommand
     /// The state that the lab had before the last rewind.
@@ -17,8 +17,8 @@ package final class Rewinder {
   }
 
   /// The result of a rewind.
-  package struct Outcome {
-    package let reached: Snapshot
+  package struct CompletedRewind {
+    package let reached: LabSnapshot
     /// A summary of the first command that the rewind undid, if any.
     package let undone: String?
     /// The error that prevented storing the journal, if only the state was stored.
@@ -27,7 +27,7 @@ package final class Rewinder {
 
   /// An alternative sequence of inputs that the lab can switch to, such as the inputs that the last rewind discarded.
   private struct Branch {
-    var tip: Snapshot
+    var tip: LabSnapshot
     /// The instant at which the branch diverges from the current history.
     var instant: Instant
     var journalStart: Int
@@ -64,10 +64,10 @@ package final class Rewinder {
   }
 
   /// A snapshot of the current state. No input may be pending.
-  package var present: Snapshot {
+  package var present: LabSnapshot {
     var simulation = served.simulation
     simulation.timeline = nil
-    return Snapshot(
+    return LabSnapshot(
       simulation: simulation, journalEnd: store.journal.length, openRequests: openRequests(),
       size: store.stateSize + served.world.plan.nodes.count * (16 << 10))
   }
@@ -121,7 +121,7 @@ package final class Rewinder {
   // MARK: Rewinding
 
   /// Reconstructs the lab at an instant, including that instant's inputs up to the journal offset `journalEnd`.
-  package func reconstructSnapshot(at instant: Instant, journalEnd: Int = .max) throws(LabError) -> Snapshot {
+  package func reconstructSnapshot(at instant: Instant, journalEnd: Int = .max) throws(LabError) -> LabSnapshot {
     let snapshots = try usableSnapshots()
     if instant > served.world.now {
       throw .refused("\(instant) s is in the future: the lab is at \(served.world.now) s.")
@@ -142,8 +142,8 @@ package final class Rewinder {
       in: start.journalEnd..<min(journalEnd, next.journalEnd), upTo: instant)
     let copy = ServedSimulation(start.simulation)
     let outcome = try JournalReplayer(world: copy, build: BuildInfo.identity, report: { _ in })
-      .run(records, to: instant, open: start.openRequests)
-    return Snapshot(simulation: copy.simulation, journalEnd: end, openRequests: outcome.open)
+      .replay(records, to: instant, openRequests: start.openRequests)
+    return LabSnapshot(simulation: copy.simulation, journalEnd: end, openRequests: outcome.open)
   }
 
   /// Returns the content that the lesson progress file had at an instant.
@@ -153,7 +153,7 @@ package final class Rewinder {
   }
 
   /// Replaces the current state with an earlier one, in memory and on disk.
-  package func rewind(to target: Target) throws(LabError) -> Outcome {
+  package func rewind(to target: RewindDestination) throws(LabError) -> CompletedRewind {
     _ = try usableSnapshots()
     try progress.recordVersionIfChanged(at: position)
     var next = try makeBranch(for: target)
@@ -166,7 +166,7 @@ package final class Rewinder {
     do throws(LabError) {
       // Progress first: after a kill between the two, a lesson repeats steps rather than skips them.
       try next.progress.restoreFile()
-      historyError = try store.replaceHistory(from: next.journalStart, by: next.journal)
+      historyError = try store.replaceJournalRecords(from: next.journalStart, with: next.journal)
     } catch {
       served.simulation = old.tip.simulation
       do { try progress.restoreFile() } catch {
@@ -178,10 +178,10 @@ package final class Rewinder {
     left = old
     log = next.log
     progress = next.progress
-    return Outcome(reached: next.tip, undone: undone?.summary, historyError: historyError)
+    return CompletedRewind(reached: next.tip, undone: undone?.summary, historyError: historyError)
   }
 
-  private func makeBranch(for target: Target) throws(LabError) -> Branch {
+  private func makeBranch(for target: RewindDestination) throws(LabError) -> Branch {
     let end: CommandLog.Position
     switch target {
     case .undo:

@@ -23,7 +23,7 @@ extension SavedLab {
     }
 
     var world = snapshot.simulation.world
-    let state = try StateFile.encodeInMemory(serverState, PersistedWorld.capture(of: &world).1)
+    let state = try StateFile.encodeInMemory(serverState: serverState, simulationState: PersistedWorld.capture(of: &world).1)
     var entries = ["disks": state.file]
     for (digest, bytes) in state.blobs { entries["blobs/" + hexText(digest)] = bytes }
     if Files.exists(folder.progressPath) { entries["desk"] = try rewinder.progressFileContent(at: snapshot.now) }
@@ -35,7 +35,7 @@ extension SavedLab {
     if !serverState.hasGap {
       let journal = try store.journal.readBytes(in: 0..<snapshot.journalEnd)
       let bodies = BlobStore(folder.bodiesPath)
-      _ = try Journal.read(journal, of: folder.journalPath, bodies: bodies, from: serverState.journalStart)
+      _ = try Journal.parse(journal, path: folder.journalPath, bodies: bodies, from: serverState.journalStart)
       entries["journal"] = journal
       storedNames = ["start"] + bodies.used.map { "bodies/" + hexText($0) }
       storedNames += store.startBodies.map { "blobs/" + hexText($0) }

@@ -17,14 +17,14 @@ public struct SavedLab {
   public init(_ bytes: [UInt8], from source: String) throws(LabError) {
     let files = try SavedLabFile.decodeEntries(in: bytes, from: source)
     if let stray = files.first(where: { !Self.isKnownEntryName($0.name) }) {
-      throw SavedLabFile.damagedFileError(source, "it holds '\(stray.name)'")
+      throw SavedLabFile.damagedFileError(source: source, reason: "it holds '\(stray.name)'")
     }
     let json = files.first { $0.name == "lab.json" }?.bytes ?? []
     if let later = (try? JSON.parse(json))?["format"].int, later > LabFormat.current {
       throw .laterFormat(source, Int(later))
     }
     guard let plan = LabPlan(json: json), files.contains(where: { $0.name == "disks" }), Self.isValidPlan(plan) else {
-      throw SavedLabFile.damagedFileError(source, "its lab.json or its disks are missing or wrong")
+      throw SavedLabFile.damagedFileError(source: source, reason: "its lab.json or its disks are missing or wrong")
     }
     if plan.real != nil { throw .refused("\(source) asks for real containers, which a saved lab cannot have.") }
     self.files = files
@@ -41,7 +41,7 @@ public struct SavedLab {
 
   private static func isValidPlan(_ plan: LabPlan) -> Bool {
     plan.nodes.count <= InputLimits.nodes && Set(plan.nodes.map(\.name)).count == plan.nodes.count
-      && plan.nodes.allSatisfy { (try? LabName.validate($0.name, "node")) != nil && IPv4Address($0.address) != nil }
+      && plan.nodes.allSatisfy { (try? LabNameRules.validate($0.name, objectKind: "node")) != nil && IPv4Address($0.address) != nil }
   }
 
   /// Completes a copy (`LabFolder.beginCopy`) by writing the files. For a fork, `original` is the source lab, whose

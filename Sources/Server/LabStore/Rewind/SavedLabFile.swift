@@ -58,7 +58,7 @@ package enum SavedLabFile {
   /// Verifies the file and returns the entries after the manifest. `source` names the file in errors.
   static func decodeEntries(in bytes: [UInt8], from source: String) throws(LabError) -> [Entry] {
     guard bytes.starts(with: signature) else { throw notSavedLabError(source) }
-    guard bytes.count >= manifestRange.upperBound else { throw damagedFileError(source, "it is cut short") }
+    guard bytes.count >= manifestRange.upperBound else { throw damagedFileError(source: source, reason: "it is cut short") }
     let stored = bytes[manifestRange]
     let lines = String(decoding: stored.prefix { $0 != 0 }, as: UTF8.self).split(separator: "\n")
     let storedFormat = lines.first.flatMap { Int($0.dropFirst(heading.count)) } ?? 0
@@ -69,22 +69,22 @@ package enum SavedLabFile {
         throw .refused("\(source) was saved by a newer swarmlab (format \(storedFormat)): update this one.")
       }
       guard stored.elementsEqual(expected) else {
-        throw damagedFileError(source, "it is cut short or altered, for its checksum does not match")
+        throw damagedFileError(source: source, reason: "it is cut short or altered, for its checksum does not match")
       }
     }
     guard let archive = try? TarArchive(reading: bytes) else {
-      throw damagedFileError(source, "it is cut short or altered")
+      throw damagedFileError(source: source, reason: "it is cut short or altered")
     }
     if storedFormat == 1, lines.last.flatMap({ Int($0) }) != archive.items.count {
-      throw damagedFileError(source, "it is cut short or altered")
+      throw damagedFileError(source: source, reason: "it is cut short or altered")
     }
     return try archive.items.dropFirst().map { item throws(LabError) in
-      guard case .file(let content) = item.kind else { throw damagedFileError(source, "\(item.path) is not a file") }
+      guard case .file(let content) = item.kind else { throw damagedFileError(source: source, reason: "\(item.path) is not a file") }
       return (String(item.path.dropFirst()), content)
     }
   }
 
-  static func damagedFileError(_ source: String, _ reason: String) -> LabError {
+  static func damagedFileError(source: String, reason: String) -> LabError {
     .refused("\(source) is damaged: \(reason). Download or copy it again in binary mode.".printable)
   }
 
@@ -115,14 +115,14 @@ package enum SavedLabFile {
     var lock: FileLock
     do throws(LabError) {
       // A save that held the lock before has renamed the file that it locked.
-      repeat { lock = try FileLock(waitingFor: draft) } while !lock.refersTo(draft)
+      repeat { lock = try FileLock(waitingFor: draft) } while !lock.refersToFile(atPath: draft)
     } catch {
       guard case .system(_, _, let code) = error else { throw error }
       throw .system(doing: "write", path, code)
     }
     defer { withExtendedLifetime(lock) {} }
     let file = lock.descriptor
-    guard ftruncate(file, 0) == 0, Files.writeAll(file, bytes), fsync(file) == 0, rename(draft, target) == 0 else {
+    guard ftruncate(file, 0) == 0, Files.writeAll(toDescriptor: file, bytes: bytes), fsync(file) == 0, rename(draft, target) == 0 else {
       let code = errno
       unlink(draft)
       throw .system(doing: "write", path, code)

@@ -4,7 +4,7 @@ import Simulation
 import World
 
 /// A lab's state at one point in time. Unchanged data is shared with the running simulation (copy-on-write).
-package struct Snapshot {
+package struct LabSnapshot {
   var simulation: Simulation
   /// The journal's length when the snapshot was taken.
   var journalEnd: Int
@@ -20,26 +20,26 @@ package struct Snapshot {
 /// The snapshots from which rewinds replay the journal. Older ones are thinned out, but the first is always kept.
 struct SnapshotStore {
   /// The snapshots, oldest first. The list is never empty.
-  private(set) var all: [Snapshot]
+  private(set) var all: [LabSnapshot]
 
   static let countLimit: Int = 24
   static let byteLimit: Int = 256 << 20
 
-  init(first: Snapshot) { all = [first] }
+  init(first: LabSnapshot) { all = [first] }
 
   /// Returns whether the next snapshot is due. The interval grows with the node count, as a snapshot's cost does.
   func isSnapshotDue(in world: World) -> Bool {
     world.handledEvents - all[all.count - 1].events >= max(5_000, 150 * world.plan.nodes.count)
   }
 
-  mutating func add(_ snapshot: Snapshot) {
+  mutating func add(_ snapshot: LabSnapshot) {
     all.append(snapshot)
     while all.count > 2, all.count > Self.countLimit || all.reduce(0, { $0 + $1.size }) > Self.byteLimit {
       // Remove the snapshot that leaves the smallest gap relative to its age.
-      func relativeGap(_ index: Int) -> Double {
+      func relativeGap(aroundSnapshotAt index: Int) -> Double {
         Double(all[index + 1].events - all[index - 1].events) / Double(snapshot.events - all[index - 1].events + 1)
       }
-      all.remove(at: (1..<all.count - 1).min { relativeGap($0) < relativeGap($1) } ?? 1)
+      all.remove(at: (1..<all.count - 1).min { relativeGap(aroundSnapshotAt: $0) < relativeGap(aroundSnapshotAt: $1) } ?? 1)
     }
   }
 

@@ -17,6 +17,6 @@ extension LabPlan {
   /// The machines that a lab begins with: its nodes, followed by the simulated client machine.
   package var machines: [LabMachine] {
     nodes.map { LabMachine(name: $0.name, address: $0.address) }
-      + [LabMachine(name: LabSockets.laptopName(besides: nodes.map(\.name)), address: "", isLaptop: true)]
+      + [LabMachine(name: LabSockets.clientMachineName(avoiding: nodes.map(\.name)), address: "", isLaptop: true)]
   }
 }

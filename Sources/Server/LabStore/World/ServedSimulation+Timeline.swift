@@ -17,12 +17,12 @@ extension ServedSimulation {
   /// Removes and returns all frames up to the current instant.
   package func takeAllFrames() -> [TimelineFrame] {
     let world = simulation.world
-    return simulation.timeline?.takeFrames(of: world) ?? []
+    return simulation.timeline?.finishAndTakeFrames(of: world) ?? []
   }
 
   /// The number of events until the timeline next changes, or nil if it does not change within a virtual minute.
   package var eventsUntilTimelineChange: Int? {
-    (simulation.timeline ?? TimelineRecorder(world)).eventsUntilNextNotable(in: world)
+    (simulation.timeline ?? TimelineRecorder(world)).eventCountUntilNextMarker(in: world)
   }
 
   package func stopRecordingTimeline() { simulation.timeline = nil }

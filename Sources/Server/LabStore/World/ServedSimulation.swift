@@ -16,14 +16,14 @@ import World
 /// The result of checking a `chaos` command line against the current state of the simulation.
 package enum FaultCheckResult: Equatable {
   /// The arguments do not describe a valid fault, regardless of the cluster's state.
-  case misspoken(String)
+  case invalidArguments(String)
   /// The fault is valid but cannot be applied now, for example because its node does not exist.
   case impossible(String)
   case possible(FaultOutcome)
 }
 
 /// Hooks that let the owner of a `ServedSimulation` delay its inputs and observe its events and outputs.
-package protocol ServedWorldDelegate: AnyObject {
+package protocol ServedSimulationDelegate: AnyObject {
   /// Intercepts an input before it reaches the simulation. The delegate may call `accept` at once, later or never.
   func intercept(_ input: JournalInput, accept: @escaping () -> Void)
   func didHandleEvent()
@@ -36,13 +36,13 @@ package protocol ServedWorldDelegate: AnyObject {
 /// Nodes are identified by their index. The class is not final, so that tests can fake the simulation.
 package class ServedSimulation {
   package final var simulation: Simulation
-  package final weak var delegate: (any ServedWorldDelegate)?
+  package final weak var delegate: (any ServedSimulationDelegate)?
   /// The state that has been written to disk already.
   private var persisted: PersistedWorld
 
   package final var world: World { _read { yield simulation.world } }
 
-  package init(_ simulation: Simulation, persisted: PersistedWorld = PersistedWorld(nodes: 0)) {
+  package init(_ simulation: Simulation, persisted: PersistedWorld = PersistedWorld(nodeCount: 0)) {
     self.simulation = simulation
     self.persisted = persisted
   }
@@ -65,7 +65,7 @@ package class ServedSimulation {
     let simulation = Simulation(
       World(whole, from: kept), checker: InvariantChecker(sweepLimit: 100, sweepInterval: .seconds(30)))
     self.simulation = simulation
-    persisted = kept ?? PersistedWorld(nodes: simulation.world.hosts.count)
+    persisted = kept ?? PersistedWorld(nodeCount: simulation.world.hosts.count)
   }
 
   // MARK: Running
@@ -73,7 +73,7 @@ package class ServedSimulation {
   package func now() -> Instant { world.now }
 
   /// Returns when the next event is due, or nil if no event is scheduled.
-  package func nextEventAt() -> Instant? { world.nextEventAt }
+  package func nextEventTime() -> Instant? { world.nextEventAt }
 
   /// Applies an input at the current instant.
   package func accept(_ input: JournalInput) {
@@ -101,7 +101,7 @@ package class ServedSimulation {
 
   /// Removes and returns the actions that nodes want the real Docker engine to perform.
   package func drainRealActions() -> [(node: Int, order: RealEngineAction)] {
-    simulation.world.drainRealActions().map { ($0.host.index, $0.order) }
+    simulation.world.drainRealEngineActions().map { ($0.host.index, $0.order) }
   }
 
   /// Shuts down all machines gracefully.
@@ -130,7 +130,7 @@ package class ServedSimulation {
       // The name becomes a socket's file name, and a saved lab may contain any name.
       let isPlain = !node.name.hasPrefix(".") && !node.name.utf8.contains { $0 == UInt8(ascii: "/") || $0 < 0x20 }
       let name =
-        if isLaptop { LabSockets.laptopName(besides: planned) } else if isPlain { node.name } else {
+        if isLaptop { LabSockets.clientMachineName(avoiding: planned) } else if isPlain { node.name } else {
           "machine-\(number)"
         }
       return LabMachine(name: name, address: node.ip, isLaptop: isLaptop, exists: world.isPresent(host))
@@ -160,9 +160,9 @@ package class ServedSimulation {
   /// Predicts the result of a `chaos` command line, without applying it.
   package func check(fault arguments: [String]) -> FaultCheckResult {
     do throws(FaultParser.ParseError) {
-      return .possible(FaultOutcome(of: try FaultParser.parse(arguments, in: world), in: world))
+      return .possible(FaultOutcome(of: try FaultParser.parseCommand(arguments, in: world), in: world))
     } catch {
-      return error.isUsage ? .misspoken(error.reason) : .impossible(error.reason)
+      return error.isUsage ? .invalidArguments(error.reason) : .impossible(error.reason)
     }
   }
 
@@ -208,13 +208,13 @@ package class ServedSimulation {
 
   private func applyInput(_ input: JournalInput) {
     CrashReporter.recordInput(input)
-    for input in Self.simulationInputs(input, in: world) { simulation.accept(input) }
+    for input in Self.simulationInputs(input, in: world) { simulation.acceptInput(input) }
   }
 
   /// Converts a journal input to the simulation's inputs.
   ///
   /// A fault's targets are resolved against the cluster's state at that instant, so a replay resolves the same ones.
-  private static func simulationInputs(_ input: JournalInput, in world: World) -> [Input] {
+  private static func simulationInputs(_ input: JournalInput, in world: World) -> [SimulationInput] {
     switch input {
     case .request(let id, let node, let request): [.request(id, node: HostID(node), request)]
     case .bytes(let id, let bytes): [.bytes(id, bytes)]
@@ -223,7 +223,7 @@ package class ServedSimulation {
     case .real(let node, let report): [.real(HostID(node), report)]
     case .files(let node, let changes): [.files(HostID(node), changes)]
     case .fault(let words):
-      ((try? FaultParser.parse(words, in: world)) ?? []).map {
+      ((try? FaultParser.parseCommand(words, in: world)) ?? []).map {
         .fault($0.fault, for: $0.duration, selectors: $0.selectors)
       }
     case .connect(let id, let port):

@@ -4,7 +4,7 @@ import NIOCore
 import NIOPosix
 
 /// A bidirectional byte stream. It reads only on demand, which applies back pressure to the peer.
-@RealActor final class DuplexStream {
+@RealContainerActor final class DuplexStream {
   private let channel: any Channel
   private let reader: NIOLoopBound<DuplexReader>
 

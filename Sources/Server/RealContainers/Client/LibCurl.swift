@@ -62,11 +62,11 @@ struct LibCurl: Sendable {
   }
 
   /// Sends a request and streams the response to the callbacks until one returns false. A timeout of 0 means none.
-  func transfer(
-    _ request: EngineRequest, to host: String, timeoutSeconds: Int, head: @escaping (EngineResponse) -> Bool,
-    body: @escaping ([UInt8]) -> Bool
+  func performTransfer(
+    _ request: EngineRequest, to host: String, timeoutSeconds: Int, onHead head: @escaping (EngineResponse) -> Bool,
+    onBody body: @escaping ([UInt8]) -> Bool
   ) throws {
-    let handle = makeEasyHandle(host, request.target)
+    let handle = makeEasyHandle(host: host, target: request.target)
     var headers = append(0, "Expect:")
     for header in request.headers { headers = append(headers, "\(header.name): \(header.value)") }
     var lines: [UInt8] = []
@@ -84,29 +84,29 @@ struct LibCurl: Sendable {
       return listener.receive(Array(UnsafeRawBufferPointer(start: bytes, count: count))) ? count : 0
     }
     for option in [Option.headFunction, .bodyFunction] {
-      setOption(handle, option, unsafeBitCast(callback, to: Int.self))
+      setOption(on: handle, option, to: unsafeBitCast(callback, to: Int.self))
     }
-    setOption(handle, .headData, Int(bitPattern: Unmanaged.passUnretained(headListener).toOpaque()))
-    setOption(handle, .bodyData, Int(bitPattern: Unmanaged.passUnretained(bodyListener).toOpaque()))
-    setOption(handle, .headers, headers)
-    setOption(handle, .timeout, timeoutSeconds)
-    setOption(handle, .method, request.method)
-    if request.method == "HEAD" { setOption(handle, .noBody, 1) }
+    setOption(on: handle, .headData, to: Int(bitPattern: Unmanaged.passUnretained(headListener).toOpaque()))
+    setOption(on: handle, .bodyData, to: Int(bitPattern: Unmanaged.passUnretained(bodyListener).toOpaque()))
+    setOption(on: handle, .headers, to: headers)
+    setOption(on: handle, .timeout, to: timeoutSeconds)
+    setOption(on: handle, .method, to: request.method)
+    if request.method == "HEAD" { setOption(on: handle, .noBody, to: 1) }
     try request.body.withUnsafeBytes { bytes in
       if ["POST", "PUT"].contains(request.method) {
-        setOption(handle, .bodySize, bytes.count)
-        setOption(handle, .body, Int(bitPattern: bytes.baseAddress))
+        setOption(on: handle, .bodySize, to: bytes.count)
+        setOption(on: handle, .body, to: Int(bitPattern: bytes.baseAddress))
       }
-      try performRequest(handle, host)
+      try performRequest(handle: handle, host: host)
     }
   }
 
   /// Returns a connected socket. The caller must close it.
   func connect(to host: String) throws -> Int32 {
-    let handle = makeEasyHandle(host, "/")
+    let handle = makeEasyHandle(host: host, target: "/")
     defer { free(handle) }
-    setOption(handle, .connectOnly, 1)
-    try performRequest(handle, host)
+    setOption(on: handle, .connectOnly, to: 1)
+    try performRequest(handle: handle, host: host)
     var socket: Int32 = -1
     _ = ask(handle, LibCurl.activeSocket, &socket)
     let own = dup(socket)
@@ -114,19 +114,19 @@ struct LibCurl: Sendable {
     return own
   }
 
-  private func makeEasyHandle(_ host: String, _ target: String) -> Handle {
+  private func makeEasyHandle(host: String, target: String) -> Handle {
     let handle = make()
     let isUnix = host.hasPrefix("unix://")
-    if isUnix { setOption(handle, .unixSocket, String(host.dropFirst("unix://".count))) }
-    setOption(handle, .url, "http://\(isUnix ? "docker" : host.dropFirst("tcp://".count))\(target)")
-    setOption(handle, .proxy, "")
-    setOption(handle, .noSignal, 1)
-    setOption(handle, .pathAsIs, 1)
-    setOption(handle, .connectTimeout, 10)
+    if isUnix { setOption(on: handle, .unixSocket, to: String(host.dropFirst("unix://".count))) }
+    setOption(on: handle, .url, to: "http://\(isUnix ? "docker" : host.dropFirst("tcp://".count))\(target)")
+    setOption(on: handle, .proxy, to: "")
+    setOption(on: handle, .noSignal, to: 1)
+    setOption(on: handle, .pathAsIs, to: 1)
+    setOption(on: handle, .connectTimeout, to: 10)
     return handle
   }
 
-  private func performRequest(_ handle: Handle, _ host: String) throws {
+  private func performRequest(handle: Handle, host: String) throws {
     let code = perform(handle)
     if code == 0 { return }
     throw RealEngineError(
@@ -134,9 +134,9 @@ struct LibCurl: Sendable {
     )
   }
 
-  private func setOption(_ handle: Handle, _ option: Option, _ word: Int) { _ = setWord(handle, option.rawValue, word) }
-  private func setOption(_ handle: Handle, _ option: Option, _ text: String) {
-    text.withCString { setOption(handle, option, Int(bitPattern: $0)) }
+  private func setOption(on handle: Handle, _ option: Option, to value: Int) { _ = setWord(handle, option.rawValue, value) }
+  private func setOption(on handle: Handle, _ option: Option, to text: String) {
+    text.withCString { setOption(on: handle, option, to: Int(bitPattern: $0)) }
   }
 }
 

@@ -11,7 +11,7 @@ extension RealEngineClient {
   var labels: JSON { ["swarmlab.lab": .string(lab), RealEngineClient.ownerLabel: .string(owner)] }
 
   /// Returns the real engine's name for a node's container or volume.
-  func resourceName(_ own: String, on node: String) -> String { "swarmlab-\(lab)-\(owner.prefix(6))-\(node)-\(own)" }
+  func resourceName(for nameInLab: String, onNode node: String) -> String { "swarmlab-\(lab)-\(owner.prefix(6))-\(node)-\(nameInLab)" }
 
   private var filter: String {
     let filters: JSON = ["label": JSON(texts: ["\(RealEngineClient.ownerLabel)=\(owner)"])]
@@ -19,27 +19,27 @@ extension RealEngineClient {
   }
 
   func listLabContainers() async throws -> [JSON] {
-    try await requestJSON("GET", "/containers/json?all=1&" + filter).array ?? []
+    try await requestJSON(method: "GET", target: "/containers/json?all=1&" + filter).array ?? []
   }
-  func listLabImages() async throws -> [JSON] { try await requestJSON("GET", "/images/json?" + filter).array ?? [] }
+  func listLabImages() async throws -> [JSON] { try await requestJSON(method: "GET", target: "/images/json?" + filter).array ?? [] }
   func listLabVolumes() async throws -> [String] {
-    try await requestJSON("GET", "/volumes?" + filter)["Volumes"].array?.compactMap { $0["Name"].string } ?? []
+    try await requestJSON(method: "GET", target: "/volumes?" + filter)["Volumes"].array?.compactMap { $0["Name"].string } ?? []
   }
 
   func remove(containers: [JSON]) async throws {
     // Podman refuses to remove a container whose network another one uses.
     for plugs in [false, true] {
       let group = containers.filter { ($0["Names"][0].string ?? "").hasSuffix("-plug") == plugs }
-      try await requestForEachContainer(group, "DELETE", "?force=1&v=1")
+      try await sendRequestForEachContainer(in: group, method: "DELETE", pathSuffix: "?force=1&v=1")
     }
   }
 
   /// Sends the same request for each container, up to 64 at a time.
-  func requestForEachContainer(_ containers: [JSON], _ method: String, _ tail: String) async throws {
+  func sendRequestForEachContainer(in containers: [JSON], method: String, pathSuffix: String) async throws {
     try await withThrowingTaskGroup(of: Void.self) { group in
       for (count, id) in containers.compactMap({ $0["Id"].string }).enumerated() {
         if count >= 64 { try await group.next() }
-        group.addTask { _ = try await requestIgnoringNotFound(method, "/containers/\(id)\(tail)") }
+        group.addTask { _ = try await requestIgnoringNotFound(method: method, target: "/containers/\(id)\(pathSuffix)") }
       }
       try await group.waitForAll()
     }
@@ -48,7 +48,7 @@ extension RealEngineClient {
   /// Checks that the engine responds and that its platform can run this program as the network sidecar.
   public func checkCompatibility() throws(RealEngineError) {
     try runBlocking {
-      let version = try await requestJSON("GET", "/version", timeoutSeconds: 20)
+      let version = try await requestJSON(method: "GET", target: "/version", timeoutSeconds: 20)
       let platform = "\(version["Os"].string ?? "?")/\(version["Arch"].string ?? "?")"
       if platform == SidecarImage.platform { return }
       throw RealEngineError("the engine at \(settings.host) is for \(platform): name one for \(SidecarImage.platform)")
@@ -72,10 +72,10 @@ extension RealEngineClient {
 
   private func removeLabResourcesOnce() async throws {
     try await remove(containers: listLabContainers())
-    for name in try await listLabVolumes() { try await requestIgnoringNotFound("DELETE", "/volumes/" + name) }
-    try await removeAliases(andHolds: true)
+    for name in try await listLabVolumes() { try await requestIgnoringNotFound(method: "DELETE", target: "/volumes/" + name) }
+    try await removeAliases(includingPinTags: true)
     for id in try await listLabImages().compactMap({ $0["Id"].string }) {
-      try await requestIgnoringNotFound("DELETE", "/images/" + id)
+      try await requestIgnoringNotFound(method: "DELETE", target: "/images/" + id)
     }
   }
 }

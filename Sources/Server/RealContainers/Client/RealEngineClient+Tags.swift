@@ -20,7 +20,7 @@ extension RealEngineClient {
 
   /// Adds a lab-owned tag to an image so that it is not deleted. Does nothing if the engine has no such image.
   func pinImage(_ image: String) async throws {
-    guard let id = try await requestIgnoringNotFound("GET", "/images/\(image)/json")?["Id"].string else { return }
+    guard let id = try await requestIgnoringNotFound(method: "GET", target: "/images/\(image)/json")?["Id"].string else { return }
     try await tagImage(id, as: "\(ownRepository):\(id.suffix(64).prefix(16))")
   }
 
@@ -41,16 +41,16 @@ extension RealEngineClient {
     return conflicts
   }
 
-  func removeAliases(andHolds: Bool = false) async throws {
+  func removeAliases(includingPinTags andHolds: Bool = false) async throws {
     for names in try await listAllImages().map(Self.tags) {
       let aliases = names.filter { names.contains("\(ownRepository):\(Self.markerTag(of: $0))") }
       let own = names.filter { $0.hasPrefix(ownRepository + (andHolds ? ":" : ":alias-")) }
-      for name in aliases + own { try await requestIgnoringNotFound("DELETE", "/images/\(name)?force=1&noprune=1") }
+      for name in aliases + own { try await requestIgnoringNotFound(method: "DELETE", target: "/images/\(name)?force=1&noprune=1") }
     }
   }
 
   func listAllImages() async throws -> [JSON] {
-    try await requestJSON("GET", "/images/json", timeoutSeconds: 10).array ?? []
+    try await requestJSON(method: "GET", target: "/images/json", timeoutSeconds: 10).array ?? []
   }
 
   private static func markerTag(of alias: String) -> String { "alias-" + SHA256.hexDigest(alias).prefix(16) }
@@ -62,6 +62,6 @@ extension RealEngineClient {
 
   private func tagImage(_ id: String, as name: String) async throws {
     let reference = try ImageReference(name)
-    try await requestJSON("POST", "/images/\(id)/tag?repo=\(reference.familiarName)&tag=\(reference.tag ?? "latest")")
+    try await requestJSON(method: "POST", target: "/images/\(id)/tag?repo=\(reference.familiarName)&tag=\(reference.tag ?? "latest")")
   }
 }

@@ -30,7 +30,7 @@ public struct RealEngineClient: Sendable {
 
   /// Sends a request and returns the JSON response. Throws on an error status.
   @discardableResult
-  func requestJSON(_ method: String, _ target: String, _ body: JSON = .null, timeoutSeconds: Int = 120) async throws
+  func requestJSON(method: String, target: String, body: JSON = .null, timeoutSeconds: Int = 120) async throws
     -> JSON
   {
     let answer = try await send(EngineRequest(method, target, json: body), timeoutSeconds: timeoutSeconds)
@@ -39,8 +39,8 @@ public struct RealEngineClient: Sendable {
 
   /// Sends a request, and returns nil if the response is 404.
   @discardableResult
-  func requestIgnoringNotFound(_ method: String, _ target: String) async throws -> JSON? {
-    do { return try await requestJSON(method, target) } catch let failure as RealEngineError where failure.status == 404
+  func requestIgnoringNotFound(method: String, target: String) async throws -> JSON? {
+    do { return try await requestJSON(method: method, target: target) } catch let failure as RealEngineError where failure.status == 404
     {
       return nil
     }
@@ -59,10 +59,10 @@ public struct RealEngineClient: Sendable {
   func send(_ request: EngineRequest, timeoutSeconds: Int = 120) async throws -> [UInt8] {
     try await runOnNewThread {
       var answer = EngineResponse(status: 502)
-      try LibCurl.shared.get().transfer(request, to: settings.host, timeoutSeconds: timeoutSeconds) { head in
+      try LibCurl.shared.get().performTransfer(request, to: settings.host, timeoutSeconds: timeoutSeconds) { head in
         answer = head
         return true
-      } body: { bytes in
+      } onBody: { bytes in
         answer.body += bytes
         return true
       }
@@ -72,7 +72,7 @@ public struct RealEngineClient: Sendable {
   }
 
   /// Sends an upgrade request and returns the hijacked connection.
-  @RealActor func openUpgradedConnection(_ request: EngineRequest, to kind: String = "tcp", on loop: any EventLoop)
+  @RealContainerActor func openUpgradedConnection(_ request: EngineRequest, upgradeProtocol kind: String = "tcp", on loop: any EventLoop)
     async throws
     -> DuplexStream
   {
@@ -111,7 +111,7 @@ extension JSON {
   init(texts: [String]?) { self = texts.map { .array($0.map(JSON.string)) } ?? .null }
 
   /// Returns this object with the fields of `other` appended.
-  func adding(_ more: JSON) -> JSON { .object((fields ?? []) + (more.fields ?? [])) }
+  func addingFields(of other: JSON) -> JSON { .object((fields ?? []) + (other.fields ?? [])) }
 }
 
 extension LabPlan {

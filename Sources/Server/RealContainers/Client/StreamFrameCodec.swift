@@ -4,7 +4,7 @@
 struct StreamFrameCodec {
   private var held: [UInt8] = []
 
-  static func encodeFrame(_ kind: UInt8, _ bytes: [UInt8]) -> [UInt8] {
+  static func encodeFrame(streamType kind: UInt8, payload bytes: [UInt8]) -> [UInt8] {
     [kind, 0, 0, 0] + UInt32(bytes.count).bigEndianBytes + bytes
   }
 
@@ -28,6 +28,6 @@ extension FixedWidthInteger {
 }
 
 extension [UInt8] {
-  func uint16(at place: Int) -> UInt16 { UInt16(self[place]) << 8 | UInt16(self[place + 1]) }
-  func uint32(at place: Int) -> UInt32 { UInt32(uint16(at: place)) << 16 | UInt32(uint16(at: place + 2)) }
+  func uint16(at offset: Int) -> UInt16 { UInt16(self[offset]) << 8 | UInt16(self[offset + 1]) }
+  func uint32(at offset: Int) -> UInt32 { UInt32(uint16(at: offset)) << 16 | UInt32(uint16(at: offset + 2)) }
 }

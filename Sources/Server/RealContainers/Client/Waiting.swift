@@ -5,15 +5,15 @@
 #endif
 
 /// The actor on which all work for real containers runs, separate from the simulation's thread.
-@globalActor public actor RealActor {
-  public static let shared = RealActor()
+@globalActor public actor RealContainerActor {
+  public static let shared = RealContainerActor()
 }
 
 /// A serial queue of asynchronous work.
-@RealActor final class SerialWorkQueue {
+@RealContainerActor final class SerialWorkQueue {
   private var last: Task<Void, Never>?
 
-  func add(_ work: @escaping @RealActor () async -> Void) {
+  func add(_ work: @escaping @RealContainerActor () async -> Void) {
     last = Task { [before = last] in
       await before?.value
       await work()
@@ -21,7 +21,7 @@
   }
 
   /// Enqueues work and waits for its result.
-  func perform<Value: Sendable>(_ work: @escaping @RealActor () async throws -> Value) async throws -> Value {
+  func perform<Value: Sendable>(_ work: @escaping @RealContainerActor () async throws -> Value) async throws -> Value {
     try await withCheckedThrowingContinuation { caller in
       add {
         do { caller.resume(returning: try await work()) } catch { caller.resume(throwing: error) }
@@ -30,7 +30,7 @@
   }
 }
 
-private final class ThreadWork {
+private final class ThreadClosureBox {
   let run: () -> Void
   init(_ run: @escaping () -> Void) { self.run = run }
 }
@@ -38,7 +38,7 @@ private final class ThreadWork {
 /// Runs blocking work on a new thread and returns its result.
 func runOnNewThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
   try await withCheckedThrowingContinuation { caller in
-    let box = Unmanaged.passRetained(ThreadWork { caller.resume(with: Result { try work() }) })
+    let box = Unmanaged.passRetained(ThreadClosureBox { caller.resume(with: Result { try work() }) })
     #if canImport(Darwin)
       var thread: pthread_t?
     #else
@@ -48,7 +48,7 @@ func runOnNewThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Va
       &thread, nil,
       { (box: UnsafeMutableRawPointer?) in
         pthread_detach(pthread_self())
-        if let box { Unmanaged<ThreadWork>.fromOpaque(box).takeRetainedValue().run() }
+        if let box { Unmanaged<ThreadClosureBox>.fromOpaque(box).takeRetainedValue().run() }
         return nil
       }, box.toOpaque())
     if failure == 0 { return }
@@ -60,7 +60,7 @@ func runOnNewThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Va
 func sleepFor(milliseconds: Int) async { try? await Task.sleep(nanoseconds: UInt64(milliseconds) * 1_000_000) }
 
 /// Blocks the calling thread until the asynchronous work has finished.
-func runBlocking(_ work: @escaping @RealActor () async throws -> Void) throws(RealEngineError) {
+func runBlocking(_ work: @escaping @RealContainerActor () async throws -> Void) throws(RealEngineError) {
   var ends: [Int32] = [0, 0]
   guard pipe(&ends) == 0 else { throw RealEngineError("no more files may be opened") }
   defer { close(ends[0]) }

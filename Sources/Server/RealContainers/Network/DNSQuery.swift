@@ -31,10 +31,10 @@ struct DNSQuery {
     switch answer {
     case .addresses(let addresses): records = question.kind == .a ? addresses.map(\.octets) : []
     case .names(let names): records = names.map(DNSQuery.encodeDomainName)
-    case .nothing: break
+    case .noRecords: break
     case .failure: code = 2
     case .unknown: code = 3
-    case .silence: return nil
+    case .timedOut: return nil
     }
     var message = queryBytes
     message.replaceSubrange(

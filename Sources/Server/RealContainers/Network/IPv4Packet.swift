@@ -3,11 +3,11 @@ import SimSockets
 
 /// An IPv4 packet. Source: RFC 791, 792, 768, 9293; the checksum, RFC 1071.
 struct IPv4Packet {
-  enum Kind: UInt8 {
+  enum IPProtocolNumber: UInt8 {
     case icmp = 1, tcp = 6, udp = 17
   }
 
-  var kind: Kind
+  var kind: IPProtocolNumber
   var source: IPv4Address
   var target: IPv4Address
   /// The payload after the IP header.
@@ -53,7 +53,7 @@ struct IPv4Packet {
 extension IPv4Packet {
   /// Parses a packet. Returns nil for an unsupported protocol, a fragment or a truncated packet.
   init?(_ bytes: [UInt8]) {
-    guard bytes.count >= 20, bytes[0] >> 4 == 4, bytes.uint16(at: 6) & 0x3FFF == 0, let kind = Kind(rawValue: bytes[9]),
+    guard bytes.count >= 20, bytes[0] >> 4 == 4, bytes.uint16(at: 6) & 0x3FFF == 0, let kind = IPProtocolNumber(rawValue: bytes[9]),
       case let start = Int(bytes[0] & 15) * 4, bytes.count >= start + (kind == .tcp ? 20 : 8)
     else { return nil }
     self.init(

@@ -13,7 +13,7 @@ import World
 
 /// Gives one real container access to the real internet: the lab's process resolves external names and makes TCP
 /// connections for it. Private addresses are never treated as external.
-@RealActor final class InternetGateway {
+@RealContainerActor final class InternetGateway {
   weak var router: PacketRouter?
   private let container: RealContainer
   /// The external connections by socket. The value is nil while a connection is being established.
@@ -58,7 +58,7 @@ import World
   func close() { for socket in connections.keys { _ = intercept(.close(socket)) } }
 
   private func relayConnection(_ socket: SocketNumber, to target: SimSockets.SocketAddress) async {
-    guard container.plan.leadsOut, !container.node.isCut,
+    guard container.plan.hasExternalConnectivity, !container.node.isCut,
       let address = try? NIOCore.SocketAddress(ipAddress: target.ip.description, port: Int(target.port)),
       let connection = try? await DuplexStream(on: container.runtime.loop, { $0.connect(to: address) })
     else {

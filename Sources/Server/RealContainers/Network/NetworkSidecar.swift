@@ -4,7 +4,7 @@ import SimBase
 import SimSockets
 
 /// The lab's connection to a real container's network sidecar (its *plug*), which runs `SidecarProgram`.
-@RealActor final class NetworkSidecar {
+@RealContainerActor final class NetworkSidecar {
   let router: PacketRouter
   private let connection: DuplexStream
   private let outside: InternetGateway
@@ -20,15 +20,15 @@ import SimSockets
     self.outside = outside
     lost = { container.report(.failed(run, $0)) }
     router = PacketRouter {
-      connection.write(StreamFrameCodec.encodeFrame($0.rawValue, $1))
+      connection.write(StreamFrameCodec.encodeFrame(streamType: $0.rawValue, payload: $1))
     } order: { order in
-      if !outside.intercept(order) { container.report(.talked(run, order)) }
+      if !outside.intercept(order) { container.report(.performedNetworkAction(run, order)) }
     }
     outside.router = router
   }
 
   /// Sends the container's network configuration, and waits until it has been applied.
-  func configureNetwork(_ plan: RealContainerPlan) async throws {
+  func configureNetwork(_ plan: RealContainerDesiredState) async throws {
     updateNetworkConfig(plan)
     while let frames = await readFrames() {
       guard let answer = frames.first(where: { $0.kind == SidecarFrameKind.setUp.rawValue }) else { continue }
@@ -40,20 +40,20 @@ import SimSockets
   }
 
   /// Updates the container's addresses, hosts file and resolver to match the networks that it has in the lab.
-  func updateNetworkConfig(_ plan: RealContainerPlan) {
+  func updateNetworkConfig(_ plan: RealContainerDesiredState) {
     let host = plan.container.host.value
     var resolver = "nameserver 127.0.0.11\n"
     if let domains = host.dnsSearch, !domains.isEmpty { resolver += "search \(domains.joined(separator: " "))\n" }
     resolver += "options \((["ndots:0"] + (host.dnsOptions ?? [])).joined(separator: " "))\n"
     let new: JSON = [
       "addresses": JSON(texts: plan.interfaces.map { "\($0.address)/\($0.subnet.prefixLength)" }),
-      "leadsOut": .bool(plan.leadsOut),
+      "leadsOut": .bool(plan.hasExternalConnectivity),
       "files": ["/etc/hosts": .string(plan.hosts), "/etc/resolv.conf": .string(resolver)],
     ]
     if new == request { return }
     request = new
     router.interfaces = plan.interfaces.map { ($0.address, $0.subnet) }
-    connection.write(StreamFrameCodec.encodeFrame(SidecarFrameKind.setUp.rawValue, Array(request.text.utf8)))
+    connection.write(StreamFrameCodec.encodeFrame(streamType: SidecarFrameKind.setUp.rawValue, payload: Array(request.text.utf8)))
   }
 
   /// Starts forwarding the container's packets and DNS queries.
@@ -62,7 +62,7 @@ import SimSockets
       while let frames = await readFrames() {
         for (kind, bytes) in frames {
           if kind == SidecarFrameKind.packet.rawValue { router.receive(packet: bytes) }
-          if kind == SidecarFrameKind.name.rawValue { router.receive(question: bytes) }
+          if kind == SidecarFrameKind.name.rawValue { router.receive(dnsQuery: bytes) }
         }
       }
       // Wait first: if the whole engine has gone, the container's own exit gives the better error.

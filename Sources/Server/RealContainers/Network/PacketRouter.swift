@@ -7,7 +7,7 @@ import SimSockets
 final class PacketRouter {
   /// The protocol and addresses that identify a connection. `near` is the container's side.
   private struct ConnectionKey: Hashable {
-    var kind: IPv4Packet.Kind
+    var kind: IPv4Packet.IPProtocolNumber
     var near: SocketAddress
     var far: SocketAddress
   }
@@ -46,7 +46,7 @@ final class PacketRouter {
 
   // MARK: From the container
 
-  func receive(question bytes: [UInt8]) {
+  func receive(dnsQuery bytes: [UInt8]) {
     guard let query = DNSQuery(Array(bytes.dropFirst(SidecarFrameKind.askerSize))) else { return }
     questions[query.question, default: []].append((Array(bytes[..<SidecarFrameKind.askerSize]), query))
     order(.resolve(query.question))
@@ -65,28 +65,28 @@ final class PacketRouter {
       pings[lastPing - PacketRouter.pendingPingLimit] = nil
       order(.echo(lastPing, to: packet.target))
     case .udp:
-      let socket = sockets[ends] ?? openOutgoingConnection(ends, by: bytes, nil)
+      let socket = sockets[ends] ?? openOutgoingConnection(ends, firstPacket: bytes, syn: nil)
       connections[socket]?.quietTicks = 0
       order(.send(socket, Array(packet.body[8...])))
     case .tcp:
       let segment = TCPSegment(packet)
       if let socket = sockets[ends] {
-        updateTCPEndpoint(socket) { $0.receive(segment) }
+        updateTCPEndpoint(of: socket) { $0.receive(segment) }
       } else if segment.flags.intersection([.syn, .ack]) == .syn {
-        _ = openOutgoingConnection(ends, by: bytes, segment)
+        _ = openOutgoingConnection(ends, firstPacket: bytes, syn: segment)
       } else if !segment.flags.contains(.reset) {
-        sendPacketToContainer(TCPSegment(flags: .reset, number: segment.acknowledged, acknowledged: 0).bytes, on: ends)
+        sendPacketToContainer(bytesAfterPorts: TCPSegment(flags: .reset, number: segment.acknowledged, acknowledged: 0).bytes, on: ends)
       }
     }
   }
 
-  private func openOutgoingConnection(_ ends: ConnectionKey, by packet: [UInt8], _ syn: TCPSegment?) -> SocketNumber {
+  private func openOutgoingConnection(_ connectionKey: ConnectionKey, firstPacket packet: [UInt8], syn: TCPSegment?) -> SocketNumber {
     lastSocket += 1
-    let socket = SocketNumber.own(lastSocket)
-    sockets[ends] = socket
+    let socket = SocketNumber.outgoing(lastSocket)
+    sockets[connectionKey] = socket
     connections[socket] = Connection(
-      ends: ends, tcp: syn.map { TCPEndpoint(socket, calledBy: $0) }, opening: Array(packet[..<28]))
-    order(.dial(socket, to: ends.far, over: syn == nil ? .udp : .tcp))
+      ends: connectionKey, tcp: syn.map { TCPEndpoint(socket, replyingToSYN: $0) }, opening: Array(packet[..<28]))
+    order(.dial(socket, to: connectionKey.far, over: syn == nil ? .udp : .tcp))
     return socket
   }
 
@@ -103,24 +103,24 @@ final class PacketRouter {
       toPlug(
         .packet,
         IPv4Packet(kind: .icmp, source: address, target: ping.source, body: [0, 0, 0, 0] + ping.body[4...]).bytes)
-    case .failed(let socket, let failure): reportConnectFailure(socket, failure)
+    case .failed(let socket, let failure): reportConnectFailure(on: socket, failure: failure)
     case .connected(let socket), .received(let socket, _), .finished(let socket), .reset(let socket):
       guard let ends = connections[socket]?.ends else { return }
-      if ends.kind == .tcp { return updateTCPEndpoint(socket) { $0.handleNetworkEvent(event) } }
+      if ends.kind == .tcp { return updateTCPEndpoint(of: socket) { $0.handleNetworkEvent(event) } }
       if case .reset = event { removeConnection(socket) }
       guard case .received(_, let bytes) = event, bytes.count <= IPv4Packet.mtu - 28 else { return }
       connections[socket]?.quietTicks = 0
-      sendPacketToContainer(UInt16(8 + bytes.count).bigEndianBytes + [0, 0] + bytes, on: ends)
+      sendPacketToContainer(bytesAfterPorts: UInt16(8 + bytes.count).bigEndianBytes + [0, 0] + bytes, on: ends)
     case .started, .due, .input, .inputEnded, .signal, .answered, .accepted: break
     }
   }
 
   /// Opens an incoming connection to the container.
-  func accept(_ offer: RealIncomingConnection) {
-    let socket = offer.socket
-    let caller = offer.caller
-    let port = offer.port.number
-    let transport = offer.port.transport
+  func acceptIncomingConnection(_ incoming: RealIncomingConnection) {
+    let socket = incoming.socket
+    let caller = incoming.caller
+    let port = incoming.port.number
+    let transport = incoming.port.transport
     guard let near = interfaces.first(where: { $0.subnet.contains(caller.ip) }) ?? interfaces.last else {
       return order(.reset(socket))
     }
@@ -131,15 +131,15 @@ final class PacketRouter {
       far: SocketAddress(far, caller.port))
     if sockets[ends] != nil { return order(.reset(socket)) }
     sockets[ends] = socket
-    connections[socket] = Connection(ends: ends, tcp: transport == .udp ? nil : TCPEndpoint(socket, calledBy: nil))
-    updateTCPEndpoint(socket) { _ in }
+    connections[socket] = Connection(ends: ends, tcp: transport == .udp ? nil : TCPEndpoint(socket, replyingToSYN: nil))
+    updateTCPEndpoint(of: socket) { _ in }
   }
 
   /// Reports a failed connection: a TCP reset if it was refused, otherwise an ICMP port or host unreachable.
-  private func reportConnectFailure(_ socket: SocketNumber, _ failure: ConnectFailure) {
+  private func reportConnectFailure(on socket: SocketNumber, failure: ConnectFailure) {
     guard let connection = connections[socket], case let ends = connection.ends else { return }
     if failure == .refused, ends.kind == .tcp {
-      return updateTCPEndpoint(socket) { $0.handleNetworkEvent(.failed(socket, failure)) }
+      return updateTCPEndpoint(of: socket) { $0.handleNetworkEvent(.failed(socket, failure)) }
     }
     removeConnection(socket)
     if failure == .timedOut { return }
@@ -153,7 +153,7 @@ final class PacketRouter {
 
   func tick() {
     for socket in Array(connections.keys) {
-      updateTCPEndpoint(socket) { $0.retransmitIfStalled() }
+      updateTCPEndpoint(of: socket) { $0.retransmitIfStalled() }
       guard connections[socket]?.ends.kind == .udp else { continue }
       connections[socket]?.quietTicks += 1
       if connections[socket]?.quietTicks != PacketRouter.idleTickLimit { continue }
@@ -162,11 +162,11 @@ final class PacketRouter {
     }
   }
 
-  private func updateTCPEndpoint(_ socket: SocketNumber, _ change: (inout TCPEndpoint) -> Void) {
+  private func updateTCPEndpoint(of socket: SocketNumber, using change: (inout TCPEndpoint) -> Void) {
     // Move the state out of the dictionary, so that mutating it does not copy its buffer.
     guard let ends = connections[socket]?.ends, var tcp = connections[socket]?.tcp.take() else { return }
     change(&tcp)
-    for segment in tcp.segments { sendPacketToContainer(segment.bytes, on: ends) }
+    for segment in tcp.segments { sendPacketToContainer(bytesAfterPorts: segment.bytes, on: ends) }
     tcp.actions.forEach(order)
     tcp.segments = []
     tcp.actions = []
@@ -177,8 +177,8 @@ final class PacketRouter {
     if let gone = connections.removeValue(forKey: socket) { sockets[gone.ends] = nil }
   }
 
-  private func sendPacketToContainer(_ behindPorts: [UInt8], on ends: ConnectionKey) {
-    let body = ends.far.port.bigEndianBytes + ends.near.port.bigEndianBytes + behindPorts
-    toPlug(.packet, IPv4Packet(kind: ends.kind, source: ends.far.ip, target: ends.near.ip, body: body).bytes)
+  private func sendPacketToContainer(bytesAfterPorts: [UInt8], on connectionKey: ConnectionKey) {
+    let body = connectionKey.far.port.bigEndianBytes + connectionKey.near.port.bigEndianBytes + bytesAfterPorts
+    toPlug(.packet, IPv4Packet(kind: connectionKey.kind, source: connectionKey.far.ip, target: connectionKey.near.ip, body: body).bytes)
   }
 }

@@ -9,7 +9,7 @@ import SimBase
 #endif
 
 /// The image for a lab's network sidecars. It is built from this executable and its libraries, so nothing is pulled.
-@RealActor final class SidecarImage {
+@RealContainerActor final class SidecarImage {
   private let engine: RealEngineClient
   private let build: String
   private lazy var line = SerialWorkQueue()
@@ -48,7 +48,7 @@ import SimBase
   /// Returns the image's ID, creating the image if the engine lacks it, for example after `docker image prune`.
   func findOrCreateImageID() async throws -> String {
     try await line.perform { [self] in
-      if let known, try await engine.requestIgnoringNotFound("GET", "/images/\(known)/json") != nil { return known }
+      if let known, try await engine.requestIgnoringNotFound(method: "GET", target: "/images/\(known)/json") != nil { return known }
       known = try await engine.listLabImages().first { $0["Labels"]["swarmlab.build"].string == build }?["Id"].string
       if known == nil { known = try await createImage() }
       return known ?? ""
@@ -56,7 +56,7 @@ import SimBase
   }
 
   private func createImage() async throws -> String? {
-    let labels = engine.labels.adding(["swarmlab.build": .string(build)]).fields ?? []
+    let labels = engine.labels.addingFields(of: ["swarmlab.build": .string(build)]).fields ?? []
     let change = "LABEL " + labels.map { "\($0.key)=\($0.value.text)" }.joined(separator: " ")
     let request = try await runOnNewThread {
       var archive = TarArchive()

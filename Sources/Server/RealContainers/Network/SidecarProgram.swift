@@ -60,8 +60,8 @@ public struct SidecarProgram {
           for frame in frames.decode(bytes) {
             plug.handleFrame(frame.bytes, as: SidecarFrameKind(rawValue: frame.kind))
           }
-        case plug.names: writeFrame(.name, nativeBytes(asker) + bytes)
-        default: writeFrame(.packet, bytes)
+        case plug.names: writeFrame(kind: .name, payload: nativeBytes(asker) + bytes)
+        default: writeFrame(kind: .packet, payload: bytes)
         }
       }
     }
@@ -76,8 +76,8 @@ public struct SidecarProgram {
     case .setUp:
       do {
         try applyNetworkConfig(JSON.parse(bytes))
-        writeFrame(.setUp, [])
-      } catch { writeFrame(.setUp, Array("\(error)".utf8)) }
+        writeFrame(kind: .setUp, payload: [])
+      } catch { writeFrame(kind: .setUp, payload: Array("\(error)".utf8)) }
     case nil: break
     }
   }
@@ -92,9 +92,9 @@ public struct SidecarProgram {
     // An `rtentry` for a default route that is up and has no gateway. The device name follows at byte 88.
     let route = zeroPadded(
       zeroPadded([], to: 8) + (0..<3).flatMap { _ in encodeSocketAddress(0) } + nativeBytes(UInt16(1)), to: 88)
-    _ = try? performIoctl(.removeRoute, route)
+    _ = try? performIoctl(.removeRoute, argument: route)
     if request["leadsOut"] == true, let last = wanted.last, let name = devices[last.address.raw]?.name {
-      _ = try name.withUnsafeBytes { try performIoctl(.addRoute, route + nativeBytes($0.baseAddress)) }
+      _ = try name.withUnsafeBytes { try performIoctl(.addRoute, argument: route + nativeBytes($0.baseAddress)) }
     }
     for field in request["files"].fields ?? [] {
       guard let file = fopen(field.key, "w") else { throw RealEngineError("\(field.key) cannot be written") }
@@ -107,16 +107,16 @@ public struct SidecarProgram {
     let file = open(SidecarProgram.device, O_RDWR)
     let barePackets: UInt16 = 0x1001
     let name = Array(
-      try performIoctl(.attach, zeroPadded(Array("eth%d".utf8), to: 16) + nativeBytes(barePackets), on: file)[..<16])
+      try performIoctl(.attach, argument: zeroPadded(Array("eth%d".utf8), to: 16) + nativeBytes(barePackets), on: file)[..<16])
     devices[address.raw] = (file, name)
-    try performIoctl(.address, name + encodeSocketAddress(address.raw))
-    try performIoctl(.mask, name + encodeSocketAddress(~UInt32(subnet.count - 1)))
-    try performIoctl(.size, name + nativeBytes(Int32(IPv4Packet.mtu)))
-    try performIoctl(.flags, name + nativeBytes(UInt16(1)))
+    try performIoctl(.address, argument: name + encodeSocketAddress(address.raw))
+    try performIoctl(.mask, argument: name + encodeSocketAddress(~UInt32(subnet.count - 1)))
+    try performIoctl(.size, argument: name + nativeBytes(Int32(IPv4Packet.mtu)))
+    try performIoctl(.flags, argument: name + nativeBytes(UInt16(1)))
   }
 
   @discardableResult
-  private func performIoctl(_ control: IoctlRequest, _ request: [UInt8], on file: Int32? = nil) throws -> [UInt8] {
+  private func performIoctl(_ control: IoctlRequest, argument request: [UInt8], on file: Int32? = nil) throws -> [UInt8] {
     var request = zeroPadded(request, to: 128)
     let outcome = request.withUnsafeMutableBytes { $0.baseAddress.map { ioctl(file ?? names, control.rawValue, $0) } }
     if outcome != 0 {
@@ -126,8 +126,8 @@ public struct SidecarProgram {
   }
 }
 
-private func writeFrame(_ kind: SidecarFrameKind, _ bytes: [UInt8]) {
-  let frame = StreamFrameCodec.encodeFrame(kind.rawValue, bytes)
+private func writeFrame(kind: SidecarFrameKind, payload bytes: [UInt8]) {
+  let frame = StreamFrameCodec.encodeFrame(streamType: kind.rawValue, payload: bytes)
   if write(1, frame, frame.count) != frame.count { exit(1) }
 }
 

@@ -8,11 +8,11 @@ import SimSockets
 ///
 /// Source: RFC 9293 §3.10.
 struct TCPEndpoint {
-  private enum Phase {
+  private enum ConnectionState {
     /// The container has sent a SYN, and the simulation has not yet accepted or refused the connection.
-    case asked
+    case synReceived
     /// A SYN has been sent to the container.
-    case calling
+    case synSent
     case open
     case over
   }
@@ -22,7 +22,7 @@ struct TCPEndpoint {
   var actions: [NetAction] = []
 
   private let socket: SocketNumber
-  private var phase: Phase
+  private var phase: ConnectionState
   /// The data for the container that it has not yet acknowledged.
   private var waiting: ArraySlice<UInt8> = []
   private var first: UInt32 = 1
@@ -39,14 +39,14 @@ struct TCPEndpoint {
   var backlog: Int { waiting.count }
 
   /// Creates the peer for a container's outgoing `syn`. If `syn` is nil, starts an incoming connection instead.
-  init(_ socket: SocketNumber, calledBy syn: TCPSegment?) {
+  init(_ socket: SocketNumber, replyingToSYN syn: TCPSegment?) {
     self.socket = socket
-    phase = syn == nil ? .calling : .asked
+    phase = syn == nil ? .synSent : .synReceived
     if let syn {
       expected = syn.number &+ 1
       window = Int(syn.window)
     } else {
-      enqueueSegment(.syn, at: 0)
+      enqueueSegment(flags: .syn, sequenceNumber: 0)
     }
   }
 
@@ -54,7 +54,7 @@ struct TCPEndpoint {
     switch event {
     case .connected:
       phase = .open
-      enqueueSegment([.syn, .ack], at: 0)
+      enqueueSegment(flags: [.syn, .ack], sequenceNumber: 0)
     case .received(_, let bytes):
       waiting += bytes
       if waiting.count > TCPEndpoint.bufferLimit {
@@ -63,7 +63,7 @@ struct TCPEndpoint {
       }
     case .finished: isFinishing = true
     case .reset, .failed:
-      enqueueSegment([.reset, .ack])
+      enqueueSegment(flags: [.reset, .ack])
       phase = .over
     default: break
     }
@@ -71,21 +71,21 @@ struct TCPEndpoint {
   }
 
   mutating func receive(_ segment: TCPSegment) {
-    if segment.flags.contains(.reset) { return endConnection(.reset(socket)) }
+    if segment.flags.contains(.reset) { return endConnection(reporting: .reset(socket)) }
     switch phase {
-    case .asked, .over: return
-    case .calling:
+    case .synReceived, .over: return
+    case .synSent:
       // The container still has an earlier connection on these ports, so reset that.
-      guard segment.flags.contains([.syn, .ack]) else { return enqueueSegment(.reset, at: segment.acknowledged) }
+      guard segment.flags.contains([.syn, .ack]) else { return enqueueSegment(flags: .reset, sequenceNumber: segment.acknowledged) }
       phase = .open
       expected = segment.number &+ 1
       window = Int(segment.window)
-      enqueueSegment(.ack)
+      enqueueSegment(flags: .ack)
       actions.append(.send(socket, []))
     case .open:
       if segment.flags.contains(.ack) { receiveAcknowledgement(segment) }
       receiveData(segment)
-      if hasFinished && hasHeardFinish { endConnection(.close(socket)) }
+      if hasFinished && hasHeardFinish { endConnection(reporting: .close(socket)) }
     }
     sendBufferedData(upTo: window)
   }
@@ -93,7 +93,7 @@ struct TCPEndpoint {
   mutating func retransmitIfStalled() {
     defer { hasMoved = false }
     if hasMoved { return }
-    if phase == .calling { enqueueSegment(.syn, at: 0) }
+    if phase == .synSent { enqueueSegment(flags: .syn, sequenceNumber: 0) }
     sent = 0
     sendBufferedData(upTo: max(window, 1))
   }
@@ -114,7 +114,7 @@ struct TCPEndpoint {
 
   private mutating func receiveData(_ segment: TCPSegment) {
     let known = Int(expected &- segment.number)
-    guard known <= segment.data.count else { return enqueueSegment(.ack) }
+    guard known <= segment.data.count else { return enqueueSegment(flags: .ack) }
     if known < segment.data.count { actions.append(.send(socket, Array(segment.data[known...]))) }
     expected &+= UInt32(segment.data.count - known)
     if segment.flags.contains(.fin) {
@@ -122,27 +122,27 @@ struct TCPEndpoint {
       hasHeardFinish = true
       actions.append(.finish(socket))
     }
-    if expected != segment.number { enqueueSegment(.ack) }
+    if expected != segment.number { enqueueSegment(flags: .ack) }
   }
 
-  private mutating func sendBufferedData(upTo room: Int) {
+  private mutating func sendBufferedData(upTo windowSize: Int) {
     guard phase == .open else { return }
-    while case let count = min(min(waiting.count, room) - sent, TCPSegment.maximumDataSize), count > 0 {
-      enqueueSegment([.ack, .push], Array(waiting.dropFirst(sent).prefix(count)))
+    while case let count = min(min(waiting.count, windowSize) - sent, TCPSegment.maximumDataSize), count > 0 {
+      enqueueSegment(flags: [.ack, .push], data: Array(waiting.dropFirst(sent).prefix(count)))
       sent += count
     }
     if isFinishing, sent == waiting.count {
-      enqueueSegment([.fin, .ack])
+      enqueueSegment(flags: [.fin, .ack])
       sent += 1
     }
   }
 
-  private mutating func enqueueSegment(_ flags: TCPSegment.Flags, at number: UInt32? = nil, _ data: [UInt8] = []) {
+  private mutating func enqueueSegment(flags: TCPSegment.Flags, sequenceNumber: UInt32? = nil, data: [UInt8] = []) {
     segments.append(
-      TCPSegment(flags: flags, number: number ?? first &+ UInt32(sent), acknowledged: expected, data: data))
+      TCPSegment(flags: flags, number: sequenceNumber ?? first &+ UInt32(sent), acknowledged: expected, data: data))
   }
 
-  private mutating func endConnection(_ action: NetAction) {
+  private mutating func endConnection(reporting action: NetAction) {
     phase = .over
     actions.append(action)
   }

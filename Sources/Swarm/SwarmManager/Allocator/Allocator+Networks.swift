@@ -4,30 +4,30 @@ import SwarmStore
 
 extension Allocator {
   /// Allocates a newly created network. A second ingress network is not allocated.
-  mutating func handleNetworkCreated(_ id: NetworkID, _ tx: inout Transaction) {
+  mutating func handleNetworkCreated(_ id: NetworkID, in tx: inout Transaction) {
     guard let network = tx.store.networks[id]?.value, !networks.isAllocated(id) else { return }
     if network.spec.isIngress && ingress != nil { return }
-    if allocateNetwork(id, &tx) && network.spec.isIngress { ingress = id }
+    if allocateNetwork(id, in: &tx) && network.spec.isIngress { ingress = id }
   }
 
   /// Allocates a network when a leader starts. The `existingOnly` pass restores only networks that have a subnet.
-  mutating func restoreNetwork(_ id: NetworkID, existingOnly: Bool, _ tx: inout Transaction) {
+  mutating func restoreNetwork(_ id: NetworkID, existingOnly: Bool, in tx: inout Transaction) {
     guard let network = tx.store.networks[id]?.value, !networks.isAllocated(id) else { return }
     // Unallocated networks wait for the second pass, so that they cannot get a subnet that is already in use.
     if existingOnly && (network.driverState == nil || network.ipam == nil) { return }
-    allocateNetwork(id, &tx)
+    allocateNetwork(id, in: &tx)
   }
 
   /// Frees a removed network's resources, starting with the nodes' addresses.
-  mutating func handleNetworkRemoved(_ box: Shared<Network>, _ tx: Transaction) {
-    let id = box.value.id
+  mutating func handleNetworkRemoved(_ removedNetwork: Shared<Network>, in tx: Transaction) {
+    let id = removedNetwork.value.id
     if ingress == id { ingress = nil }
-    pushWork(.freeNetwork(box))
+    pushWork(.freeNetwork(removedNetwork))
     for (node, _) in tx.store.nodes.reversed() { pushWork(.detach(node, from: id)) }
   }
 
   /// Releases a node's address on a removed network.
-  mutating func detachNode(_ id: NodeID, from network: NetworkID, _ tx: inout Transaction) {
+  mutating func detachNode(_ id: NodeID, from network: NetworkID, in tx: inout Transaction) {
     guard var node = tx.store.nodes[id]?.value,
       let index = node.attachments.firstIndex(where: { $0.network.value.id == network }),
       networks.isAllocated(node.attachments[index], of: id)
@@ -45,9 +45,9 @@ extension Allocator {
   }
 
   /// Retries the first network after `id` whose allocation failed earlier, and queues a retry of the remaining ones.
-  mutating func retryNetworks(after id: NetworkID?, _ tx: inout Transaction) {
-    for (candidate, _) in unallocatedNetworks.from(id ?? NetworkID(raw: 0)) where candidate != id {
-      if !networks.isAllocated(candidate) { allocateNetwork(candidate, &tx) }
+  mutating func retryNetworks(after id: NetworkID?, in tx: inout Transaction) {
+    for (candidate, _) in unallocatedNetworks.entries(from: id ?? NetworkID(raw: 0)) where candidate != id {
+      if !networks.isAllocated(candidate) { allocateNetwork(candidate, in: &tx) }
       pushWork(.retryNetworks(after: candidate))
       return
     }
@@ -55,7 +55,7 @@ extension Allocator {
 
   /// Allocates a network and writes it to the store. A failure is recorded for a later retry.
   @discardableResult
-  mutating func allocateNetwork(_ id: NetworkID, _ tx: inout Transaction) -> Bool {
+  mutating func allocateNetwork(_ id: NetworkID, in tx: inout Transaction) -> Bool {
     guard var network = tx.store.networks[id]?.value, !networks.isAllocated(id) else { return false }
     do {
       try networks.allocate(&network)

@@ -4,17 +4,17 @@ import SwarmStore
 
 extension Allocator {
   /// Reallocates a node's addresses, if needed, after the node or one of its tasks changed.
-  mutating func handleNodeChanged(_ id: NodeID, _ tx: inout Transaction) {
+  mutating func handleNodeChanged(_ id: NodeID, in tx: inout Transaction) {
     // Earlier work may have done it; counting is cheaper than a walk over the node's tasks.
     if let node = tx.store.nodes[id]?.value, !hasRequiredAddresses(node) {
-      reallocateNode(id, existingOnly: false, &tx)
+      reallocateNode(id, existingOnly: false, in: &tx)
     }
   }
 
   /// Gives a node an address on each network that it needs and frees the others. Writes the node if anything changed.
   ///
   /// With `existingOnly`, used when a leader starts, only reserves the node's stored addresses and frees nothing.
-  mutating func reallocateNode(_ id: NodeID, existingOnly: Bool, _ tx: inout Transaction) {
+  mutating func reallocateNode(_ id: NodeID, existingOnly: Bool, in tx: inout Transaction) {
     guard var node = tx.store.nodes[id]?.value else { return }
     let wanted = networksNeeded(by: id, in: tx.store)
     var changed = false
@@ -33,10 +33,10 @@ extension Allocator {
       } catch {
         recordFailure("Failed to allocate network resources for node \(id)", error.description)
         // The subnet is full: the node's or a task's next change there tries again.
-        nodesToCheck[id] = SetMarker()
+        nodesToCheck[id] = EmptyMapValue()
       }
     }
-    if !existingOnly && releaseAddresses(&node, except: wanted) { changed = true }
+    if !existingOnly && releaseAddresses(of: &node, exceptOn: wanted) { changed = true }
     if changed { tx.put(node) }
   }
 
@@ -49,9 +49,9 @@ extension Allocator {
     nodesToCheck[node.id] = nil
   }
 
-  private mutating func releaseAddresses(_ node: inout Node, except wanted: [Shared<Network>]) -> Bool {
+  private mutating func releaseAddresses(of node: inout Node, exceptOn neededNetworks: [Shared<Network>]) -> Bool {
     let isWanted = { (attachment: NetworkAttachment) in
-      wanted.contains { $0.value.id == attachment.network.value.id }
+      neededNetworks.contains { $0.value.id == attachment.network.value.id }
     }
     let dropped = node.attachments.filter { !isWanted($0) }
     if dropped.isEmpty { return false }

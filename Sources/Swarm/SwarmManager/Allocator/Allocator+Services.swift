@@ -4,24 +4,24 @@ import SwarmStore
 
 extension Allocator {
   /// Whether a service has the ports and virtual addresses that its spec asks for.
-  func isAllocated(_ service: Service, atStart: Bool = false) -> Bool {
-    if !networks.hasVirtualIPs(service) { return false }
+  func isAllocated(_ service: Service, atLeaderStart atStart: Bool = false) -> Bool {
+    if !networks.hasRequiredVirtualIPs(service) { return false }
     let wantsPorts = !(service.spec.value.endpoint?.ports.isEmpty ?? true)
     let hasPorts = !(service.endpoint?.ports.isEmpty ?? true)
-    return !wantsPorts && !hasPorts || ports.hasPorts(service, atStart: atStart)
+    return !wantsPorts && !hasPorts || ports.hasRequiredPorts(service, atLeaderStart: atStart)
   }
 
   /// Allocates the ports and virtual IPs of a newly created service.
-  mutating func handleServiceCreated(_ id: ServiceID, _ tx: inout Transaction) {
+  mutating func handleServiceCreated(_ id: ServiceID, in tx: inout Transaction) {
     guard let service = tx.store.services[id]?.value, !isAllocated(service) else { return }
-    allocateService(service, existingOnly: false, &tx)
+    allocateService(service, existingOnly: false, in: &tx)
   }
 
   /// Reallocates the ports and virtual IPs of an updated service.
-  mutating func handleServiceUpdated(_ id: ServiceID, _ tx: inout Transaction) {
+  mutating func handleServiceUpdated(_ id: ServiceID, in tx: inout Transaction) {
     guard var service = tx.store.services[id]?.value else { return }
     if !isAllocated(service) {
-      allocateService(service, existingOnly: false, &tx)
+      allocateService(service, existingOnly: false, in: &tx)
     } else if ports.hostPortsNeedUpdate(service) {
       ports.updateHostPorts(&service)
       unallocatedServices[id] = nil
@@ -30,11 +30,11 @@ extension Allocator {
   }
 
   /// Allocates a service when a leader starts. The `existingOnly` pass restores only services that have virtual IPs.
-  mutating func restoreService(_ id: ServiceID, existingOnly: Bool, _ tx: inout Transaction) {
-    guard let service = tx.store.services[id]?.value, !isAllocated(service, atStart: true) else { return }
+  mutating func restoreService(_ id: ServiceID, existingOnly: Bool, in tx: inout Transaction) {
+    guard let service = tx.store.services[id]?.value, !isAllocated(service, atLeaderStart: true) else { return }
     if existingOnly && (service.endpoint?.virtualIPs.isEmpty ?? true) { return }
-    if existingOnly && networks.restoreVirtualIPs(service) { return }
-    allocateService(service, existingOnly: existingOnly, &tx)
+    if existingOnly && networks.restoreVirtualIPsIfIncomplete(of: service) { return }
+    allocateService(service, existingOnly: existingOnly, in: &tx)
   }
 
   /// Frees a removed service's ports and virtual IPs. A service that this leader never restored is skipped, because
@@ -42,26 +42,26 @@ extension Allocator {
   mutating func handleServiceRemoved(_ service: Service) {
     unallocatedServices[service.id] = nil
     somethingWasFreed = true
-    if !networks.hasAllocation(service.id) { return }
+    if !networks.hasAllocation(for: service.id) { return }
     var service = service
-    networks.releaseVirtualIPs(&service)
-    ports.release(&service)
+    networks.releaseVirtualIPs(of: &service)
+    ports.releasePorts(of: &service)
   }
 
   /// Retries the first service after `id` whose allocation failed earlier, and queues a retry of the remaining ones.
-  mutating func retryServices(after id: ServiceID?, _ tx: inout Transaction) {
-    for (candidate, failed) in unallocatedServices.from(id ?? ServiceID(raw: 0)) where candidate != id {
-      if !isAllocated(failed.service) { allocateService(failed.service, existingOnly: false, &tx) }
+  mutating func retryServices(after id: ServiceID?, in tx: inout Transaction) {
+    for (candidate, failed) in unallocatedServices.entries(from: id ?? ServiceID(raw: 0)) where candidate != id {
+      if !isAllocated(failed.service) { allocateService(failed.service, existingOnly: false, in: &tx) }
       pushWork(.retryServices(after: candidate))
       return
     }
   }
 
   /// Allocates a service's ports and virtual IPs and writes its endpoint. A failure is recorded for a later retry.
-  private mutating func allocateService(_ given: Service, existingOnly: Bool, _ tx: inout Transaction) {
-    var service = given
+  private mutating func allocateService(_ storedService: Service, existingOnly: Bool, in tx: inout Transaction) {
+    var service = storedService
     do {
-      try allocateEndpoint(&service, existingOnly: existingOnly)
+      try allocateEndpoint(for: &service, existingOnly: existingOnly)
     } catch {
       recordFailure("Failed allocation for service \(service.id)", error.description)
       // Without an ingress network nothing was tried: only the next change of the service helps.
@@ -75,11 +75,11 @@ extension Allocator {
     tx.put(stored)
   }
 
-  private mutating func allocateEndpoint(_ service: inout Service, existingOnly: Bool) throws(AllocationError) {
+  private mutating func allocateEndpoint(for service: inout Service, existingOnly: Bool) throws(AllocationError) {
     let spec = service.spec.value
     if spec.endpoint != nil {
       if service.endpoint == nil {
-        service.endpoint = Endpoint()
+        service.endpoint = ServiceEndpoint()
         service.endpoint?.spec = spec.endpoint
       }
       if spec.publishesByMesh {
@@ -89,15 +89,15 @@ extension Allocator {
         }
       }
     } else if service.endpoint != nil && !existingOnly {
-      networks.releaseVirtualIPs(&service)
-      ports.release(&service)
+      networks.releaseVirtualIPs(of: &service)
+      ports.releasePorts(of: &service)
       somethingWasFreed = true
     }
-    try ports.allocate(&service)
+    try ports.allocatePorts(for: &service)
     do {
-      try networks.allocateVirtualIPs(&service)
+      try networks.allocateVirtualIPs(for: &service)
     } catch {
-      ports.release(&service)
+      ports.releasePorts(of: &service)
       throw error
     }
     if !spec.publishesByMesh, let ingress,

@@ -4,7 +4,7 @@ import SwarmStore
 
 extension Allocator {
   /// Queues a new task, with the networks that exist now, for allocation at the end of the commit.
-  mutating func enqueueTask(_ id: TaskID, _ tx: Transaction) {
+  mutating func enqueueTask(_ id: TaskID, in tx: Transaction) {
     guard let task = tx.store.tasks[id]?.value, task.status.state <= .running else { return }
     if task.status.state >= .pending {
       removeFromQueues(id)
@@ -15,8 +15,8 @@ extension Allocator {
       service = tx.store.services[wanted]?.value
       if service == nil { return }
     }
-    let networks = networkAttachments(of: task, service, in: tx.store)
-    pendingTasks.addOrUpdate(PendingTaskQueue.Entry(id: id, networks: networks))
+    let networks = networkAttachments(of: task, service: service, in: tx.store)
+    pendingTasks.addOrUpdate(PendingTaskQueue.QueuedTask(id: id, networks: networks))
   }
 
   /// Frees the addresses of a task that has ended or is gone.
@@ -29,10 +29,10 @@ extension Allocator {
   }
 
   /// Allocates a task when a leader starts. The `existingOnly` pass restores the tasks that have addresses.
-  mutating func restoreTask(_ id: TaskID, existingOnly: Bool, _ tx: inout Transaction) {
+  mutating func restoreTask(_ id: TaskID, existingOnly: Bool, in tx: inout Transaction) {
     guard var task = tx.store.tasks[id]?.value, task.status.state <= .running else { return }
     let service = task.serviceID.flatMap { tx.store.services[$0]?.value }
-    task.networks = networkAttachments(of: task, service, in: tx.store)
+    task.networks = networkAttachments(of: task, service: service, in: tx.store)
     if existingOnly && service == nil && task.serviceID != nil {
       // The service is gone and the task will be removed soon; until then its addresses stay reserved.
       try? networks.allocate(&task)
@@ -47,13 +47,13 @@ extension Allocator {
       tx.put(task, by: .allocator)
       return
     }
-    let entry = PendingTaskQueue.Entry(id: id, networks: task.networks)
+    let entry = PendingTaskQueue.QueuedTask(id: id, networks: task.networks)
     var ready: Shared<Service>?
-    if let reason = allocateTask(entry, &tx, &ready) { unallocated.addOrUpdate(entry.withFailure(reason)) }
+    if let reason = allocateTask(entry, in: &tx, lastAllocatedService: &ready) { unallocated.addOrUpdate(entry.withFailure(reason)) }
   }
 
   /// Allocates the queued tasks, then retries earlier failures if a retry is due.
-  mutating func allocateQueuedTasks(_ tx: inout Transaction) {
+  mutating func allocateQueuedTasks(in tx: inout Transaction) {
     var ready: Shared<Service>?
     while let entry = pendingTasks.first {
       if tx.isFull {
@@ -61,7 +61,7 @@ extension Allocator {
         return
       }
       pendingTasks.remove(entry.id)
-      if let reason = allocateTask(entry, &tx, &ready) { failedNow.addOrUpdate(entry.withFailure(reason)) }
+      if let reason = allocateTask(entry, in: &tx, lastAllocatedService: &ready) { failedNow.addOrUpdate(entry.withFailure(reason)) }
     }
     let retry = isRetryDue(at: tx.now)
     pushWork(.settle(retried: retry))
@@ -73,43 +73,43 @@ extension Allocator {
   }
 
   /// Retries the tasks whose allocation failed earlier, starting after the given position in their queue.
-  mutating func retryTasks(after place: UInt64?, _ tx: inout Transaction) {
-    var place = place
+  mutating func retryTasks(after queuePosition: UInt64?, in tx: inout Transaction) {
+    var queuePosition = queuePosition
     var ready: Shared<Service>?
-    while let (here, entry) = unallocated.next(after: place) {
+    while let (here, entry) = unallocated.nextEntry(after: queuePosition) {
       if tx.isFull {
-        pushWork(.retryTasks(after: place))
+        pushWork(.retryTasks(after: queuePosition))
         return
       }
-      if let reason = allocateTask(entry, &tx, &ready) {
+      if let reason = allocateTask(entry, in: &tx, lastAllocatedService: &ready) {
         unallocated.addOrUpdate(entry.withFailure(reason))
       } else {
         unallocated.remove(entry.id)
       }
-      place = here
+      queuePosition = here
     }
   }
 
   /// Ends the allocation work for one store commit, and queues the tasks whose allocation failed for the next retry.
-  mutating func finishAllocationRound(retried: Bool, at now: Instant) {
+  mutating func finishAllocationRound(didRetryFailures retried: Bool, at now: Instant) {
     if retried {
       lastRetry = now
       somethingWasFreed = false
     }
-    unallocated.append(&failedNow)
+    unallocated.moveEntries(from: &failedNow)
   }
 
   /// Gives a task its service's endpoint and an address on each network, and makes it PENDING. Returns any error.
   ///
   /// `lastAllocatedService` caches the last service found to be allocated, because tasks arrive grouped by service.
   private mutating func allocateTask(
-    _ entry: PendingTaskQueue.Entry, _ tx: inout Transaction, _ ready: inout Shared<Service>?
+    _ entry: PendingTaskQueue.QueuedTask, in tx: inout Transaction, lastAllocatedService: inout Shared<Service>?
   ) -> AllocationError? {
     guard let stored = tx.store.tasks[entry.id]?.value, stored.status.state <= .running else { return nil }
     var task = stored
     task.networks = entry.networks
     do {
-      if !networks.isAllocated(task) { try allocateAddresses(&task, tx, &ready) }
+      if !networks.isAllocated(task) { try allocateAddresses(for: &task, in: tx, lastAllocatedService: &lastAllocatedService) }
     } catch {
       let network = task.networks.last.map { " network \($0.network.value.id)" } ?? ""
       let context = error == .noAddress ? "failed to allocate network IP for task \(task.id)\(network): " : ""
@@ -119,17 +119,17 @@ extension Allocator {
     if task.status.state < .pending {
       task.status = TaskStatus(state: .pending, message: Allocator.allocatedMessage, at: tx.now)
     }
-    if !task.isAllocated(like: stored) { tx.put(task, by: .allocator) }
+    if !task.hasSameAllocation(as: stored) { tx.put(task, by: .allocator) }
     return nil
   }
 
   private mutating func allocateAddresses(
-    _ task: inout SwarmTask, _ tx: Transaction, _ ready: inout Shared<Service>?
+    for task: inout SwarmTask, in tx: Transaction, lastAllocatedService: inout Shared<Service>?
   ) throws(AllocationError) {
     if let id = task.serviceID {
       guard let service = tx.store.services[id] else { throw .serviceNotFound(id, task: task.id) }
-      if service !== ready && !isAllocated(service.value) { throw .servicePending(id, task: task.id) }
-      ready = service
+      if service !== lastAllocatedService && !isAllocated(service.value) { throw .servicePending(id, task: task.id) }
+      lastAllocatedService = service
       if let endpoint = service.value.endpoint { task.endpoint = endpoint }
     }
     for index in task.networks.indices {
@@ -143,7 +143,7 @@ extension Allocator {
 
   /// Returns a task's existing network attachments, or else creates them: ingress if the service publishes ports
   /// there, then the networks of the task spec or, if it has none, those of the service spec.
-  private func networkAttachments(of task: SwarmTask, _ service: Service?, in store: Store) -> [NetworkAttachment] {
+  private func networkAttachments(of task: SwarmTask, service: Service?, in store: Store) -> [NetworkAttachment] {
     if !task.networks.isEmpty { return task.networks }
     var found: [NetworkAttachment] = []
     if service?.spec.value.publishesByMesh == true, let ingress, let network = store.networks[ingress] {
@@ -169,7 +169,7 @@ extension Allocator {
 extension SwarmTask {
   /// Returns whether another version of the task has the same addresses, endpoint and status. Changes to the network
   /// objects themselves are ignored.
-  fileprivate func isAllocated(like other: SwarmTask) -> Bool {
+  fileprivate func hasSameAllocation(as other: SwarmTask) -> Bool {
     status == other.status && endpoint == other.endpoint && networks.count == other.networks.count
       && zip(networks, other.networks).allSatisfy {
         $0.network.value.id == $1.network.value.id && $0.addresses == $1.addresses
@@ -177,9 +177,9 @@ extension SwarmTask {
   }
 }
 
-extension PendingTaskQueue.Entry {
+extension PendingTaskQueue.QueuedTask {
   /// Returns a copy of the entry with the reason for a failed attempt.
-  fileprivate func withFailure(_ reason: AllocationError) -> PendingTaskQueue.Entry {
+  fileprivate func withFailure(_ reason: AllocationError) -> PendingTaskQueue.QueuedTask {
     var entry = self
     entry.reason = reason
     return entry

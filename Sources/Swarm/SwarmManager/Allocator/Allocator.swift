@@ -91,10 +91,10 @@ public struct Allocator: LeaderComponent {
   var somethingWasFreed = false
 
   /// How many live tasks a node has on each overlay network.
-  private var needs = SortedMap<NodeOnNetwork, Int>()
+  private var taskCountsByNodeAndNetwork = SortedMap<NodeNetworkKey, Int>()
   /// Nodes that may have a missing or surplus address, and are checked at the next change of any of their tasks.
   /// Other nodes are checked only when they or their networks change.
-  var nodesToCheck = SortedMap<NodeID, SetMarker>()
+  var nodesToCheck = SortedMap<NodeID, EmptyMapValue>()
   private var queue: [AllocationWork] = []
   private var queueHead = 0
   /// A stack of follow-up work, which runs before the rest of the queue.
@@ -114,13 +114,13 @@ public struct Allocator: LeaderComponent {
   // MARK: LeaderComponent
 
   /// Queues all objects in the store twice: first to restore existing allocations, then to allocate the rest.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     networks = NetworkAllocator(pools: Allocator.addressPools(of: store.cluster?.value))
     lastRetry = now
     ingress = store.ingressNetwork?.value.id
     queue = ingress == nil ? [] : [.adoptIngress, .boundary]
-    for (_, box) in store.tasks { _ = adjustNetworkCounts(box.value, by: 1) }
-    markAllNodesForCheck(store)
+    for (_, box) in store.tasks { _ = adjustNetworkCounts(for: box.value, by: 1) }
+    markAllNodesForCheck(in: store)
     for existingOnly in [true, false] {
       queue += store.networks.keys.map { .network($0, existingOnly: existingOnly) } + [.boundary]
       queue += store.nodes.keys.map { .node($0, existingOnly: existingOnly) } + [.boundary]
@@ -138,10 +138,10 @@ public struct Allocator: LeaderComponent {
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .network(nil, let new?):
-      if new.value.spec.isIngress { markAllNodesForCheck(store) }
+      if new.value.spec.isIngress { markAllNodesForCheck(in: store) }
       queue.append(.networkCreated(new.value.id))
     case .network(let old?, nil):
-      markAllNodesForCheck(store)
+      markAllNodesForCheck(in: store)
       queue.append(.networkRemoved(old))
     case .service(nil, let new?): queue.append(.serviceCreated(new.value.id))
     case .service(let old?, nil): queue.append(.serviceRemoved(old))
@@ -151,7 +151,7 @@ public struct Allocator: LeaderComponent {
       }
     case .node(let old?, nil): queue.append(.nodeRemoved(old))
     case .node(_, let new?): enqueueNodeIfNeeded(new.value.id, in: store)
-    case .task(let old, let new): observeTask(old?.value, new, old, in: store)
+    case .task(let old, let new): handleTaskChanged(old: old?.value, new: new, sharedOld: old, in: store)
     case .network, .service, .node, .cluster, .secret, .config, .volume: break
     }
   }
@@ -172,9 +172,9 @@ public struct Allocator: LeaderComponent {
 
   /// Runs queued work until the transaction is full. A new leader commits each kind of object separately.
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
-    while !tx.isFull, let work = takeWork() {
+    while !tx.isFull, let work = dequeueWork() {
       if case .boundary = work, !tx.changes.isEmpty { return }
-      performWork(work, &tx)
+      performWork(work, in: &tx)
     }
   }
 
@@ -187,7 +187,7 @@ public struct Allocator: LeaderComponent {
   /// Adds work to a stack that runs before the rest of the queue. The work that was pushed last runs first.
   mutating func pushWork(_ work: AllocationWork) { next.append(work) }
 
-  private mutating func takeWork() -> AllocationWork? {
+  private mutating func dequeueWork() -> AllocationWork? {
     if let work = next.popLast() { return work }
     if queueHead == queue.count { return nil }
     defer {
@@ -200,40 +200,40 @@ public struct Allocator: LeaderComponent {
     return queue[queueHead]
   }
 
-  private mutating func performWork(_ work: AllocationWork, _ tx: inout Transaction) {
+  private mutating func performWork(_ work: AllocationWork, in tx: inout Transaction) {
     switch work {
     case .boundary: break
-    case .adoptIngress: if let ingress { allocateNetwork(ingress, &tx) }
-    case .network(let id, let existingOnly): restoreNetwork(id, existingOnly: existingOnly, &tx)
-    case .node(let id, let existingOnly): reallocateNode(id, existingOnly: existingOnly, &tx)
-    case .service(let id, let existingOnly): restoreService(id, existingOnly: existingOnly, &tx)
-    case .task(let id, let existingOnly): restoreTask(id, existingOnly: existingOnly, &tx)
-    case .networkCreated(let id): handleNetworkCreated(id, &tx)
-    case .networkRemoved(let box): handleNetworkRemoved(box, tx)
-    case .detach(let node, let network): detachNode(node, from: network, &tx)
+    case .adoptIngress: if let ingress { allocateNetwork(ingress, in: &tx) }
+    case .network(let id, let existingOnly): restoreNetwork(id, existingOnly: existingOnly, in: &tx)
+    case .node(let id, let existingOnly): reallocateNode(id, existingOnly: existingOnly, in: &tx)
+    case .service(let id, let existingOnly): restoreService(id, existingOnly: existingOnly, in: &tx)
+    case .task(let id, let existingOnly): restoreTask(id, existingOnly: existingOnly, in: &tx)
+    case .networkCreated(let id): handleNetworkCreated(id, in: &tx)
+    case .networkRemoved(let box): handleNetworkRemoved(box, in: tx)
+    case .detach(let node, let network): detachNode(node, from: network, in: &tx)
     case .freeNetwork(let box): freeNetwork(box.value)
-    case .serviceCreated(let id): handleServiceCreated(id, &tx)
-    case .serviceUpdated(let id): handleServiceUpdated(id, &tx)
+    case .serviceCreated(let id): handleServiceCreated(id, in: &tx)
+    case .serviceUpdated(let id): handleServiceUpdated(id, in: &tx)
     case .serviceRemoved(let box): handleServiceRemoved(box.value)
-    case .nodeChanged(let id): handleNodeChanged(id, &tx)
+    case .nodeChanged(let id): handleNodeChanged(id, in: &tx)
     case .nodeRemoved(let box): handleNodeRemoved(box.value)
-    case .taskNew(let id): enqueueTask(id, tx)
+    case .taskNew(let id): enqueueTask(id, in: tx)
     case .taskEnded(let box): handleTaskEnded(box.value)
-    case .commit: allocateQueuedTasks(&tx)
-    case .retryNetworks(let after): retryNetworks(after: after, &tx)
-    case .retryServices(let after): retryServices(after: after, &tx)
-    case .retryTasks(let after): retryTasks(after: after, &tx)
-    case .settle(let retried): finishAllocationRound(retried: retried, at: tx.now)
+    case .commit: allocateQueuedTasks(in: &tx)
+    case .retryNetworks(let after): retryNetworks(after: after, in: &tx)
+    case .retryServices(let after): retryServices(after: after, in: &tx)
+    case .retryTasks(let after): retryTasks(after: after, in: &tx)
+    case .settle(let retried): finishAllocationRound(didRetryFailures: retried, at: tx.now)
     }
   }
 
   // MARK: Observing the store
 
-  private mutating func observeTask(
-    _ old: SwarmTask?, _ new: Shared<SwarmTask>?, _ oldBox: Shared<SwarmTask>?, in store: Store
+  private mutating func handleTaskChanged(
+    old: SwarmTask?, new: Shared<SwarmTask>?, sharedOld oldBox: Shared<SwarmTask>?, in store: Store
   ) {
-    let hasLost = old.map { adjustNetworkCounts($0, by: -1) } ?? false
-    let hasGained = new.map { adjustNetworkCounts($0.value, by: 1) } ?? false
+    let hasLost = old.map { adjustNetworkCounts(for: $0, by: -1) } ?? false
+    let hasGained = new.map { adjustNetworkCounts(for: $0.value, by: 1) } ?? false
     let moved = hasLost || hasGained
     guard let box = new ?? oldBox else { return }
     let task = box.value
@@ -258,14 +258,14 @@ public struct Allocator: LeaderComponent {
     }
   }
 
-  private mutating func markAllNodesForCheck(_ store: Store) {
-    for (id, _) in store.nodes { nodesToCheck[id] = SetMarker() }
+  private mutating func markAllNodesForCheck(in store: Store) {
+    for (id, _) in store.nodes { nodesToCheck[id] = EmptyMapValue() }
   }
 
   /// Returns whether a node has an address on exactly the networks that its known tasks require.
   func hasRequiredAddresses(_ node: Node) -> Bool {
     var wanted: [NetworkID] = []
-    for (key, _) in needs.from(NodeOnNetwork(node.id, NetworkID(raw: 0))) {
+    for (key, _) in taskCountsByNodeAndNetwork.entries(from: NodeNetworkKey(node.id, NetworkID(raw: 0))) {
       if key.node != node.id { break }
       wanted.append(key.network)
     }
@@ -277,14 +277,14 @@ public struct Allocator: LeaderComponent {
   }
 
   /// Adjusts the node's task count for each of a task's networks. Returns whether the set of needed networks changed.
-  private mutating func adjustNetworkCounts(_ task: SwarmTask, by step: Int) -> Bool {
+  private mutating func adjustNetworkCounts(for task: SwarmTask, by delta: Int) -> Bool {
     guard let node = task.nodeID, task.status.state <= .running else { return false }
     var changed = false
     for attachment in task.networks where attachment.network.value.isOverlay {
-      let key = NodeOnNetwork(node, attachment.network.value.id)
-      let sum = (needs[key] ?? 0) + step
-      needs[key] = sum == 0 ? nil : sum
-      if sum == 0 || sum == step { changed = true }
+      let key = NodeNetworkKey(node, attachment.network.value.id)
+      let sum = (taskCountsByNodeAndNetwork[key] ?? 0) + delta
+      taskCountsByNodeAndNetwork[key] = sum == 0 ? nil : sum
+      if sum == 0 || sum == delta { changed = true }
     }
     return changed
   }

@@ -25,9 +25,9 @@ struct NetworkAllocator: Sendable {
   private var space: AddressSpace
   private var vxlans = VXLANIDAllocator()
   private var entries = SortedMap<NetworkID, NetworkAllocation>()
-  private var services = SortedMap<ServiceID, SetMarker>()
-  private var tasks = SortedMap<TaskID, SetMarker>()
-  private var nodes = SortedMap<NodeOnNetwork, SetMarker>()
+  private var services = SortedMap<ServiceID, EmptyMapValue>()
+  private var tasks = SortedMap<TaskID, EmptyMapValue>()
+  private var nodes = SortedMap<NodeNetworkKey, EmptyMapValue>()
 
   /// Creates an empty allocator that takes subnets from the given pools.
   init(pools: [PredefinedPool]) { space = AddressSpace(pools) }
@@ -42,26 +42,26 @@ struct NetworkAllocator: Sendable {
     var entry = NetworkAllocation(isIngress: network.spec.isIngress)
     if network.isNodeLocal {
       entry.isNodeLocal = true
-      network.driverState = Driver(name: driver)
+      network.driverState = DriverSpec(name: driver)
       network.ipam = IPAMOptions()
       entries[network.id] = entry
       return
     }
     if !driver.isEmpty && driver != "overlay" { throw .driverNotFound(driver) }
-    let (ipam, pools) = try allocatePools(network)
+    let (ipam, pools) = try allocatePools(for: network)
     do {
       let text =
         network.driverState?.options?[VXLANIDAllocator.option] ?? network.spec.driver?.options?[VXLANIDAllocator.option]
-      entry.vxlans = try vxlans.allocate(ipam.configs.count, preferring: text)
+      entry.vxlans = try vxlans.allocate(count: ipam.configs.count, preferring: text)
     } catch {
-      releasePools(pools, ipam.configs)
+      releasePools(pools, configs: ipam.configs)
       let subnet = if case .refused(_, let index) = error { ipam.configs[index].subnet } else { "" }
       throw .vxlan(error, subnet: subnet)
     }
     var options = network.spec.driver?.options ?? Labels()
     for (key, value) in network.driverState?.options ?? Labels() { options[key] = value }
     options[VXLANIDAllocator.option] = entry.vxlans.map(String.init).joined(separator: ",")
-    network.driverState = Driver(name: "overlay", options: options)
+    network.driverState = DriverSpec(name: "overlay", options: options)
     network.ipam = ipam
     // Swarmkit fills in what the user's own list leaves open, and shows it.
     if let asked = network.spec.ipam?.configs, asked.count == ipam.configs.count {
@@ -75,12 +75,12 @@ struct NetworkAllocator: Sendable {
   mutating func deallocate(_ network: Network) -> Bool {
     guard let entry = entries.removeValue(network.id) else { return false }
     vxlans.release(entry.vxlans)
-    releasePools(entry.pools, network.ipam?.configs ?? [])
+    releasePools(entry.pools, configs: network.ipam?.configs ?? [])
     return true
   }
 
-  private mutating func allocatePools(_ network: Network) throws(AllocationError) -> (IPAMOptions, [PoolID]) {
-    var driver = network.spec.ipam?.driver ?? Driver()
+  private mutating func allocatePools(for network: Network) throws(AllocationError) -> (IPAMOptions, [PoolID]) {
+    var driver = network.spec.ipam?.driver ?? DriverSpec()
     if driver.name.isEmpty { driver.name = "default" }
     if driver.name != "default" { throw .ipamDriverNotFound(driver.name) }
     // Docker leaks its own request option into the user's IPAM options, if there are any.
@@ -101,14 +101,14 @@ struct NetworkAllocator: Sendable {
         ipam.configs[index].subnet = pools[index].subnet.description
         if config.gateway.isEmpty { ipam.configs[index].gateway = gateway.address.description }
       } catch {
-        releasePools(pools, Array(ipam.configs[..<index]))
+        releasePools(pools, configs: Array(ipam.configs[..<index]))
         throw .addresses(error)
       }
     }
     return (ipam, pools)
   }
 
-  private mutating func releasePools(_ pools: [PoolID], _ configs: [IPAMConfig]) {
+  private mutating func releasePools(_ pools: [PoolID], configs: [IPAMConfig]) {
     for (pool, config) in zip(pools, configs) {
       if let gateway = IPv4Address(config.gateway) { space.releaseAddress(gateway, in: pool) }
     }
@@ -118,7 +118,7 @@ struct NetworkAllocator: Sendable {
   // MARK: Services
 
   /// Whether a service has the virtual addresses that its spec asks for, and no others.
-  func hasVirtualIPs(_ service: Service) -> Bool {
+  func hasRequiredVirtualIPs(_ service: Service) -> Bool {
     let spec = service.spec.value
     let isDNSRR = spec.endpoint?.mode == .dnsrr
     let held = service.endpoint?.virtualIPs ?? []
@@ -138,9 +138,9 @@ struct NetworkAllocator: Sendable {
   }
 
   /// Allocates a virtual IP on each of the service's networks, keeping existing ones and freeing obsolete ones.
-  mutating func allocateVirtualIPs(_ service: inout Service) throws(AllocationError) {
+  mutating func allocateVirtualIPs(for service: inout Service) throws(AllocationError) {
     let spec = service.spec.value
-    var endpoint = service.endpoint ?? Endpoint()
+    var endpoint = service.endpoint ?? ServiceEndpoint()
     endpoint.spec = spec.endpoint
     if spec.endpoint?.mode == .dnsrr {
       for address in endpoint.virtualIPs { releaseVirtualIP(address) }
@@ -174,11 +174,11 @@ struct NetworkAllocator: Sendable {
       }
     } catch {
       service.endpoint = endpoint
-      releaseVirtualIPs(&service)
+      releaseVirtualIPs(of: &service)
       for address in kept { releaseVirtualIP(address) }
       throw error
     }
-    services[service.id] = kept.isEmpty ? nil : SetMarker()
+    services[service.id] = kept.isEmpty ? nil : EmptyMapValue()
     endpoint.virtualIPs = kept
     service.endpoint = endpoint
   }
@@ -188,7 +188,7 @@ struct NetworkAllocator: Sendable {
   ///
   /// New addresses are deferred while a leader starts, because they could collide with addresses of a service that has
   /// not been restored yet.
-  mutating func restoreVirtualIPs(_ service: Service) -> Bool {
+  mutating func restoreVirtualIPsIfIncomplete(of service: Service) -> Bool {
     let held = service.endpoint?.virtualIPs ?? []
     let spec = service.spec.value
     let wantsMore =
@@ -196,15 +196,15 @@ struct NetworkAllocator: Sendable {
       && spec.joinedNetworks.contains { wanted in !held.contains { wanted.targets($0.network) } }
     if !wantsMore { return false }
     for var address in held { try? reserveVirtualIP(&address) }
-    services[service.id] = SetMarker()
+    services[service.id] = EmptyMapValue()
     return true
   }
 
   /// Returns whether a service currently holds virtual IPs.
-  func hasAllocation(_ service: ServiceID) -> Bool { services.contains(service) }
+  func hasAllocation(for service: ServiceID) -> Bool { services.contains(service) }
 
   /// Frees a service's virtual addresses.
-  mutating func releaseVirtualIPs(_ service: inout Service) {
+  mutating func releaseVirtualIPs(of service: inout Service) {
     guard let held = service.endpoint?.virtualIPs else { return }
     for address in held { releaseVirtualIP(address) }
     service.endpoint?.virtualIPs = []
@@ -237,12 +237,12 @@ struct NetworkAllocator: Sendable {
     if task.networks.isEmpty || !tasks.contains(task.id) { return false }
     return task.networks.allSatisfy { attachment in
       guard let entry = entries[attachment.network.value.id] else { return false }
-      return entry.isNodeLocal || hasReservedAddress(entry, attachment)
+      return entry.isNodeLocal || hasReservedAddress(in: entry, for: attachment)
     }
   }
 
   /// Returns whether a task currently holds addresses.
-  func hasAllocation(_ task: TaskID) -> Bool { tasks.contains(task) }
+  func hasAllocation(for task: TaskID) -> Bool { tasks.contains(task) }
 
   /// Allocates an address on each of a task's networks, atomically.
   mutating func allocate(_ task: inout SwarmTask) throws(AllocationError) {
@@ -255,7 +255,7 @@ struct NetworkAllocator: Sendable {
         throw error
       }
     }
-    tasks[task.id] = SetMarker()
+    tasks[task.id] = EmptyMapValue()
   }
 
   /// Frees a task's addresses.
@@ -267,26 +267,26 @@ struct NetworkAllocator: Sendable {
   /// Returns whether a node's address on a network is allocated.
   func isAllocated(_ attachment: NetworkAttachment, of node: NodeID) -> Bool {
     let network = attachment.network.value.id
-    guard nodes.contains(NodeOnNetwork(node, network)), let entry = entries[network] else { return false }
-    return entry.isNodeLocal || hasReservedAddress(entry, attachment)
+    guard nodes.contains(NodeNetworkKey(node, network)), let entry = entries[network] else { return false }
+    return entry.isNodeLocal || hasReservedAddress(in: entry, for: attachment)
   }
 
   /// Allocates a node's address on a network.
   mutating func allocate(_ attachment: inout NetworkAttachment, of node: NodeID) throws(AllocationError) {
     try reserveAttachmentAddress(&attachment)
-    nodes[NodeOnNetwork(node, attachment.network.value.id)] = SetMarker()
+    nodes[NodeNetworkKey(node, attachment.network.value.id)] = EmptyMapValue()
   }
 
   /// Frees a node's address on a network.
   mutating func deallocate(_ attachment: NetworkAttachment, of node: NodeID) {
-    nodes[NodeOnNetwork(node, attachment.network.value.id)] = nil
+    nodes[NodeNetworkKey(node, attachment.network.value.id)] = nil
     var attachment = attachment
     releaseAttachmentAddresses(&attachment)
   }
 
-  private func hasReservedAddress(_ entry: NetworkAllocation, _ attachment: NetworkAttachment) -> Bool {
+  private func hasReservedAddress(in allocation: NetworkAllocation, for attachment: NetworkAttachment) -> Bool {
     guard let text = attachment.addresses.first, let given = IPv4Interface(text) else { return false }
-    return entry.endpoints.contains(given.key)
+    return allocation.endpoints.contains(given.key)
   }
 
   /// Reserves one address for an attachment: the first available of those requested, or any if none is requested.
@@ -323,11 +323,11 @@ struct NetworkAllocator: Sendable {
 
   /// Reserves an address from the first of a network's pools that can supply it; nil if no pool can.
   private mutating func reserveAddress(
-    on network: NetworkID, preferring wanted: IPv4Address?
+    on network: NetworkID, preferring preferredAddress: IPv4Address?
   ) throws(AllocationError) -> IPv4Interface? {
     for (index, pool) in entries[existing: network].pools.enumerated() {
       do {
-        let taken = try space.requestAddress(in: pool, preferring: wanted, isSerial: true)
+        let taken = try space.requestAddress(in: pool, preferring: preferredAddress, isSerial: true)
         entries[existing: network].endpoints[taken.key] = index
         return taken
       } catch {
@@ -339,18 +339,18 @@ struct NetworkAllocator: Sendable {
 
   /// Frees an address, but only if it was reserved for an endpoint. So the gateway's address stays reserved even if an
   /// endpoint requested it by mistake.
-  private mutating func releaseAddress(_ given: IPv4Interface, on network: NetworkID) {
+  private mutating func releaseAddress(_ interface: IPv4Interface, on network: NetworkID) {
     // The entry must not be held while it changes: a second reference would copy its table.
-    guard let index = entries.update(network, { $0.endpoints.removeValue(given.key) }) ?? nil else { return }
-    space.releaseAddress(given.address, in: entries[existing: network].pools[index])
+    guard let index = entries.update(network, { $0.endpoints.removeValue(interface.key) }) ?? nil else { return }
+    space.releaseAddress(interface.address, in: entries[existing: network].pools[index])
   }
 }
 
 /// The empty value of a `SortedMap` that is used as a set.
-struct SetMarker: Sendable, Equatable {}
+struct EmptyMapValue: Sendable, Equatable {}
 
 /// A map key made of a node ID and a network ID.
-struct NodeOnNetwork: Comparable, Sendable {
+struct NodeNetworkKey: Comparable, Sendable {
   let node: NodeID
   let network: NetworkID
 
@@ -359,7 +359,7 @@ struct NodeOnNetwork: Comparable, Sendable {
     self.network = network
   }
 
-  static func < (a: NodeOnNetwork, b: NodeOnNetwork) -> Bool {
+  static func < (a: NodeNetworkKey, b: NodeNetworkKey) -> Bool {
     a.node != b.node ? a.node < b.node : a.network < b.network
   }
 }

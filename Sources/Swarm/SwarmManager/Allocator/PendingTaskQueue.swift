@@ -4,32 +4,32 @@ import SwarmModel
 /// A queue of tasks waiting for allocation, in order of arrival. A task that is added again keeps its position.
 struct PendingTaskQueue: Sendable {
   /// A waiting task, its network attachments when it was queued, and why its last allocation failed.
-  struct Entry: Sendable {
+  struct QueuedTask: Sendable {
     var id: TaskID
     var networks: [NetworkAttachment]
     var reason: AllocationError?
   }
 
-  private var entries = SortedMap<UInt64, Entry>()
+  private var entries = SortedMap<UInt64, QueuedTask>()
   private var places = SortedMap<TaskID, UInt64>()
   private var arrivals: UInt64 = 0
 
   var isEmpty: Bool { entries.isEmpty }
   var count: Int { entries.count }
   /// The task that has waited longest.
-  var first: Entry? { entries.first?.value }
+  var first: QueuedTask? { entries.first?.value }
 
   func contains(_ id: TaskID) -> Bool { places.contains(id) }
 
   func allocationError(of id: TaskID) -> AllocationError? { places[id].flatMap { entries[$0]?.reason } }
 
   /// Returns the first entry after a queue position, or nil if there is none.
-  func next(after place: UInt64?) -> (place: UInt64, entry: Entry)? {
-    for (key, entry) in entries.from(place.map { $0 + 1 } ?? 0) { return (key, entry) }
+  func nextEntry(after queuePosition: UInt64?) -> (place: UInt64, entry: QueuedTask)? {
+    for (key, entry) in entries.entries(from: queuePosition.map { $0 + 1 } ?? 0) { return (key, entry) }
     return nil
   }
 
-  mutating func addOrUpdate(_ entry: Entry) {
+  mutating func addOrUpdate(_ entry: QueuedTask) {
     if let place = places[entry.id] {
       entries[place] = entry
       return
@@ -40,13 +40,13 @@ struct PendingTaskQueue: Sendable {
   }
 
   @discardableResult
-  mutating func remove(_ id: TaskID) -> Entry? {
+  mutating func remove(_ id: TaskID) -> QueuedTask? {
     guard let place = places.removeValue(id) else { return nil }
     return entries.removeValue(place)
   }
 
   /// Moves all entries of another queue to the end of this queue, in order.
-  mutating func append(_ other: inout PendingTaskQueue) {
+  mutating func moveEntries(from other: inout PendingTaskQueue) {
     for (_, entry) in other.entries { addOrUpdate(entry) }
     other = PendingTaskQueue()
   }

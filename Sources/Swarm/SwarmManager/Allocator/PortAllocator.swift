@@ -14,18 +14,18 @@ struct PortAllocator: Sendable {
   ///
   /// With `atLeaderStart`, a service with a dynamic port counts as unallocated, because a new leader must reserve that
   /// port again.
-  func hasPorts(_ service: Service, atStart: Bool = false) -> Bool {
+  func hasRequiredPorts(_ service: Service, atLeaderStart atStart: Bool = false) -> Bool {
     guard let wanted = service.spec.value.endpoint, let endpoint = service.endpoint else {
       return service.spec.value.endpoint == nil && service.endpoint == nil
     }
     if wanted.ports.count != endpoint.ports.count { return false }
     var held = AllocatedPortSet(endpoint.ports, mode: .ingress)
     for port in wanted.ports where port.mode == .ingress && port.publishedPort != 0 {
-      if held.remove(port) == nil { return false }
+      if held.removePort(matching: port) == nil { return false }
     }
     for port in wanted.ports {
       switch port.mode {
-      case .ingress: if port.publishedPort == 0 && (held.remove(port) == nil || atStart) { return false }
+      case .ingress: if port.publishedPort == 0 && (held.removePort(matching: port) == nil || atStart) { return false }
       case .host:
         let isKnown = endpoint.ports.contains { $0.mode == .host && $0.targetPort == port.targetPort }
         if !isKnown { return false }
@@ -38,14 +38,14 @@ struct PortAllocator: Sendable {
   func hostPortsNeedUpdate(_ service: Service) -> Bool {
     var held = AllocatedPortSet(service.endpoint?.ports ?? [], mode: .host)
     for port in service.spec.value.endpoint?.ports ?? [] where port.mode == .host && port.publishedPort != 0 {
-      if held.remove(port) == nil { return true }
+      if held.removePort(matching: port) == nil { return true }
     }
     return false
   }
 
   /// Replaces the endpoint's host-mode ports with those of the spec, and keeps its ingress ports.
   func updateHostPorts(_ service: inout Service) {
-    var endpoint = service.endpoint ?? Endpoint()
+    var endpoint = service.endpoint ?? ServiceEndpoint()
     let wanted = service.spec.value.endpoint
     endpoint.ports =
       endpoint.ports.filter { $0.mode != .host } + (wanted?.ports.filter { $0.mode == .host } ?? [])
@@ -54,12 +54,12 @@ struct PortAllocator: Sendable {
   }
 
   /// Allocates a service's ports, explicit ones first and then dynamic ones. Unchanged ports keep their numbers.
-  mutating func allocate(_ service: inout Service) throws(AllocationError) {
+  mutating func allocatePorts(for service: inout Service) throws(AllocationError) {
     guard service.spec.value.endpoint != nil else { return }
-    let wanted = PortAllocator.portsToAllocate(service)
-    release(&service)
+    let wanted = PortAllocator.portsToAllocate(for: service)
+    releasePorts(of: &service)
     if wanted.isEmpty { return }
-    var endpoint = service.endpoint ?? Endpoint()
+    var endpoint = service.endpoint ?? ServiceEndpoint()
     for var port in wanted {
       if port.mode == .ingress {
         do {
@@ -70,7 +70,7 @@ struct PortAllocator: Sendable {
           }
         } catch {
           service.endpoint = endpoint
-          release(&service)
+          releasePorts(of: &service)
           throw .port(error)
         }
       }
@@ -80,7 +80,7 @@ struct PortAllocator: Sendable {
   }
 
   /// Frees a service's ports.
-  mutating func release(_ service: inout Service) {
+  mutating func releasePorts(of service: inout Service) {
     for port in service.endpoint?.ports ?? [] where port.mode == .ingress {
       spaces[port.space].release(port.publishedPort)
     }
@@ -91,17 +91,17 @@ struct PortAllocator: Sendable {
   ///
   /// A port keeps its number while name, protocol and target stay the same. Host-mode ports and those with numbers come
   /// first, then those without.
-  static func portsToAllocate(_ service: Service) -> [PortConfig] {
+  static func portsToAllocate(for service: Service) -> [PortConfig] {
     let wanted = service.spec.value.endpoint?.ports ?? []
     guard let endpoint = service.endpoint, endpoint.ports.count == wanted.count else { return wanted }
     var held = AllocatedPortSet(endpoint.ports, mode: .ingress)
     var result: [PortConfig] = []
     for port in wanted where port.mode != .ingress || port.publishedPort != 0 {
-      if port.mode == .ingress { _ = held.remove(port) }
+      if port.mode == .ingress { _ = held.removePort(matching: port) }
       result.append(port)
     }
     for port in wanted where port.mode == .ingress && port.publishedPort == 0 {
-      result.append(held.remove(port) ?? port)
+      result.append(held.removePort(matching: port) ?? port)
     }
     return result
   }
@@ -114,16 +114,16 @@ private struct AllocatedPortSet {
   /// Collects the ports of one publish mode. If two ports are duplicates, the later port wins.
   init(_ all: [PortConfig], mode: PublishMode) {
     for port in all where port.mode == mode {
-      portsByTarget[port.targetPort]?.removeAll { $0.publishedPort == port.publishedPort && $0.hasSameKey(of: port) }
+      portsByTarget[port.targetPort]?.removeAll { $0.publishedPort == port.publishedPort && $0.hasSameNameProtocolAndTarget(as: port) }
       portsByTarget[port.targetPort, default: []].append(port)
     }
   }
 
   /// Removes and returns the port matching a request: the same number, or the lowest one for a dynamic request.
-  mutating func remove(_ request: PortConfig) -> PortConfig? {
+  mutating func removePort(matching request: PortConfig) -> PortConfig? {
     let ports = portsByTarget[request.targetPort] ?? []
     let fits = ports.indices.filter { index in
-      guard ports[index].hasSameKey(of: request) else { return false }
+      guard ports[index].hasSameNameProtocolAndTarget(as: request) else { return false }
       return request.publishedPort == 0
         ? ports[index].publishedPort != 0 : ports[index].publishedPort == request.publishedPort
     }
@@ -133,7 +133,7 @@ private struct AllocatedPortSet {
 }
 
 extension PortConfig {
-  fileprivate func hasSameKey(of other: PortConfig) -> Bool {
+  fileprivate func hasSameNameProtocolAndTarget(as other: PortConfig) -> Bool {
     name == other.name && `protocol` == other.protocol && targetPort == other.targetPort
   }
   fileprivate var space: Int { Int(`protocol`.rawValue) }

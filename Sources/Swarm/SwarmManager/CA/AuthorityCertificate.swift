@@ -67,19 +67,19 @@ struct AuthorityCertificate {
     var pieces = signed
     pieces[2] = DER.sequence(DER.ecdsaWithSHA256)
     pieces[3] = issuer
-    return CertificateDraft.signed("CERTIFICATE", DER.sequence(pieces.flatMap { $0 }), by: key)
+    return UnsignedCertificate.signedPEM(label: "CERTIFICATE", body: DER.sequence(pieces.flatMap { $0 }), by: key)
   }
 
   /// Creates a self-signed root certificate named `swarm-ca` that is valid for 20 years, and returns it as PEM.
   ///
   /// Source: cloudflare/cfssl `initca/initca.go`; moby/swarmkit `ca/certificates.go` (`CreateRootCA`).
   static func makeRootPEM(key: P256.PrivateKey, serial: [UInt8], at now: Instant) -> String {
-    let name = CertificateDraft.encodeDistinguishedName("swarm-ca")
+    let name = UnsignedCertificate.encodeDistinguishedName("swarm-ca")
     let minutes = (now.nanoseconds + 30_000_000_000) / 60_000_000_000
     let start = Epoch.fixed.date(.zero + .minutes(minutes) - .minutes(5))
-    let draft = CertificateDraft(
+    let draft = UnsignedCertificate(
       serial: serial, issuer: name, subject: name, notBefore: start, notAfter: start + .seconds(630_720_000),
-      publicKey: key.publicKey, extensions: CertificateDraft.authorityExtensions(key.publicKey))
+      publicKey: key.publicKey, extensions: UnsignedCertificate.authorityExtensions(key.publicKey))
     return draft.signed(by: key)
   }
 }

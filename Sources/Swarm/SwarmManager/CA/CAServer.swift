@@ -5,7 +5,7 @@ import SwarmModel
 import SwarmStore
 
 /// A request from a node to the certificate authority (CA).
-public enum CACall: Sendable {
+public enum CARequest: Sendable {
   /// Fetches the root certificate, to verify it against a join token. Needs no authentication.
   case root
   /// Requests a certificate: with a join token for a new node, or as a renewal for an existing node.
@@ -21,7 +21,7 @@ public enum CAReply: Sendable {
   /// The certificate request was stored for this node.
   case issued(NodeID)
   /// The finished certificate request, with the trust root and the issuer.
-  case status(NodeCertificate, TrustInfo)
+  case status(NodeCertificate, NodeTLSInfo)
   /// The request was rejected.
   case refused(ControlError)
 }
@@ -47,7 +47,7 @@ public struct CAServer: LeaderComponent {
   /// The time needed to sign a certificate. Source: measured, a real 28.5.2 swarm.
   static let signingTime = Duration.microseconds(1500)
 
-  private struct IssueRequest: Sendable {
+  private struct IssueCertificateRequest: Sendable {
     var ref: ManagerCallID
     var csr: [UInt8]
     var role: NodeRole
@@ -55,7 +55,7 @@ public struct CAServer: LeaderComponent {
     var renewing: NodeID?
   }
 
-  private var requests: [IssueRequest] = []
+  private var requests: [IssueCertificateRequest] = []
   private var answered: [(ref: ManagerCallID, node: NodeID)] = []
   /// The certificate requests being signed, with their completion times, earliest first. A request whose node changes
   /// meanwhile is signed again.
@@ -80,7 +80,7 @@ public struct CAServer: LeaderComponent {
   }
 
   /// Handles a node's request for the root certificate, for a new certificate, or for a certificate request's status.
-  public mutating func handleCall(_ call: CACall, ref: ManagerCallID, in store: Store) {
+  public mutating func handleRequest(_ call: CARequest, callID ref: ManagerCallID, in store: Store) {
     guard let cluster = store.cluster?.value else {
       replies.append((ref, .refused(ControlError(.aborted, "CA signer is still starting"))))
       return
@@ -94,15 +94,15 @@ public struct CAServer: LeaderComponent {
           replies.append((ref, .refused(ControlError(.notFound, text))))
           return
         }
-        requests.append(IssueRequest(ref: ref, csr: csr, role: .worker, availability: availability, renewing: renewing))
+        requests.append(IssueCertificateRequest(ref: ref, csr: csr, role: .worker, availability: availability, renewing: renewing))
         return
       }
-      guard let role = grantedRole(of: token, cluster) else {
+      guard let role = roleGranted(byJoinToken: token, in: cluster) else {
         let text = "A valid join token is necessary to join this cluster"
         replies.append((ref, .refused(ControlError(.invalidArgument, text))))
         return
       }
-      requests.append(IssueRequest(ref: ref, csr: csr, role: role, availability: availability))
+      requests.append(IssueCertificateRequest(ref: ref, csr: csr, role: role, availability: availability))
     case .status(let node):
       waiting.append((ref, node))
       replyToFinishedRequests(in: store)
@@ -110,22 +110,22 @@ public struct CAServer: LeaderComponent {
   }
 
   /// Cancels a pending call whose client has disconnected.
-  public mutating func handleDisconnect(_ ref: ManagerCallID) {
-    waiting.removeAll { $0.ref == ref }
-    requests.removeAll { $0.ref == ref }
+  public mutating func handleDisconnect(of callID: ManagerCallID) {
+    waiting.removeAll { $0.ref == callID }
+    requests.removeAll { $0.ref == callID }
   }
 
   /// Returns the role that a join token grants, or nil if it matches neither the manager nor the worker token.
-  private func grantedRole(of token: String, _ cluster: Cluster) -> NodeRole? {
+  private func roleGranted(byJoinToken token: String, in cluster: Cluster) -> NodeRole? {
     if token == cluster.joinTokens.manager { return .manager }
     return token == cluster.joinTokens.worker ? .worker : nil
   }
 
   /// Resumes the certificate signing and root rotation that an earlier leader left unfinished.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
-    readExpiry(store)
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
+    loadCertificateExpiry(from: store)
     rotation.handleRootChanged(in: store, at: now)
-    for (id, node) in store.nodes where mustSign(node.value) { beginSigning(id, at: now) }
+    for (id, node) in store.nodes where mustSignCertificate(for: node.value) { beginSigningCertificate(for: id, at: now) }
   }
 
   /// Starts signing newly stored requests, and tracks the progress of a root rotation.
@@ -133,24 +133,24 @@ public struct CAServer: LeaderComponent {
     switch event {
     case .node(_, let new?):
       rotation.handleNodeChanged(new.value, in: store)
-      if mustSign(new.value) { beginSigning(new.value.id, at: now) }
+      if mustSignCertificate(for: new.value) { beginSigningCertificate(for: new.value.id, at: now) }
     case .node(let old?, nil):
       rotation.handleNodeRemoved(old.value.id)
       unsigned[old.value.id] = nil
     case .cluster(let old, let new):
       if old?.value.signingCA == new?.value.signingCA && old?.value.rootCA == new?.value.rootCA { return }
-      readExpiry(store)
+      loadCertificateExpiry(from: store)
       rotation.handleRootChanged(in: store, at: now)
     default: break
     }
   }
 
-  private mutating func readExpiry(_ store: Store) {
+  private mutating func loadCertificateExpiry(from store: Store) {
     let wanted = store.cluster?.value.spec.nodeCertExpiry ?? CAServer.defaultExpiry
     expiry = wanted < CAServer.shortestExpiry ? CAServer.defaultExpiry : wanted
   }
 
-  private mutating func beginSigning(_ id: NodeID, at now: Instant) { signing.append((id, now + CAServer.signingTime)) }
+  private mutating func beginSigningCertificate(for id: NodeID, at now: Instant) { signing.append((id, now + CAServer.signingTime)) }
 
   /// The next time at which a rotation check, a signature or a retry is due.
   public var nextDeadline: Instant? {
@@ -163,7 +163,7 @@ public struct CAServer: LeaderComponent {
     if let first = signing.first, first.done <= now { hasSigned = true }
     guard let due = retryAt, due <= now else { return }
     retryAt = nil
-    for id in unsigned.keys { beginSigning(id, at: now) }
+    for id in unsigned.keys { beginSigningCertificate(for: id, at: now) }
     unsigned.removeAll()
   }
 
@@ -172,7 +172,7 @@ public struct CAServer: LeaderComponent {
     replyToFinishedRequests(in: store)
   }
 
-  private func mustSign(_ node: Node) -> Bool {
+  private func mustSignCertificate(for node: Node) -> Bool {
     node.certificate.state == .renew
       || (node.certificate.state == .pending && node.spec.membership == .accepted)
   }
@@ -188,7 +188,7 @@ public struct CAServer: LeaderComponent {
       switch node.certificate.state {
       case .issued, .failed, .rotate:
         let isOfRoot = node.certificate.issued.issuer == cluster.rootCA.digest
-        let trust = TrustInfo(
+        let trust = NodeTLSInfo(
           root: cluster.rootCA.certificate, issuer: isOfRoot ? cluster.rootCA : cluster.signingCA)
         replies.append((call.ref, .status(node.certificate, trust)))
       case .unknown, .renew, .pending: still.append(call)
@@ -206,7 +206,7 @@ public struct CAServer: LeaderComponent {
     var signed = SortedMap<NodeID, Bool>()
     var count = 0
     for (id, _) in done where !tx.isFull {
-      if !signed.contains(id) { signCertificate(id, &tx) }
+      if !signed.contains(id) { signCertificate(for: id, in: &tx) }
       signed[id] = true
       count += 1
     }
@@ -215,7 +215,7 @@ public struct CAServer: LeaderComponent {
     rotation.writeChanges(&tx, rng: &rng)
     while !requests.isEmpty && !tx.isFull {
       let request = requests.removeFirst()
-      if let node = storeRequest(request, &tx, rng: &rng) { answered.append((request.ref, node)) }
+      if let node = storeRequest(request, in: &tx, rng: &rng) { answered.append((request.ref, node)) }
     }
   }
 
@@ -225,7 +225,7 @@ public struct CAServer: LeaderComponent {
     answered = []
   }
 
-  private mutating func storeRequest(_ request: IssueRequest, _ tx: inout Transaction, rng: inout SeededRNG) -> NodeID?
+  private mutating func storeRequest(_ request: IssueCertificateRequest, in tx: inout Transaction, rng: inout SeededRNG) -> NodeID?
   {
     if let id = request.renewing {
       guard var node = tx.store.nodes[id]?.value else {
@@ -255,9 +255,9 @@ public struct CAServer: LeaderComponent {
     return node.id
   }
 
-  private mutating func signCertificate(_ id: NodeID, _ tx: inout Transaction) {
+  private mutating func signCertificate(for id: NodeID, in tx: inout Transaction) {
     guard let cluster = tx.store.cluster?.value, var node = tx.store.nodes[id]?.value,
-      mustSign(node) || node.certificate.state == .issued
+      mustSignCertificate(for: node) || node.certificate.state == .issued
     else { return }
     if cluster.hasExternalSigner {
       unsigned[id] = true

@@ -9,7 +9,7 @@ extension RootCA {
     let key = P256.PrivateKey(rng: &rng)
     self.key = key.bytes
     setCertificate(
-      AuthorityCertificate.makeRootPEM(key: key, serial: CertificateDraft.serialNumber(of: key.bytes), at: now))
+      AuthorityCertificate.makeRootPEM(key: key, serial: UnsignedCertificate.serialNumber(of: key.bytes), at: now))
   }
 
   /// Creates a root CA from a PEM certificate and key; fails if the certificate cannot be parsed.

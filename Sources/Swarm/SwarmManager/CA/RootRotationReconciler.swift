@@ -34,17 +34,17 @@ struct RootRotationReconciler: Sendable {
     isFinishing = false
     nextCheck = nil
     if cluster.nextRootCA == nil { return }
-    for node in store.nodes.values { updateConvergence(node.value) }
+    for node in store.nodes.values { recordWhetherNodeHasRotated(node.value) }
     nextCheck = now
   }
 
   mutating func handleNodeChanged(_ node: Node, in store: Store) {
-    if store.cluster?.value.nextRootCA != nil { updateConvergence(node) }
+    if store.cluster?.value.nextRootCA != nil { recordWhetherNodeHasRotated(node) }
   }
 
   mutating func handleNodeRemoved(_ node: NodeID) { unconverged[node] = nil }
 
-  private mutating func updateConvergence(_ node: Node) {
+  private mutating func recordWhetherNodeHasRotated(_ node: Node) {
     guard let issuer else { return }
     unconverged[node.id] = node.description?.trust.isIssued(by: issuer) == true ? nil : true
   }

@@ -51,33 +51,33 @@ public struct Constraint: Sendable, Equatable {
   public func allows(_ node: Node) -> Bool {
     let key = asciiLowercased(key)
     switch key {
-    case "node.id": return matchesValue(for: node.id.description)
-    case "node.hostname": return matchesValue(for: node.hostname)
-    case "node.ip": return matchesAddress(node.status.addr)
-    case "node.role": return matchesValue(for: node.role.word)
-    case "node.platform.os": return matchesValue(for: node.description?.os ?? "")
-    case "node.platform.arch": return matchesValue(for: node.description?.architecture ?? "")
+    case "node.id": return isSatisfied(byValue: node.id.description)
+    case "node.hostname": return isSatisfied(byValue: node.hostname)
+    case "node.ip": return isSatisfied(byIPAddress: node.status.addr)
+    case "node.role": return isSatisfied(byValue: node.role.apiName)
+    case "node.platform.os": return isSatisfied(byValue: node.description?.os ?? "")
+    case "node.platform.arch": return isSatisfied(byValue: node.description?.architecture ?? "")
     default: break
     }
     if let label = labelName(after: "node.labels.", in: key) {
-      return matchesValue(for: node.spec.annotations.labels[label] ?? "")
+      return isSatisfied(byValue: node.spec.annotations.labels[label] ?? "")
     }
     if let label = labelName(after: "engine.labels.", in: key) {
-      return matchesValue(for: node.description?.engineLabels[label] ?? "")
+      return isSatisfied(byValue: node.description?.engineLabels[label] ?? "")
     }
     return false
   }
 
   /// Returns whether the constraint holds for a node whose attribute has the value `actual`.
-  public func matchesValue(for actual: String) -> Bool {
+  public func isSatisfied(byValue actual: String) -> Bool {
     (asciiLowercased(actual) == asciiLowercased(value)) == (op == .equal)
   }
 
   /// Matches a node's IP address. A value that is neither an address nor a subnet never matches, not even with `!=`.
-  private func matchesAddress(_ text: String) -> Bool {
-    let address = NetworkAddress(text)
-    if let wanted = NetworkAddress(value) { return (wanted == address) == (op == .equal) }
-    guard let subnet = NetworkPrefix(value) else { return false }
+  private func isSatisfied(byIPAddress text: String) -> Bool {
+    let address = DualStackIPAddress(text)
+    if let wanted = DualStackIPAddress(value) { return (wanted == address) == (op == .equal) }
+    guard let subnet = DualStackSubnet(value) else { return false }
     return (address.map(subnet.contains) ?? false) == (op == .equal)
   }
 

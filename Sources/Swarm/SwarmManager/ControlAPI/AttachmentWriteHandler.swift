@@ -12,7 +12,7 @@ enum AttachmentWriteHandler {
     of request: AttachmentRequest, in store: Store, rng: inout SeededRNG
   ) throws(APIError) -> ControlWrite {
     let network = try convertingToAPIError { () throws(ControlError) in
-      try attachableNetwork(request.network, in: store)
+      try findAttachableNetwork(nameOrID: request.network, in: store)
     }
     var task = SwarmTask()
     task.id = TaskID(drawnFrom: &rng)
@@ -28,7 +28,7 @@ enum AttachmentWriteHandler {
     return .createAttachment(task)
   }
 
-  private static func attachableNetwork(_ text: String, in store: Store) throws(ControlError) -> Network {
+  private static func findAttachableNetwork(nameOrID text: String, in store: Store) throws(ControlError) -> Network {
     guard let network = NetworkID(text).flatMap({ store.networks[$0] }) ?? store.network(named: text) else {
       throw .networkNotFound(text)
     }

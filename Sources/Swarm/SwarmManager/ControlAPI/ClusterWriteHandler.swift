@@ -8,7 +8,7 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/controlapi/cluster.go`, `ca/config.go` (`GenerateJoinToken`), `manager/encryption`.
 enum ClusterWriteHandler {
   static func prepareUpdate(
-    _ spec: ClusterSpec, version: UInt64, _ rotation: KeyRotationOptions, in store: Store
+    to spec: ClusterSpec, version: UInt64, rotating rotation: KeyRotationOptions, in store: Store
   ) throws(APIError) -> ControlWrite {
     guard store.cluster != nil else { throw .notInSwarm }
     try convertingToAPIError { () throws(ControlError) in
@@ -18,8 +18,8 @@ enum ClusterWriteHandler {
     return .updateCluster(spec, version: version, rotation)
   }
 
-  static func update(
-    _ spec: ClusterSpec, version: UInt64, _ rotation: KeyRotationOptions, in tx: inout Transaction, rng: inout SeededRNG
+  static func updateCluster(
+    to spec: ClusterSpec, version: UInt64, rotating rotation: KeyRotationOptions, in tx: inout Transaction, rng: inout SeededRNG
   ) throws(ControlError) -> ControlReply {
     guard var cluster = tx.store.cluster?.value else { throw .clusterNotFound("default") }
     let known = cluster.meta.version
@@ -27,7 +27,7 @@ enum ClusterWriteHandler {
     NodeWriteHandler.removeExpiredCertificates(from: &cluster.blacklist, at: tx.now)
     if rotation.workerToken { cluster.joinTokens.worker = cluster.rootCA.makeJoinToken(rng: &rng) }
     if rotation.managerToken { cluster.joinTokens.manager = cluster.rootCA.makeJoinToken(rng: &rng) }
-    try RootRotation.apply(to: &cluster, at: tx.now, rng: &rng)
+    try RootCAUpdater.applyCASettings(to: &cluster, at: tx.now, rng: &rng)
     guard known == version else { throw .updateOutOfSequence }
     if !spec.autoLockManagers {
       cluster.unlockKey = ""

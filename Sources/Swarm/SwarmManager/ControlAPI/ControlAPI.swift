@@ -41,8 +41,8 @@ public struct ControlAPI: LeaderComponent {
   public init() {}
 
   /// Submits a request. Its response appears in `takeResponses()`, either immediately or after a later commit.
-  public mutating func submit(
-    _ id: ControlCallID, _ request: ControlRequest, raft: RaftMembershipView, in store: Store, rng: inout SeededRNG
+  public mutating func submitRequest(
+    callID id: ControlCallID, request: ControlRequest, raft: RaftMembershipView, in store: Store, rng: inout SeededRNG
   ) {
     do throws(APIError) {
       if let reply = try ControlReadHandler(store: store, raft: raft, showsDefaultPool: showsDefaultPool).reply(
@@ -59,13 +59,13 @@ public struct ControlAPI: LeaderComponent {
   }
 
   /// Removes and returns the completed responses, in order of completion.
-  public mutating func takeAnswers() -> [ControlCallResult] {
+  public mutating func takeResponses() -> [ControlCallResult] {
     defer { answers = [] }
     return answers
   }
 
   /// Does nothing, because every call reads the current store.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {}
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {}
 
   /// Does nothing, because every call reads the current store.
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {}

@@ -24,14 +24,14 @@ extension ControlError {
   // MARK: Not found
 
   static func nodeNotFound(_ id: NodeID) -> ControlError { ControlError(.notFound, "node \(id) not found") }
-  static func serviceNotFound(_ text: String) -> ControlError { ControlError(.notFound, "service \(text) not found") }
-  static func taskNotFound(_ text: String) -> ControlError { ControlError(.notFound, "task \(text) not found") }
-  static func networkNotFound(_ text: String) -> ControlError { ControlError(.notFound, "network \(text) not found") }
+  static func serviceNotFound(_ nameOrID: String) -> ControlError { ControlError(.notFound, "service \(nameOrID) not found") }
+  static func taskNotFound(_ nameOrID: String) -> ControlError { ControlError(.notFound, "task \(nameOrID) not found") }
+  static func networkNotFound(_ nameOrID: String) -> ControlError { ControlError(.notFound, "network \(nameOrID) not found") }
   /// The error for a missing volume, or for updating a missing secret or config. Removal has a different message.
-  static func notFound(_ kind: String, _ id: String) -> ControlError {
+  static func notFound(objectKind kind: String, id: String) -> ControlError {
     ControlError(.notFound, "\(kind) \(id) not found")
   }
-  static func notFoundForRemoval(_ kind: String, _ id: String) -> ControlError {
+  static func notFoundForRemoval(objectKind kind: String, id: String) -> ControlError {
     ControlError(.notFound, "could not find \(kind) \(id)")
   }
   static func pluginMissing(_ name: String) -> ControlError {
@@ -57,7 +57,7 @@ extension ControlError {
 
   // MARK: Services
 
-  static func cpuTooSmall(nano: Int64) -> ControlError {
+  static func cpuTooSmall(nanoCPUs nano: Int64) -> ControlError {
     invalidArgumentError("invalid cpu value \(formatLikeGo(Double(nano) / 1e9)): Must be at least 0.001")
   }
   static func memoryTooSmall(_ bytes: Int64) -> ControlError {
@@ -65,14 +65,14 @@ extension ControlError {
   }
   static let restartDelayNegative = invalidArgumentError("TaskSpec: restart-delay cannot be negative")
   static let restartWindowNegative = invalidArgumentError("TaskSpec: restart-window cannot be negative")
-  static func referenceMalformed(_ kind: String) -> ControlError { invalidArgumentError("malformed \(kind) reference") }
-  static func referenceWithoutTarget(_ kind: String) -> ControlError {
+  static func referenceMalformed(objectKind kind: String) -> ControlError { invalidArgumentError("malformed \(kind) reference") }
+  static func referenceWithoutTarget(objectKind kind: String) -> ControlError {
     invalidArgumentError("malformed \(kind) reference, no target provided")
   }
-  static func referenceWithoutFileName(_ kind: String) -> ControlError {
+  static func referenceWithoutFileName(objectKind kind: String) -> ControlError {
     invalidArgumentError("malformed file \(kind) reference, invalid target file name provided")
   }
-  static func conflictingReferencesError(_ kind: String, _ first: String, _ second: String, target: String)
+  static func conflictingReferencesError(objectKind kind: String, firstName first: String, secondName second: String, target: String)
     -> ControlError
   {
     invalidArgumentError("\(kind) references '\(first)' and '\(second)' have a conflicting target: '\(target)'")
@@ -105,7 +105,7 @@ extension ControlError {
   static let ingressPortWithDNSRR = invalidArgumentError(
     "EndpointSpec: port published with ingress mode can't be used with dnsrr mode")
   static let publishedPortTwice = invalidArgumentError("EndpointSpec: duplicate published ports provided")
-  static func attachedToIngress(_ network: String) -> ControlError {
+  static func cannotAttachToIngress(network: String) -> ControlError {
     invalidArgumentError("Service cannot be explicitly attached to the ingress network \(network.goQuoted)")
   }
   static func portInUse(_ port: PortConfig, by service: Service) -> ControlError {
@@ -115,7 +115,7 @@ extension ControlError {
   }
   static let ingressNetworkMissing = failedPreconditionError(
     "service needs ingress network, but no ingress network is present")
-  static func referencesNotFound(_ kind: String, _ names: [String]) -> ControlError {
+  static func referencesNotFound(objectKind kind: String, names: [String]) -> ControlError {
     invalidArgumentError("\(names.count == 1 ? kind : kind + "s") not found: \(names.joined(separator: ", "))")
   }
   static func serviceNameTaken(_ name: String) -> ControlError {
@@ -140,11 +140,11 @@ extension ControlError {
     invalidArgumentError("error during lookup of plugin \(name)")
   }
   static func invalidIPAMConfig(_ text: String) -> ControlError { invalidArgumentError("ipam configuration: \(text)") }
-  static func ingressPresent(_ id: NetworkID) -> ControlError {
+  static func ingressNetworkAlreadyExists(_ id: NetworkID) -> ControlError {
     ControlError(.alreadyExists, "ingress network (\(id)) is already present")
   }
   static let nameConflict = ControlError.plain("name conflicts with an existing object")
-  static func networkPredefined(_ network: Network) -> ControlError {
+  static func cannotRemovePredefinedNetwork(_ network: Network) -> ControlError {
     failedPreconditionError(
       "network \(network.id) (\(network.spec.annotations.name)) is a swarm predefined network and cannot be removed")
   }
@@ -173,10 +173,10 @@ extension ControlError {
   static let configSize = invalidArgumentError("config data must be larger than 0 and less than 1024000 bytes")
   static let secretDriverWithoutName = invalidArgumentError("secret driver must have a name")
   static let onlyLabels = invalidArgumentError("only updates to Labels are allowed")
-  static func alreadyExists(_ kind: String, _ name: String) -> ControlError {
+  static func alreadyExists(objectKind kind: String, name: String) -> ControlError {
     ControlError(.alreadyExists, "\(kind) \(name) already exists")
   }
-  static func inUse(_ kind: String, _ name: String, by services: [String]) -> ControlError {
+  static func inUse(objectKind kind: String, name: String, byServices services: [String]) -> ControlError {
     let noun = services.count == 1 ? "service" : "services"
     return invalidArgumentError(
       "\(kind) '\(name)' is in use by the following \(noun): \(services.joined(separator: ", "))")

@@ -14,7 +14,7 @@ public struct NodeFilter: Sendable, Equatable {
   public var nodeLabels = Labels()
   /// The nodes' current roles, as opposed to their desired roles.
   public var roles: [NodeRole] = []
-  public var memberships: [Membership] = []
+  public var memberships: [NodeMembership] = []
 
   /// Creates a filter that matches all nodes.
   public init() {}
@@ -22,8 +22,8 @@ public struct NodeFilter: Sendable, Equatable {
   func includes(_ node: Node) -> Bool {
     matchesAnyPrefix(node.id.description, prefixes: idPrefixes)
       && (namePrefixes.isEmpty || node.description != nil && matchesAnyPrefix(node.hostname, prefixes: namePrefixes))
-      && (engineLabels.isEmpty || node.description.map { containsLabels($0.engineLabels, engineLabels) } ?? false)
-      && containsLabels(node.spec.annotations.labels, nodeLabels)
+      && (engineLabels.isEmpty || node.description.map { containsLabels($0.engineLabels, required: engineLabels) } ?? false)
+      && containsLabels(node.spec.annotations.labels, required: nodeLabels)
       && (roles.isEmpty || roles.contains(node.role))
       && (memberships.isEmpty || memberships.contains(node.spec.membership))
   }
@@ -47,7 +47,7 @@ public struct ServiceFilter: Sendable, Equatable {
     let spec = service.spec.value
     return matchesAnyPrefix(service.id.description, prefixes: idPrefixes)
       && matchesAnyPrefix(spec.name, prefixes: namePrefixes)
-      && containsLabels(spec.annotations.labels, labels) && (modes.isEmpty || modes.contains(spec.mode.word))
+      && containsLabels(spec.annotations.labels, required: labels) && (modes.isEmpty || modes.contains(spec.mode.apiName))
       && (runtimes.isEmpty || runtimes.contains(spec.task.runtime.filterName))
   }
 }
@@ -79,7 +79,7 @@ public struct TaskFilter: Sendable, Equatable {
     if !runtimes.isEmpty && !runtimes.contains(task.spec.runtime.filterName) { return false }
     if !matchesAnyPrefix(task.id.description, prefixes: idPrefixes) { return false }
     if !matchesAnyPrefix(task.name, prefixes: namePrefixes) { return false }
-    if !containsLabels(task.serviceSpec.value.annotations.labels, labels) { return false }
+    if !containsLabels(task.serviceSpec.value.annotations.labels, required: labels) { return false }
     return !isUpToDate || matchesCurrentSpec(task, in: store)
   }
 
@@ -120,8 +120,8 @@ public struct SecretOrConfigFilter: Sendable, Equatable {
   /// Creates a filter that matches all secrets or configs.
   public init() {}
 
-  func includes(id: String, _ annotations: Annotations) -> Bool {
-    if !containsLabels(annotations.labels, labels) { return false }
+  func includes(id: String, annotations: Annotations) -> Bool {
+    if !containsLabels(annotations.labels, required: labels) { return false }
     if names.isEmpty && namePrefixes.isEmpty && idPrefixes.isEmpty { return true }
     let name = annotations.name.lowercased()
     return names.contains { $0.lowercased() == name } || namePrefixes.contains { name.hasPrefix($0.lowercased()) }
@@ -147,6 +147,6 @@ private func matchesAnyPrefix(_ text: @autoclosure () -> String, prefixes: [Stri
   return prefixes.contains { text.hasPrefix($0) }
 }
 
-private func containsLabels(_ labels: Labels, _ wanted: Labels) -> Bool {
-  wanted.allSatisfy { key, value in labels[key].map { value.isEmpty || $0 == value } ?? false }
+private func containsLabels(_ labels: Labels, required requiredLabels: Labels) -> Bool {
+  requiredLabels.allSatisfy { key, value in labels[key].map { value.isEmpty || $0 == value } ?? false }
 }

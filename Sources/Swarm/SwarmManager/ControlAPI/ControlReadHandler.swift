@@ -16,26 +16,26 @@ struct ControlReadHandler {
     case .getNode(let text): return .node(makeNodeReport(try lookup.findNode(text)))
     case .listNodes(let filter):
       return .nodes(
-        candidateObjects(store.nodes, filter.idPrefixes).filter { filter.includes($0.value) }.map(makeNodeReport))
+        candidateObjects(in: store.nodes, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map(makeNodeReport))
     case .getService(let text, let insertDefaults):
       let service = try lookup.findService(text)
       return .service(insertDefaults ? Shared(service.value.withDefaults) : service)
     case .listServices(let filter, let withStatus): return .services(listServices(filter, withStatus: withStatus))
     case .getTask(let text): return .task(try lookup.findTask(text))
-    case .listTasks(let filter): return .tasks(try listTasks(filter, lookup))
+    case .listTasks(let filter): return .tasks(try listTasks(matching: filter, resolver: lookup))
     case .getNetwork(let text): return .network(try lookup.findNetwork(text))
     case .listNetworks(let filter):
-      return .networks(candidateObjects(store.networks, filter.idPrefixes).filter { filter.includes($0.value) })
+      return .networks(candidateObjects(in: store.networks, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) })
     case .getSecret(let text): return .secret(try lookup.findSecret(text))
     case .listSecrets(let filter):
       return .secrets(
         store.secrets.values.filter {
-          !$0.value.isInternal && filter.includes(id: $0.value.id.description, $0.value.annotations)
+          !$0.value.isInternal && filter.includes(id: $0.value.id.description, annotations: $0.value.annotations)
         })
     case .getConfig(let text): return .config(try lookup.findConfig(text))
     case .listConfigs(let filter):
       return .configs(
-        store.configs.values.filter { filter.includes(id: $0.value.id.description, $0.value.annotations) })
+        store.configs.values.filter { filter.includes(id: $0.value.id.description, annotations: $0.value.annotations) })
     case .getVolume(let text): return .volume(try lookup.findVolume(text))
     case .listVolumes: return .volumes(store.volumes.values)
     case .getCluster: return .cluster(try clusterForDisplay())
@@ -55,17 +55,17 @@ struct ControlReadHandler {
   }
 
   private func listServices(_ filter: ServiceFilter, withStatus: Bool) -> [ServiceReport] {
-    candidateObjects(store.services, filter.idPrefixes).filter { filter.includes($0.value) }.map { service in
+    candidateObjects(in: store.services, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map { service in
       ServiceReport(service, status: withStatus ? ServiceTaskCounts(of: service.value, in: store) : nil)
     }
   }
 
   /// Lists the tasks that match a filter. The filter's services and nodes, given by ID or name, must exist.
-  private func listTasks(_ filter: TaskFilter, _ lookup: ObjectResolver) throws(APIError) -> [Shared<SwarmTask>] {
+  private func listTasks(matching filter: TaskFilter, resolver: ObjectResolver) throws(APIError) -> [Shared<SwarmTask>] {
     var services: [ServiceID] = []
-    for text in filter.services { services.append(try lookup.findService(text).value.id) }
+    for text in filter.services { services.append(try resolver.findService(text).value.id) }
     var nodes: [NodeID] = []
-    for text in filter.nodes { nodes.append(try lookup.findNode(text).value.id) }
+    for text in filter.nodes { nodes.append(try resolver.findNode(text).value.id) }
     // The narrowest index first: a progress display asks for one service's tasks five times a second.
     let candidates: [Shared<SwarmTask>]
     if !services.isEmpty {
@@ -73,7 +73,7 @@ struct ControlReadHandler {
     } else if !nodes.isEmpty {
       candidates = mergeTaskLists(nodes.map { store.tasks(on: $0) })
     } else {
-      candidates = self.candidateObjects(store.tasks, filter.idPrefixes)
+      candidates = self.candidateObjects(in: store.tasks, idPrefixes: filter.idPrefixes)
     }
     return candidates.filter { filter.includes($0.value, services: services, nodes: nodes, in: store) }
   }
@@ -86,9 +86,9 @@ struct ControlReadHandler {
 
   /// Returns the objects to filter: a range of the table if there is exactly one ID prefix, otherwise all objects.
   private func candidateObjects<Object: StoreObject>(
-    _ table: SortedMap<ID<Object.Tag>, Shared<Object>>, _ prefixes: [String]
+    in table: SortedMap<ID<Object.Tag>, Shared<Object>>, idPrefixes prefixes: [String]
   ) -> [Shared<Object>] {
-    prefixes.count == 1 ? ObjectResolver.findByIDPrefix(table, prefix: prefixes[0]) : table.values
+    prefixes.count == 1 ? ObjectResolver.findObjects(in: table, idPrefix: prefixes[0]) : table.values
   }
 
   private func clusterForDisplay() throws(APIError) -> Shared<Cluster> {

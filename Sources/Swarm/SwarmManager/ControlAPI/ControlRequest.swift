@@ -160,9 +160,9 @@ public struct SecretOrConfigSpec: Sendable, Equatable {
   /// The content; nil if absent.
   public var data: [UInt8]?
   /// The template engine; nil for none.
-  public var templating: Driver?
+  public var templating: DriverSpec?
   /// The plugin that stores a secret's content; nil if the swarm stores it. Always nil for a config.
-  public var driver: Driver?
+  public var driver: DriverSpec?
 
   public init() {}
 }

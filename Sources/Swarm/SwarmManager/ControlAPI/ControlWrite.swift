@@ -39,7 +39,7 @@ enum ControlWrite: Sendable {
     case .createService(let submission):
       self = try ServiceWriteHandler.prepareCreate(of: submission, in: store, taskLimit: taskLimit, rng: &rng)
     case .updateService(let text, let update):
-      self = try ServiceWriteHandler.prepareUpdate(of: text, update, in: store, taskLimit: taskLimit, rng: &rng)
+      self = try ServiceWriteHandler.prepareUpdate(ofService: text, with: update, in: store, taskLimit: taskLimit, rng: &rng)
     case .removeService(let text): self = .removeService(try lookup.findService(text).value.id)
     case .removeTask(let text): self = .removeTask(try lookup.findTask(text).value.id)
     case .createNetwork(let spec): self = try NetworkWriteHandler.prepareCreate(of: spec, in: store, rng: &rng)
@@ -59,16 +59,16 @@ enum ControlWrite: Sendable {
     case .updateVolume(let text, let version, let availability):
       let id = try lookup.findVolume(text).value.id
       // The engine resolves the volume by any of its names, but then passes the client's string to the swarm as an ID.
-      if id.description != text { throw APIError(ControlError.notFound("volume", text)) }
+      if id.description != text { throw APIError(ControlError.notFound(objectKind: "volume", id: text)) }
       self = .updateVolume(id, version: version, availability)
     case .removeVolume(let text, let force):
       self = .removeVolume(try lookup.findVolume(text).value.id, force: force)
     case .updateCluster(let version, let settings, let rotation):
-      self = try ClusterWriteHandler.prepareUpdate(settings.replacement, version: version, rotation, in: store)
+      self = try ClusterWriteHandler.prepareUpdate(to: settings.replacement, version: version, rotating: rotation, in: store)
     case .initializeCluster(let settings):
       guard let cluster = store.cluster?.value else { throw .notInSwarm }
       self = try ClusterWriteHandler.prepareUpdate(
-        settings.merged(into: cluster.spec), version: cluster.meta.version, KeyRotationOptions(), in: store)
+        to: settings.merged(into: cluster.spec), version: cluster.meta.version, rotating: KeyRotationOptions(), in: store)
     case .attachNetwork(let request): self = try AttachmentWriteHandler.prepareCreate(of: request, in: store, rng: &rng)
     case .detachNetwork(let attachment, let node): self = .removeAttachment(attachment, node: node)
     case .getNode, .listNodes, .getService, .listServices, .getTask, .listTasks, .getNetwork, .listNetworks,
@@ -101,18 +101,18 @@ enum ControlWrite: Sendable {
     case .removeNetwork(let id): return try NetworkWriteHandler.remove(id, in: &tx)
     case .createSecret(let secret): return try SecretWriteHandler.create(secret, in: &tx)
     case .updateSecret(let id, let version, let draft):
-      return try SecretWriteHandler.update(id, version: version, draft, of: Secret.self, in: &tx)
-    case .removeSecret(let id): return try SecretWriteHandler.remove(id, of: Secret.self, in: &tx)
+      return try SecretWriteHandler.update(id, version: version, to: draft, objectType: Secret.self, in: &tx)
+    case .removeSecret(let id): return try SecretWriteHandler.remove(id, objectType: Secret.self, in: &tx)
     case .createConfig(let config): return try SecretWriteHandler.create(config, in: &tx)
     case .updateConfig(let id, let version, let draft):
-      return try SecretWriteHandler.update(id, version: version, draft, of: Config.self, in: &tx)
-    case .removeConfig(let id): return try SecretWriteHandler.remove(id, of: Config.self, in: &tx)
+      return try SecretWriteHandler.update(id, version: version, to: draft, objectType: Config.self, in: &tx)
+    case .removeConfig(let id): return try SecretWriteHandler.remove(id, objectType: Config.self, in: &tx)
     case .createVolume(let volume): return try VolumeWriteHandler.create(volume, in: &tx)
     case .updateVolume(let id, let version, let availability):
       return try VolumeWriteHandler.update(id, version: version, to: availability, in: &tx)
     case .removeVolume(let id, let force): return try VolumeWriteHandler.remove(id, force: force, in: &tx)
     case .updateCluster(let spec, let version, let rotation):
-      return try ClusterWriteHandler.update(spec, version: version, rotation, in: &tx, rng: &rng)
+      return try ClusterWriteHandler.updateCluster(to: spec, version: version, rotating: rotation, in: &tx, rng: &rng)
     case .createAttachment(let task): return AttachmentWriteHandler.create(task, in: &tx)
     case .removeAttachment(let id, let node): return try AttachmentWriteHandler.remove(id, node: node, in: &tx)
     }

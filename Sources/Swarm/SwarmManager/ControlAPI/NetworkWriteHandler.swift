@@ -44,10 +44,10 @@ enum NetworkWriteHandler {
   }
 
   private static func validateIPAMConfig(_ config: IPAMConfig) throws(ControlError) {
-    guard let subnet = NetworkPrefix(config.subnet) else { throw .invalidIPAMConfig("invalid subnet \(config.subnet)") }
+    guard let subnet = DualStackSubnet(config.subnet) else { throw .invalidIPAMConfig("invalid subnet \(config.subnet)") }
     if !config.range.isEmpty {
-      let address = config.range.split(separator: "/").first.flatMap { NetworkAddress(String($0)) }
-      guard let address, NetworkPrefix(config.range) != nil else {
+      let address = config.range.split(separator: "/").first.flatMap { DualStackIPAddress(String($0)) }
+      guard let address, DualStackSubnet(config.range) != nil else {
         throw .invalidIPAMConfig("invalid range \(config.range)")
       }
       if !subnet.contains(address) {
@@ -55,7 +55,7 @@ enum NetworkWriteHandler {
       }
     }
     if !config.gateway.isEmpty {
-      guard let address = NetworkAddress(config.gateway) else {
+      guard let address = DualStackIPAddress(config.gateway) else {
         throw .invalidIPAMConfig("invalid gateway \(config.gateway)")
       }
       if !subnet.contains(address) {
@@ -65,14 +65,14 @@ enum NetworkWriteHandler {
   }
 
   static func create(_ network: Network, in tx: inout Transaction) throws(ControlError) -> ControlReply {
-    if network.spec.isIngress, let present = tx.store.ingressNetwork { throw .ingressPresent(present.value.id) }
+    if network.spec.isIngress, let present = tx.store.ingressNetwork { throw .ingressNetworkAlreadyExists(present.value.id) }
     if tx.store.network(named: network.spec.annotations.name) != nil { throw .nameConflict }
     tx.put(network)
     return .created(id: network.id.description, warnings: [])
   }
 
   static func checkRemovable(_ network: Network) throws(ControlError) {
-    if network.spec.annotations.labels[Network.predefinedLabel] == "true" { throw .networkPredefined(network) }
+    if network.spec.annotations.labels[Network.predefinedLabel] == "true" { throw .cannotRemovePredefinedNetwork(network) }
   }
 
   static func remove(_ id: NetworkID, in tx: inout Transaction) throws(ControlError) -> ControlReply {
@@ -82,13 +82,13 @@ enum NetworkWriteHandler {
         throw .ingressNeeded(by: service)
       }
     } else {
-      try checkUnused(id, in: tx.store)
+      try checkNetworkIsUnused(id, in: tx.store)
     }
     tx.remove(id)
     return .done
   }
 
-  private static func checkUnused(_ id: NetworkID, in store: Store) throws(ControlError) {
+  private static func checkNetworkIsUnused(_ id: NetworkID, in store: Store) throws(ControlError) {
     let text = id.description
     for (service, object) in store.services
     where object.value.spec.value.joinedNetworks.contains(where: { $0.target == text }) {

@@ -13,7 +13,7 @@ enum NodeWriteHandler {
   ) throws(ControlError) -> ControlReply {
     guard var node = tx.store.nodes[id]?.value else { throw .nodeNotFound(id) }
     if node.spec.desiredRole == .manager && spec.desiredRole == .worker {
-      try checkDemotion(of: id, raft: raft, in: tx.store)
+      try checkDemotionIsAllowed(of: id, raft: raft, in: tx.store)
     }
     guard node.meta.version == version else { throw .updateOutOfSequence }
     node.spec = spec
@@ -21,7 +21,7 @@ enum NodeWriteHandler {
     return .done
   }
 
-  private static func checkDemotion(of id: NodeID, raft: RaftMembershipView, in store: Store) throws(ControlError) {
+  private static func checkDemotionIsAllowed(of id: NodeID, raft: RaftMembershipView, in store: Store) throws(ControlError) {
     let managers = store.nodes.values.filter { $0.value.role == .manager }
     if managers.count == 1 && managers[0].value.id == id { throw .lastManager }
     if raft.member(on: id) == nil { throw .notInMemberlist }

@@ -49,15 +49,15 @@ enum SecretWriteHandler {
     _ object: Object, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
     let name = object.annotations.name
-    if Object.findByName(name, in: tx.store) != nil { throw .alreadyExists(Object.kindName, name) }
+    if Object.findByName(name, in: tx.store) != nil { throw .alreadyExists(objectKind: Object.kindName, name: name) }
     object.put(into: &tx)
     return .created(id: object.id.description, warnings: [])
   }
 
   static func update<Object: SecretOrConfig>(
-    _ id: ID<Object.Tag>, version: UInt64, _ draft: SecretOrConfigSpec, of: Object.Type, in tx: inout Transaction
+    _ id: ID<Object.Tag>, version: UInt64, to draft: SecretOrConfigSpec, objectType: Object.Type, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
-    guard var object = Object.findByID(id, in: tx.store) else { throw .notFound(Object.kindName, id.description) }
+    guard var object = Object.findByID(id, in: tx.store) else { throw .notFound(objectKind: Object.kindName, id: id.description) }
     // Empty data cannot be told from absent data on gRPC's wire.
     let data = draft.data.flatMap { $0.isEmpty ? nil : $0 } ?? object.data
     if draft.annotations.name != object.annotations.name || data != object.data { throw .onlyLabels }
@@ -68,17 +68,17 @@ enum SecretWriteHandler {
   }
 
   static func remove<Object: SecretOrConfig>(
-    _ id: ID<Object.Tag>, of: Object.Type, in tx: inout Transaction
+    _ id: ID<Object.Tag>, objectType: Object.Type, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
     guard let object = Object.findByID(id, in: tx.store) else {
-      throw .notFoundForRemoval(Object.kindName, id.description)
+      throw .notFoundForRemoval(objectKind: Object.kindName, id: id.description)
     }
     let text = id.description
     // Ascending by the services' IDs.
     let users = tx.store.services.values.filter { service in
       service.value.spec.value.task.container.map { Object.referencedIDs(in: $0).contains(text) } ?? false
     }
-    if !users.isEmpty { throw .inUse(Object.kindName, object.annotations.name, by: users.map(\.value.name)) }
+    if !users.isEmpty { throw .inUse(objectKind: Object.kindName, name: object.annotations.name, byServices: users.map(\.value.name)) }
     Object.remove(id, from: &tx)
     return .done
   }

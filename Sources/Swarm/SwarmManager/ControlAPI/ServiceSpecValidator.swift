@@ -31,8 +31,8 @@ enum ServiceSpecValidator {
     if let window = task.restart?.window, window < .zero { throw .restartWindowNegative }
     do { _ = try Constraint.parse(task.placement?.constraints ?? []) } catch { throw .plain(error.description) }
     guard case .container(let container) = task.runtime else { throw .runtimeUnimplemented }
-    try checkSecrets(of: container)
-    try checkConfigs(of: container)
+    try validateSecretReferences(in: container)
+    try validateConfigReferences(in: container)
     do throws(TemplateError) {
       _ = try TaskTemplateContext.placeholder.expand(container)
     } catch {
@@ -43,29 +43,29 @@ enum ServiceSpecValidator {
 
   private static func validateResources(_ resources: Resources?) throws(ControlError) {
     guard let resources else { return }
-    if resources.nanoCPUs != 0 && resources.nanoCPUs < leastNanoCPUs { throw .cpuTooSmall(nano: resources.nanoCPUs) }
+    if resources.nanoCPUs != 0 && resources.nanoCPUs < leastNanoCPUs { throw .cpuTooSmall(nanoCPUs: resources.nanoCPUs) }
     if resources.memoryBytes != 0 && resources.memoryBytes < leastMemory {
       throw .memoryTooSmall(resources.memoryBytes)
     }
   }
 
-  private static func checkSecrets(of container: ContainerSpec) throws(ControlError) {
+  private static func validateSecretReferences(in container: ContainerSpec) throws(ControlError) {
     var targets = SortedMap<String, String>()
     for reference in container.secrets {
-      if reference.secretID.isEmpty || reference.secretName.isEmpty { throw .referenceMalformed("secret") }
-      guard let file = reference.file else { throw .referenceWithoutTarget("secret") }
-      try reserveTarget(file.name, for: reference.secretName, "secret", among: &targets)
+      if reference.secretID.isEmpty || reference.secretName.isEmpty { throw .referenceMalformed(objectKind: "secret") }
+      guard let file = reference.file else { throw .referenceWithoutTarget(objectKind: "secret") }
+      try reserveTargetFile(file.name, forObjectNamed: reference.secretName, objectKind: "secret", usedTargets: &targets)
     }
   }
 
-  private static func checkConfigs(of container: ContainerSpec) throws(ControlError) {
+  private static func validateConfigReferences(in container: ContainerSpec) throws(ControlError) {
     var targets = SortedMap<String, String>()
     for reference in container.configs {
-      if reference.configID.isEmpty || reference.configName.isEmpty { throw .referenceMalformed("config") }
+      if reference.configID.isEmpty || reference.configName.isEmpty { throw .referenceMalformed(objectKind: "config") }
       if let file = reference.file {
-        try reserveTarget(file.name, for: reference.configName, "config", among: &targets)
+        try reserveTargetFile(file.name, forObjectNamed: reference.configName, objectKind: "config", usedTargets: &targets)
       } else if !reference.isRuntime {
-        throw .referenceWithoutTarget("config")
+        throw .referenceWithoutTarget(objectKind: "config")
       }
     }
     if let config = container.credentialSpecConfig,
@@ -75,11 +75,11 @@ enum ServiceSpecValidator {
     }
   }
 
-  private static func reserveTarget(
-    _ file: String, for name: String, _ kind: String, among targets: inout SortedMap<String, String>
+  private static func reserveTargetFile(
+    _ file: String, forObjectNamed name: String, objectKind kind: String, usedTargets targets: inout SortedMap<String, String>
   ) throws(ControlError) {
-    if file.isEmpty { throw .referenceWithoutFileName(kind) }
-    if let first = targets[file] { throw .conflictingReferencesError(kind, first, name, target: file) }
+    if file.isEmpty { throw .referenceWithoutFileName(objectKind: kind) }
+    if let first = targets[file] { throw .conflictingReferencesError(objectKind: kind, firstName: first, secondName: name, target: file) }
     targets[file] = name
   }
 

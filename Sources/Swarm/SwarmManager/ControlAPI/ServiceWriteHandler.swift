@@ -12,12 +12,12 @@ enum ServiceWriteHandler {
   static func prepareCreate(
     of submission: ServiceSubmission, in store: Store, taskLimit: Int, rng: inout SeededRNG
   ) throws(APIError) -> ControlWrite {
-    let spec = try resolvedSpec(submission, in: store, rng: &rng)
+    let spec = try resolvedSpec(from: submission, in: store, rng: &rng)
     try convertingToAPIError { () throws(ControlError) in
       try ServiceSpecValidator.validate(spec)
-      try checkNetworks(of: spec, in: store)
-      try checkPorts(of: spec, except: nil, in: store)
-      try checkIngress(of: spec, in: store)
+      try validateNetworkAttachments(of: spec, in: store)
+      try checkPortConflicts(of: spec, excludingService: nil, in: store)
+      try checkIngressExistsIfNeeded(by: spec, in: store)
     }
     try ServiceLimitValidator.validate(spec, replacing: nil, in: store, taskLimit: taskLimit)
     var service = Service()
@@ -28,19 +28,19 @@ enum ServiceWriteHandler {
   }
 
   static func prepareUpdate(
-    of text: String, _ update: ServiceUpdate, in store: Store, taskLimit: Int, rng: inout SeededRNG
+    ofService nameOrID: String, with update: ServiceUpdate, in store: Store, taskLimit: Int, rng: inout SeededRNG
   ) throws(APIError) -> ControlWrite {
-    var spec = try resolvedSpec(update.submission, in: store, rng: &rng)
-    let service = try ObjectResolver(store: store).findService(text).value
-    try inheritRegistryAuth(in: &spec, of: service, from: update.registryAuthFrom)
+    var spec = try resolvedSpec(from: update.submission, in: store, rng: &rng)
+    let service = try ObjectResolver(store: store).findService(nameOrID).value
+    try inheritRegistryAuth(into: &spec, from: service, registryAuthFrom: update.registryAuthFrom)
     guard ["", "none", "previous"].contains(update.rollback) else {
       throw APIError(.system, "unrecognized rollback option \(update.rollback)")
     }
     try convertingToAPIError { () throws(ControlError) in
       try ServiceSpecValidator.validate(spec)
-      try checkNetworks(of: spec, in: store)
+      try validateNetworkAttachments(of: spec, in: store)
       if let endpoint = spec.endpoint, endpoint != service.spec.value.endpoint {
-        try checkPorts(of: spec, except: service.id, in: store)
+        try checkPortConflicts(of: spec, excludingService: service.id, in: store)
       }
     }
     try ServiceLimitValidator.validate(spec, replacing: service, in: store, taskLimit: taskLimit)
@@ -50,13 +50,13 @@ enum ServiceWriteHandler {
 
   /// Returns the spec with a name and resolved network IDs. Service-level networks are used if the task has none.
   private static func resolvedSpec(
-    _ submission: ServiceSubmission, in store: Store, rng: inout SeededRNG
+    from submission: ServiceSubmission, in store: Store, rng: inout SeededRNG
   ) throws(APIError) -> ServiceSpec {
     var spec = submission.spec
     let networks = spec.task.networks.isEmpty ? \ServiceSpec.networks : \.task.networks
     for index in spec[keyPath: networks].indices {
       let target = spec[keyPath: networks][index].target
-      spec[keyPath: networks][index].target = try resolveNetworkID(of: target, submission.localNetworks, in: store)
+      spec[keyPath: networks][index].target = try resolveNetworkID(of: target, localNetworks: submission.localNetworks, in: store)
     }
     if spec.annotations.name.isEmpty { spec.annotations.name = RandomNameGenerator.generate(from: &rng) }
     return spec
@@ -65,7 +65,7 @@ enum ServiceWriteHandler {
   /// Resolves a service's network reference to a swarm network ID. Throws an explanatory error if the reference names a
   /// network that is local to the submitting engine.
   private static func resolveNetworkID(
-    of target: String, _ local: [ServiceSubmission.LocalNetwork], in store: Store
+    of target: String, localNetworks local: [ServiceSubmission.LocalNetwork], in store: Store
   ) throws(APIError) -> String {
     let lookup = ObjectResolver(store: store)
     do { return try lookup.findNetwork(target).value.id.description } catch {
@@ -80,7 +80,7 @@ enum ServiceWriteHandler {
 
   /// Copies the service's stored registry credentials into an updated spec that has none.
   private static func inheritRegistryAuth(
-    in spec: inout ServiceSpec, of service: Service, from source: String
+    into spec: inout ServiceSpec, from service: Service, registryAuthFrom source: String
   ) throws(APIError) {
     guard case .container(var container) = spec.task.runtime, container.registryAuth.isEmpty else { return }
     switch source {
@@ -95,21 +95,21 @@ enum ServiceWriteHandler {
     spec.task.runtime = .container(container)
   }
 
-  private static func checkNetworks(of spec: ServiceSpec, in store: Store) throws(ControlError) {
+  private static func validateNetworkAttachments(of spec: ServiceSpec, in store: Store) throws(ControlError) {
     for attachment in spec.task.networks {
       guard let network = NetworkID(attachment.target).flatMap({ store.networks[$0]?.value }) else { continue }
-      if network.spec.isIngress { throw .attachedToIngress(network.spec.annotations.name) }
+      if network.spec.isIngress { throw .cannotAttachToIngress(network: network.spec.annotations.name) }
     }
   }
 
-  private static func checkIngress(of spec: ServiceSpec, in store: Store) throws(ControlError) {
+  private static func checkIngressExistsIfNeeded(by spec: ServiceSpec, in store: Store) throws(ControlError) {
     if spec.publishesByMesh && store.ingressNetwork == nil { throw .ingressNetworkMissing }
   }
 
   /// Rejects port conflicts. An ingress port conflicts with any use of its number. Services may share a host-mode port,
   /// because the scheduler places their tasks on different nodes.
-  private static func checkPorts(
-    of spec: ServiceSpec, except updated: ServiceID?, in store: Store
+  private static func checkPortConflicts(
+    of spec: ServiceSpec, excludingService updated: ServiceID?, in store: Store
   ) throws(ControlError) {
     let mine = (spec.endpoint?.ports ?? []).filter { $0.publishedPort != 0 }
     if mine.isEmpty { return }
@@ -126,7 +126,7 @@ enum ServiceWriteHandler {
   // MARK: In the transaction
 
   static func create(_ service: Service, in tx: inout Transaction) throws(ControlError) -> ControlReply {
-    try checkReferences(of: service.spec.value, in: tx.store)
+    try checkSecretsAndConfigsExist(for: service.spec.value, in: tx.store)
     if tx.store.service(named: service.name) != nil { throw .serviceNameTaken(service.name) }
     var service = service
     service.jobStatus?.lastExecution = tx.now
@@ -143,9 +143,9 @@ enum ServiceWriteHandler {
     if spec.value.networks != current.networks && spec.value.task.networks == current.task.networks {
       throw .networksNotMigrated
     }
-    try checkReferences(of: spec.value, in: tx.store)
+    try checkSecretsAndConfigsExist(for: spec.value, in: tx.store)
     // Only the kind of mode is compared, not its counts.
-    if current.mode.word != spec.value.mode.word { throw .modeChange }
+    if current.mode.apiName != spec.value.mode.apiName { throw .modeChange }
     if old.name != spec.value.name { throw .renaming }
     var service = old
     service.jobStatus?.iteration += 1
@@ -162,23 +162,23 @@ enum ServiceWriteHandler {
     }
     service.previousSpec = old.spec
     service.previousSpecVersion = old.specVersion
-    try checkIngress(of: service.spec.value, in: tx.store)
+    try checkIngressExistsIfNeeded(by: service.spec.value, in: tx.store)
     guard old.meta.version == version else { throw .updateOutOfSequence }
     tx.put(service)
     return .serviceUpdated(warnings: [])
   }
 
   /// Checks that each referenced secret and config exists with the ID and name that the spec gives.
-  private static func checkReferences(of spec: ServiceSpec, in store: Store) throws(ControlError) {
+  private static func checkSecretsAndConfigsExist(for spec: ServiceSpec, in store: Store) throws(ControlError) {
     guard let container = spec.task.container else { return }
     let secrets = container.secrets.filter { reference in
       SecretID(reference.secretID).flatMap { store.secrets[$0] }?.value.annotations.name != reference.secretName
     }
-    if !secrets.isEmpty { throw .referencesNotFound("secret", secrets.map(\.secretName)) }
+    if !secrets.isEmpty { throw .referencesNotFound(objectKind: "secret", names: secrets.map(\.secretName)) }
     let configs = container.configs.filter { reference in
       ConfigID(reference.configID).flatMap { store.configs[$0] }?.value.annotations.name != reference.configName
     }
-    if !configs.isEmpty { throw .referencesNotFound("config", configs.map(\.configName)) }
+    if !configs.isEmpty { throw .referencesNotFound(objectKind: "config", names: configs.map(\.configName)) }
   }
 }
 

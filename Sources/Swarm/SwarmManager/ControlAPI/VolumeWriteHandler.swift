@@ -39,7 +39,7 @@ enum VolumeWriteHandler {
   static func update(
     _ id: VolumeID, version: UInt64, to availability: Availability?, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
-    guard var volume = tx.store.volumes[id]?.value else { throw .notFound("volume", id.description) }
+    guard var volume = tx.store.volumes[id]?.value else { throw .notFound(objectKind: "volume", id: id.description) }
     guard volume.meta.version == version else { throw .updateOutOfSequence }
     if let availability { volume.spec.availability = availability }
     tx.put(volume)
@@ -47,7 +47,7 @@ enum VolumeWriteHandler {
   }
 
   static func remove(_ id: VolumeID, force: Bool, in tx: inout Transaction) throws(ControlError) -> ControlReply {
-    guard var volume = tx.store.volumes[id]?.value else { throw .notFound("volume", id.description) }
+    guard var volume = tx.store.volumes[id]?.value else { throw .notFound(objectKind: "volume", id: id.description) }
     if force {
       tx.remove(id)
     } else {

@@ -27,23 +27,23 @@ struct AssignmentSet: Sendable {
   var isFull: Bool { changed.count >= AssignmentSet.modificationLimit }
 
   /// Returns whether this secret has been sent to the agent and not removed since.
-  func holds(_ secret: SecretID) -> Bool { secrets.contains(secret) }
+  func contains(_ secret: SecretID) -> Bool { secrets.contains(secret) }
   /// Returns whether this config has been sent to the agent and not removed since.
-  func holds(_ config: ConfigID) -> Bool { configs.contains(config) }
+  func contains(_ config: ConfigID) -> Bool { configs.contains(config) }
 
   /// Builds the complete assignments message. It lists the node's tasks in state ASSIGNED or later, including finished
   /// tasks.
-  mutating func makeCompleteAssignments(for node: NodeID, in store: Store) -> Assignments {
+  mutating func makeCompleteAssignments(for node: NodeID, in store: Store) -> AssignmentsMessage {
     for task in store.tasks(on: node) where task.value.status.state >= .assigned { tasks[task.value.id] = task }
     var changes: [AssignmentChange] = []
-    addDependencies(in: store, to: &changes)
+    appendSecretAndConfigChanges(in: store, to: &changes)
     changes += tasks.values.map(AssignmentChange.task)
     number = 1
-    return Assignments(isComplete: true, changes: changes, appliesTo: 0, resultsIn: number)
+    return AssignmentsMessage(isComplete: true, changes: changes, appliesTo: 0, resultsIn: number)
   }
 
   /// Records a task change, and returns whether it must be sent to the agent.
-  mutating func recordChange(_ old: Shared<SwarmTask>?, _ new: Shared<SwarmTask>?) -> Bool {
+  mutating func recordTaskChange(from old: Shared<SwarmTask>?, to new: Shared<SwarmTask>?) -> Bool {
     guard let object = new else {
       guard let old, tasks.contains(old.value.id) else { return false }
       changed[old.value.id] = true
@@ -51,17 +51,17 @@ struct AssignmentSet: Sendable {
     }
     let new = object.value
     if old == nil || new.status.state < .assigned { return false }
-    if let known = tasks[new.id]?.value, isEqualForAgent(known, new), new.status.state > .assigned {
+    if let known = tasks[new.id]?.value, areEqualIgnoringStatusAndMeta(known, new), new.status.state > .assigned {
       // Only its status moved, which the agent reported itself; a finished task may free its secrets.
       tasks[new.id] = object
-      if !(known.status.state <= .running && new.status.state > .running && usesDependencies(new)) { return false }
+      if !(known.status.state <= .running && new.status.state > .running && needsSecretsAndConfigs(new)) { return false }
     }
     changed[new.id] = true
     return true
   }
 
   /// Builds a message with the changes since the last message, or returns nil if there are none.
-  mutating func makeIncrementalAssignments(for node: NodeID, in store: Store) -> Assignments? {
+  mutating func makeIncrementalAssignments(for node: NodeID, in store: Store) -> AssignmentsMessage? {
     let ids = changed.keys
     changed.removeAll()
     var taskChanges: [AssignmentChange] = []
@@ -72,20 +72,20 @@ struct AssignmentSet: Sendable {
       }
       let known = tasks[id]?.value
       tasks[id] = task
-      if let known, isEqualForAgent(known, task.value), task.value.status.state > .assigned { continue }
+      if let known, areEqualIgnoringStatusAndMeta(known, task.value), task.value.status.state > .assigned { continue }
       taskChanges.append(.task(task))
     }
     var changes: [AssignmentChange] = []
-    addDependencies(in: store, to: &changes)
+    appendSecretAndConfigChanges(in: store, to: &changes)
     changes += taskChanges
     if changes.isEmpty { return nil }
     number += 1
-    return Assignments(isComplete: false, changes: changes, appliesTo: number - 1, resultsIn: number)
+    return AssignmentsMessage(isComplete: false, changes: changes, appliesTo: number - 1, resultsIn: number)
   }
 
   /// Appends changes that send the agent the secrets and configs that its unfinished tasks need and it lacks, and
   /// changes that remove those that are no longer needed.
-  private mutating func addDependencies(in store: Store, to changes: inout [AssignmentChange]) {
+  private mutating func appendSecretAndConfigChanges(in store: Store, to changes: inout [AssignmentChange]) {
     var neededSecrets = SortedMap<SecretID, Bool>()
     var neededConfigs = SortedMap<ConfigID, Bool>()
     for task in tasks.values where task.value.status.state <= .running {
@@ -113,7 +113,7 @@ struct AssignmentSet: Sendable {
     }
   }
 
-  private func usesDependencies(_ task: SwarmTask) -> Bool {
+  private func needsSecretsAndConfigs(_ task: SwarmTask) -> Bool {
     guard let container = task.spec.container else { return false }
     return !(container.secrets.isEmpty && container.configs.isEmpty)
   }
@@ -121,7 +121,7 @@ struct AssignmentSet: Sendable {
   /// Returns whether two versions of a task are equal apart from their status and metadata, on which agents do not act.
   ///
   /// Source: moby/swarmkit `api/equality/equality.go` (`TasksEqualStable`).
-  private func isEqualForAgent(_ a: SwarmTask, _ b: SwarmTask) -> Bool {
+  private func areEqualIgnoringStatusAndMeta(_ a: SwarmTask, _ b: SwarmTask) -> Bool {
     a.desiredState == b.desiredState && a.nodeID == b.nodeID && a.slot == b.slot && a.serviceSpec == b.serviceSpec
       && a.networks == b.networks && a.endpoint == b.endpoint
       && a.assignedGenericResources == b.assignedGenericResources && a.jobIteration == b.jobIteration

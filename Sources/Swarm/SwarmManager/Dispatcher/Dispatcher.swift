@@ -64,43 +64,43 @@ public struct Dispatcher: LeaderComponent {
 
   /// Handles an agent's session, heartbeat, assignments or status call. Streams stay open until `handleDisconnect` or
   /// an error.
-  public mutating func handleCall(
-    _ call: DispatcherCall, from node: NodeID, addr: String, ref: ManagerCallID, in store: Store, at now: Instant,
+  public mutating func handleAgentCall(
+    _ call: DispatcherCall, from node: NodeID, address addr: String, callID ref: ManagerCallID, in store: Store, at now: Instant,
     rng: inout SeededRNG
   ) {
     switch call {
     case .session(let description, let resumed):
-      registerAgent(node, addr: addr, description, resuming: resumed, ref: ref, in: store, at: now, rng: &rng)
+      registerAgent(on: node, address: addr, description: description, resuming: resumed, callID: ref, in: store, at: now, rng: &rng)
     case .heartbeat(let session):
-      guard validateSession(node, session, ref) else { return }
-      let next = jitteredPeriod(&rng)
+      guard validateSession(of: node, sessionID: session, callID: ref) else { return }
+      let next = jitteredHeartbeatPeriod(rng: &rng)
       heartbeats.set(node, to: now + next * Dispatcher.graceMultiplier)
       replies.append((ref, .heartbeat(period: next)))
     case .assignments(let session):
-      guard validateSession(node, session, ref) else { return }
+      guard validateSession(of: node, sessionID: session, callID: ref) else { return }
       if let old = sessions[existing: node].assignments { streams[old.ref] = nil }
       streams[ref] = node
       var set = AssignmentSet(ref: ref)
       replies.append((ref, .assignments(set.makeCompleteAssignments(for: node, in: store))))
       sessions[existing: node].assignments = set
     case .updateStatus(let session, let reports):
-      guard validateSession(node, session, ref) else { return }
-      handleStatusReports(reports, from: node, ref: ref, in: store, at: now)
+      guard validateSession(of: node, sessionID: session, callID: ref) else { return }
+      handleStatusReports(reports, from: node, callID: ref, in: store, at: now)
     case .listen, .publish: preconditionFailure("log calls must go to the log broker")
     }
   }
 
   /// Returns whether this is the node's current session. The log broker checks this before it serves an agent.
-  public func isValid(_ session: SessionID, of node: NodeID) -> Bool { sessions[node]?.id == session }
+  public func isCurrentSession(_ session: SessionID, of node: NodeID) -> Bool { sessions[node]?.id == session }
 
   /// Closes a stream whose agent has disconnected. The node stays READY until it misses its heartbeats.
-  public mutating func handleDisconnect(_ ref: ManagerCallID) {
-    guard let node = streams.removeValue(ref) else { return }
+  public mutating func handleDisconnect(of callID: ManagerCallID) {
+    guard let node = streams.removeValue(callID) else { return }
     sessions.update(node) { session in
-      if session.stream == ref { session.stream = nil }
-      if session.assignments?.ref == ref { session.assignments = nil }
+      if session.stream == callID { session.stream = nil }
+      if session.assignments?.ref == callID { session.assignments = nil }
     }
-    batch.cancelRegistrations(ref)
+    batch.cancelRegistrations(forCall: callID)
   }
 
   /// Updates the list of managers, and queues a session message for every agent if it changed.
@@ -111,7 +111,7 @@ public struct Dispatcher: LeaderComponent {
   }
 
   private mutating func registerAgent(
-    _ node: NodeID, addr: String, _ description: NodeDescription, resuming: SessionID?, ref: ManagerCallID,
+    on node: NodeID, address addr: String, description: NodeDescription, resuming: SessionID?, callID ref: ManagerCallID,
     in store: Store,
     at now: Instant, rng: inout SeededRNG
   ) {
@@ -127,7 +127,7 @@ public struct Dispatcher: LeaderComponent {
         batch.addRegistration(
           NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: resuming), at: now)
       } else {
-        sendSessionMessage(node, in: store)
+        sendSessionMessage(to: node, in: store)
       }
       return
     }
@@ -137,17 +137,17 @@ public struct Dispatcher: LeaderComponent {
       replies.append((ref, .refused(ControlError(.unavailable, text))))
       return
     }
-    endSession(node, because: .sessionInvalid)
+    endSession(of: node, error: .sessionInvalid)
     downNodes.cancel(node)
     let session = SessionID(drawnFrom: &rng)
     sessions[node] = Session(id: session, addr: addr, stream: ref)
-    let next = jitteredPeriod(&rng)
+    let next = jitteredHeartbeatPeriod(rng: &rng)
     heartbeats.set(node, to: now + next * Dispatcher.graceMultiplier)
     batch.addRegistration(
       NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: session), at: now)
   }
 
-  private mutating func validateSession(_ node: NodeID, _ session: SessionID, _ ref: ManagerCallID) -> Bool {
+  private mutating func validateSession(of node: NodeID, sessionID session: SessionID, callID ref: ManagerCallID) -> Bool {
     guard let known = sessions[node] else {
       replies.append((ref, .refused(.nodeNotRegistered)))
       return false
@@ -160,7 +160,7 @@ public struct Dispatcher: LeaderComponent {
   }
 
   private mutating func handleStatusReports(
-    _ reports: [TaskStatusReport], from node: NodeID, ref: ManagerCallID, in store: Store, at now: Instant
+    _ reports: [TaskStatusReport], from node: NodeID, callID ref: ManagerCallID, in store: Store, at now: Instant
   ) {
     for report in reports {
       if let task = store.tasks[report.task]?.value, task.nodeID != node {
@@ -169,11 +169,11 @@ public struct Dispatcher: LeaderComponent {
       }
     }
     batch.addTaskStatuses(reports.filter { store.tasks.contains($0.task) }, at: now)
-    replies.append((ref, .taken))
+    replies.append((ref, .acknowledged))
   }
 
   /// Ends a node's session, and sends the error on its streams.
-  private mutating func endSession(_ node: NodeID, because error: ControlError) {
+  private mutating func endSession(of node: NodeID, error: ControlError) {
     guard let session = sessions.removeValue(node) else { return }
     for ref in [session.stream, session.assignments?.ref] {
       guard let ref, streams.removeValue(ref) != nil else { continue }
@@ -181,20 +181,20 @@ public struct Dispatcher: LeaderComponent {
     }
     heartbeats.cancel(node)
     assignmentDeadlines.cancel(node)
-    batch.cancelRegistrations(node)
+    batch.cancelRegistrations(forNode: node)
     sessionsToNotify[node] = nil
   }
 
-  private func jitteredPeriod(_ rng: inout SeededRNG) -> Duration {
+  private func jitteredHeartbeatPeriod(rng: inout SeededRNG) -> Duration {
     period + rng.duration(in: Duration.zero - Dispatcher.periodJitter..<Dispatcher.periodJitter)
   }
 
   // MARK: Watching
 
   /// Marks every node that is not down as UNKNOWN, and gives it six heartbeat periods to register with this leader.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     batch.start(at: now)
-    readHeartbeatPeriod(store)
+    loadHeartbeatPeriod(from: store)
     for (id, node) in store.nodes {
       if node.value.status.state == .down {
         downNodes.set(id, to: now + Dispatcher.downPeriod)
@@ -203,7 +203,7 @@ public struct Dispatcher: LeaderComponent {
         status.state = .unknown
         status.message = #"Node moved to "unknown" state due to leadership change in cluster"#
         batch.addUnknownStatus(status, of: id)
-        heartbeats.set(id, to: now + jitteredPeriod(&rng) * Dispatcher.unknownGraceMultiplier)
+        heartbeats.set(id, to: now + jitteredHeartbeatPeriod(rng: &rng) * Dispatcher.unknownGraceMultiplier)
       }
     }
   }
@@ -211,7 +211,7 @@ public struct Dispatcher: LeaderComponent {
   /// Records the store changes that must be sent to agents.
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
-    case .task(let old, let new): handleTaskChanged(old, new, in: store, at: now)
+    case .task(let old, let new): handleTaskChanged(from: old, to: new, in: store, at: now)
     case .node(let old, let new):
       guard let id = new?.value.id ?? old?.value.id else { return }
       if new == nil {
@@ -223,15 +223,15 @@ public struct Dispatcher: LeaderComponent {
         sessionsToNotify[id] = true
       }
     case .cluster(let old, let new):
-      readHeartbeatPeriod(store)
+      loadHeartbeatPeriod(from: store)
       if old?.value.rootCA != new?.value.rootCA { for node in sessions.keys { sessionsToNotify[node] = true } }
     case .secret(_, let new?):
-      for (node, session) in sessions where session.assignments?.holds(new.value.id) == true {
-        scheduleAssignments(node, at: now)
+      for (node, session) in sessions where session.assignments?.contains(new.value.id) == true {
+        scheduleAssignmentsMessage(for: node, at: now)
       }
     case .config(_, let new?):
-      for (node, session) in sessions where session.assignments?.holds(new.value.id) == true {
-        scheduleAssignments(node, at: now)
+      for (node, session) in sessions where session.assignments?.contains(new.value.id) == true {
+        scheduleAssignmentsMessage(for: node, at: now)
       }
     case .service, .network, .secret, .config, .volume: break
     }
@@ -241,36 +241,36 @@ public struct Dispatcher: LeaderComponent {
   public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     for registration in batch.takeWrittenRegistrations() {
       sessionsToNotify[registration.node] = nil
-      if sessions[registration.node]?.id == registration.session { sendSessionMessage(registration.node, in: store) }
+      if sessions[registration.node]?.id == registration.session { sendSessionMessage(to: registration.node, in: store) }
     }
     if sessionsToNotify.isEmpty { return }
     let nodes = sessionsToNotify.keys
     sessionsToNotify.removeAll()
     // A registration that waits for its batch gets its first message then.
-    for node in nodes where !batch.hasPendingRegistration(node) { sendSessionMessage(node, in: store) }
+    for node in nodes where !batch.hasPendingRegistration(for: node) { sendSessionMessage(to: node, in: store) }
   }
 
   private mutating func handleTaskChanged(
-    _ old: Shared<SwarmTask>?, _ new: Shared<SwarmTask>?, in store: Store, at now: Instant
+    from old: Shared<SwarmTask>?, to new: Shared<SwarmTask>?, in store: Store, at now: Instant
   ) {
     guard let node = new?.value.nodeID ?? old?.value.nodeID else { return }
     // Creations are not watched: a task only matters to its agent once the scheduler has touched it.
-    if sessions.update(node, { $0.assignments?.recordChange(old, new) }) == true { scheduleAssignments(node, at: now) }
+    if sessions.update(node, { $0.assignments?.recordTaskChange(from: old, to: new) }) == true { scheduleAssignmentsMessage(for: node, at: now) }
   }
 
-  private mutating func scheduleAssignments(_ node: NodeID, at now: Instant) {
+  private mutating func scheduleAssignmentsMessage(for node: NodeID, at now: Instant) {
     guard let isFull = sessions.update(node, { $0.assignments?.isFull }) ?? nil else { return }
     assignmentDeadlines.set(node, to: isFull ? now : now + Dispatcher.assignmentDebounce)
   }
 
-  private mutating func sendSessionMessage(_ node: NodeID, in store: Store) {
+  private mutating func sendSessionMessage(to node: NodeID, in store: Store) {
     guard let session = sessions[node], let stream = session.stream, let object = store.nodes[node] else { return }
     let message = SessionMessage(
       session: session.id, node: object, managers: managers, trustRoot: store.cluster?.value.rootCA.certificate ?? "")
     replies.append((stream, .session(message)))
   }
 
-  private mutating func readHeartbeatPeriod(_ store: Store) {
+  private mutating func loadHeartbeatPeriod(from store: Store) {
     period = store.cluster?.value.spec.heartbeatPeriod ?? Dispatcher.defaultPeriod
     if period <= .zero { period = Dispatcher.defaultPeriod }
   }
@@ -295,14 +295,14 @@ public struct Dispatcher: LeaderComponent {
 
   private mutating func handleHeartbeatTimeout(_ node: NodeID, in store: Store, at now: Instant) {
     guard let object = store.nodes[node]?.value else {
-      endSession(node, because: .nodeNotRegistered)
+      endSession(of: node, error: .nodeNotRegistered)
       return
     }
     var status = batch.pendingStatus(of: node) ?? object.status
     let wasUnknown = status.state == .unknown && sessions[node] == nil
     status.state = .down
     status.message = wasUnknown ? #"heartbeat failure for node in "unknown" state"# : "heartbeat failure"
-    endSession(node, because: .nodeNotRegistered)
+    endSession(of: node, error: .nodeNotRegistered)
     downNodes.set(node, to: now + Dispatcher.downPeriod)
     batch.addNodeStatus(status, of: node, at: now)
   }
@@ -325,7 +325,7 @@ public struct Dispatcher: LeaderComponent {
     // A registration that changes nothing writes nothing; it is complete all the same.
     for registration in batch.takeWrittenRegistrations()
     where sessions[registration.node]?.id == registration.session {
-      sendSessionMessage(registration.node, in: tx.store)
+      sendSessionMessage(to: registration.node, in: tx.store)
     }
   }
 }

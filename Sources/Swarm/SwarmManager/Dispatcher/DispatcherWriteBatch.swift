@@ -88,19 +88,19 @@ struct DispatcherWriteBatch: Sendable {
   }
 
   /// Cancels the registrations of a stream that has ended.
-  mutating func cancelRegistrations(_ ref: ManagerCallID) {
-    registrations.removeAll { $0.ref == ref }
-    written.removeAll { $0.ref == ref }
+  mutating func cancelRegistrations(forCall callID: ManagerCallID) {
+    registrations.removeAll { $0.ref == callID }
+    written.removeAll { $0.ref == callID }
   }
 
   /// Cancels the pending registrations of a node whose session has ended.
-  mutating func cancelRegistrations(_ node: NodeID) { registrations.removeAll { $0.node == node } }
+  mutating func cancelRegistrations(forNode node: NodeID) { registrations.removeAll { $0.node == node } }
 
   /// Returns a node's pending status, if any.
   func pendingStatus(of node: NodeID) -> NodeStatus? { nodeStatuses[node] }
 
   /// Whether a registration of this node waits to be written.
-  func hasPendingRegistration(_ node: NodeID) -> Bool { registrations.contains { $0.node == node } }
+  func hasPendingRegistration(for node: NodeID) -> Bool { registrations.contains { $0.node == node } }
 
   /// Removes and returns the registrations that the last transaction wrote, in order.
   mutating func takeWrittenRegistrations() -> [NodeRegistration] {
@@ -112,15 +112,15 @@ struct DispatcherWriteBatch: Sendable {
 
   /// Writes as many of the pending registrations and statuses as fit into the transaction.
   mutating func writeChanges(_ tx: inout Transaction) {
-    if !unknownStatuses.isEmpty { return Self.writeNodeStatuses(&unknownStatuses, &tx) }
-    writeRegistrations(&tx)
-    Self.writeNodeStatuses(&nodeStatuses, &tx)
-    writeTaskStatuses(&tx)
-    orphanTasks(&tx)
+    if !unknownStatuses.isEmpty { return Self.writeNodeStatuses(&unknownStatuses, in: &tx) }
+    writeRegistrations(in: &tx)
+    Self.writeNodeStatuses(&nodeStatuses, in: &tx)
+    writeTaskStatuses(in: &tx)
+    orphanTasks(in: &tx)
     isDue = !isEmpty
   }
 
-  private mutating func writeRegistrations(_ tx: inout Transaction) {
+  private mutating func writeRegistrations(in tx: inout Transaction) {
     while !registrations.isEmpty && !tx.isFull {
       let registration = registrations.removeFirst()
       guard var node = tx.store.nodes[registration.node]?.value else { continue }
@@ -133,7 +133,7 @@ struct DispatcherWriteBatch: Sendable {
     }
   }
 
-  private static func writeNodeStatuses(_ statuses: inout SortedMap<NodeID, NodeStatus>, _ tx: inout Transaction) {
+  private static func writeNodeStatuses(_ statuses: inout SortedMap<NodeID, NodeStatus>, in tx: inout Transaction) {
     while let (id, status) = statuses.first, !tx.isFull {
       statuses[id] = nil
       guard var node = tx.store.nodes[id]?.value, node.status != status else { continue }
@@ -142,7 +142,7 @@ struct DispatcherWriteBatch: Sendable {
     }
   }
 
-  private mutating func writeTaskStatuses(_ tx: inout Transaction) {
+  private mutating func writeTaskStatuses(in tx: inout Transaction) {
     while let (id, status) = taskStatuses.first, !tx.isFull {
       taskStatuses[id] = nil
       guard let task = tx.store.tasks[id]?.value else { continue }
@@ -158,7 +158,7 @@ struct DispatcherWriteBatch: Sendable {
     }
   }
 
-  private mutating func orphanTasks(_ tx: inout Transaction) {
+  private mutating func orphanTasks(in tx: inout Transaction) {
     while let node = orphanedNodes.first, !tx.isFull {
       let due = tx.store.tasks(on: node).filter {
         $0.value.status.state >= .assigned && $0.value.status.state <= .running

@@ -27,7 +27,7 @@ public struct ConstraintEnforcer: LeaderComponent {
   public var wantsToWrite: Bool { !changedNodes.isEmpty || !rejected.isEmpty }
 
   /// Queues all active nodes for a check.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     for (_, node) in store.nodes { enqueueIfActive(node.value) }
   }
 
@@ -97,9 +97,9 @@ private func misplacedTasks(on node: Node, in store: Store) -> [TaskID] {
 /// same kind determines whether that kind is compared as a count or by name.
 ///
 /// Source: moby/swarmkit `api/genericresource/validate.go` (`HasResource`).
-private func hasResource(_ given: GenericResource, in resources: [GenericResource]) -> Bool {
-  for resource in resources where resource.kind == given.kind {
-    switch (resource, given) {
+private func hasResource(_ assignedResource: GenericResource, in resources: [GenericResource]) -> Bool {
+  for resource in resources where resource.kind == assignedResource.kind {
+    switch (resource, assignedResource) {
     case (.discrete(_, let value), .discrete(_, let wanted)): return wanted <= value
     case (.named(_, let name), .named(_, let wanted)): if name == wanted { return true }
     case (.discrete, .named), (.named, .discrete): return false
@@ -111,10 +111,10 @@ private func hasResource(_ given: GenericResource, in resources: [GenericResourc
 /// Subtracts a task's generic resources from the node's resources, and removes those that reach zero.
 ///
 /// Source: moby/swarmkit `api/genericresource/helpers.go` (`ConsumeNodeResources`).
-private func consumeResources(_ given: [GenericResource], from resources: inout [GenericResource]) {
+private func consumeResources(_ assignedResources: [GenericResource], from resources: inout [GenericResource]) {
   resources = resources.compactMap { resource in
     var left = resource
-    for taken in given where taken.kind == resource.kind {
+    for taken in assignedResources where taken.kind == resource.kind {
       switch (left, taken) {
       case (.discrete(let kind, let value), .discrete(_, let wanted)):
         if value - wanted <= 0 { return nil }

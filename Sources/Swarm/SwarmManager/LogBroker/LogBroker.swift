@@ -45,16 +45,16 @@ public struct LogBroker: LeaderComponent {
 
   /// Registers the stream on which an agent receives log subscriptions, and sends the agent the subscriptions that are
   /// pending for its node.
-  public mutating func registerListener(_ node: NodeID, ref: ManagerCallID) {
+  public mutating func registerListener(for node: NodeID, callID ref: ManagerCallID) {
     listeners[node] = ref
     for (id, subscription) in subscriptions where subscription.pendingNodes.contains(node) {
-      sendSubscription(node, of: id)
+      sendSubscription(to: node, subscriptionID: id)
     }
   }
 
   /// Forwards an agent's log lines to the subscriber. `isDone` marks the end of that node's logs.
-  public mutating func publish(_ lines: [TaskLogLine], isDone: Bool, for number: UInt64, from node: NodeID) {
-    let id = ManagerCallID(number)
+  public mutating func publish(_ lines: [TaskLogLine], isDone: Bool, subscriptionID: UInt64, from node: NodeID) {
+    let id = ManagerCallID(subscriptionID)
     guard subscriptions.contains(id) else { return }
     if !lines.isEmpty { toClients.append((id, .lines(lines))) }
     if isDone {
@@ -64,7 +64,7 @@ public struct LogBroker: LeaderComponent {
   }
 
   /// Starts a log subscription for the tasks that match `selector`. The client's call ID becomes the subscription's ID.
-  public mutating func subscribe(_ selector: LogSelector, ref: ManagerCallID, in store: Store) {
+  public mutating func subscribe(to selector: LogSelector, callID ref: ManagerCallID, in store: Store) {
     var subscription = Subscription(selector: selector)
     for task in matchingTasks(selector, in: store) {
       if let node = task.nodeID {
@@ -76,7 +76,7 @@ public struct LogBroker: LeaderComponent {
     subscriptions[ref] = subscription
     for node in subscription.pendingNodes.keys {
       if listeners.contains(node) {
-        sendSubscription(node, of: ref)
+        sendSubscription(to: node, subscriptionID: ref)
       } else if !selector.follow {
         subscriptions[existing: ref].pendingNodes[node] = nil
         subscriptions[existing: ref].warnings.append("node \(node) is not available")
@@ -86,14 +86,14 @@ public struct LogBroker: LeaderComponent {
   }
 
   /// Handles the disconnection of a subscribed client or of an agent's stream.
-  public mutating func handleDisconnect(_ ref: ManagerCallID) {
-    if let subscription = subscriptions.removeValue(ref) {
+  public mutating func handleDisconnect(of callID: ManagerCallID) {
+    if let subscription = subscriptions.removeValue(callID) {
       for node in subscription.notifiedNodes.keys {
-        if let listener = listeners[node] { toAgents.append((listener, .unsubscription(ref.number))) }
+        if let listener = listeners[node] { toAgents.append((listener, .unsubscription(callID.number))) }
       }
       return
     }
-    guard let node = listeners.first(where: { $0.value == ref })?.key else { return }
+    guard let node = listeners.first(where: { $0.value == callID })?.key else { return }
     listeners[node] = nil
     for id in subscriptions.keys where subscriptions[existing: id].pendingNodes.contains(node) {
       if subscriptions[existing: id].selector.follow { continue }
@@ -112,7 +112,7 @@ public struct LogBroker: LeaderComponent {
     return tasks
   }
 
-  private mutating func sendSubscription(_ node: NodeID, of id: ManagerCallID) {
+  private mutating func sendSubscription(to node: NodeID, subscriptionID id: ManagerCallID) {
     guard let listener = listeners[node], let subscription = subscriptions[id] else { return }
     subscriptions[existing: id].notifiedNodes[node] = true
     toAgents.append((listener, .subscription(LogSubscription(id: id.number, selector: subscription.selector))))
@@ -132,7 +132,7 @@ public struct LogBroker: LeaderComponent {
   // MARK: Watching
 
   /// Does nothing, because agents reconnect to a new leader.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {}
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {}
 
   /// Sends the matching `follow` subscriptions to a node that has just been assigned a task.
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
@@ -143,7 +143,7 @@ public struct LogBroker: LeaderComponent {
       if !subscription.selector.follow || !subscription.selector.matches(new.value) { continue }
       if subscription.notifiedNodes.contains(node) { continue }
       subscriptions[existing: id].pendingNodes[node] = true
-      sendSubscription(node, of: id)
+      sendSubscription(to: node, subscriptionID: id)
     }
   }
 

@@ -44,10 +44,10 @@ struct DelayedStartQueue: Sendable {
   func contains(_ replacement: TaskID) -> Bool { starts.contains(replacement) }
 
   /// Delays the start of a replacement task. It also waits for `old`, unless that is nil or has already stopped.
-  mutating func add(
+  mutating func addDelayedStart(
     _ replacement: TaskID, of service: ServiceID?, after delay: Duration, waitingFor old: SwarmTask?, at now: Instant
   ) {
-    cancel(replacement)
+    cancelDelayedStart(of: replacement)
     var start = PendingStart(service: service, oldTaskDeadline: now + DelayedStartQueue.oldTaskTimeout)
     if let old, old.status.state <= .running {
       start.old = old.id
@@ -63,10 +63,10 @@ struct DelayedStartQueue: Sendable {
   }
 
   /// Cancels the delayed start of a replacement task.
-  mutating func cancel(_ replacement: TaskID) {
+  mutating func cancelDelayedStart(of replacement: TaskID) {
     guard let start = starts.removeValue(replacement) else { return }
     deadlines.cancel(replacement)
-    if let old = start.old { stopAwaiting(old, by: replacement) }
+    if let old = start.old { stopWaiting(forOldTask: old, replacement: replacement) }
   }
 
   /// Handles the delays and old-task timeouts that have expired.
@@ -82,13 +82,13 @@ struct DelayedStartQueue: Sendable {
 
   /// If this task has stopped, stops its replacements from waiting for it.
   mutating func handleTaskChanged(_ task: SwarmTask) {
-    if task.status.state > .running { releaseReplacements(task.id) }
+    if task.status.state > .running { releaseReplacements(waitingFor: task.id) }
   }
 
   /// Stops replacement tasks from waiting for old tasks on this node, which is down or has been removed.
   mutating func handleNodeLost(_ node: NodeID) {
     let released = Set(starts.lazy.filter { $0.value.oldNode == node }.compactMap(\.value.old))
-    for old in released.sorted() { releaseReplacements(old) }
+    for old in released.sorted() { releaseReplacements(waitingFor: old) }
   }
 
   /// Removes and returns the next replacement task that is due to start, with its service; nil if none is due.
@@ -112,8 +112,8 @@ struct DelayedStartQueue: Sendable {
     }
   }
 
-  private mutating func releaseReplacements(_ old: TaskID) {
-    for replacement in awaiting.removeValue(old) ?? [] {
+  private mutating func releaseReplacements(waitingFor oldTask: TaskID) {
+    for replacement in awaiting.removeValue(oldTask) ?? [] {
       starts[existing: replacement].old = nil
       if starts[existing: replacement].isDelayOver { markReadyToStart(replacement) }
     }
@@ -121,7 +121,7 @@ struct DelayedStartQueue: Sendable {
 
   private mutating func markReadyToStart(_ replacement: TaskID) {
     deadlines.cancel(replacement)
-    if let old = starts[replacement]?.old { stopAwaiting(old, by: replacement) }
+    if let old = starts[replacement]?.old { stopWaiting(forOldTask: old, replacement: replacement) }
     starts.update(replacement) { start in
       start.old = nil
       start.isDue = true
@@ -132,7 +132,7 @@ struct DelayedStartQueue: Sendable {
   /// Removes a replacement from the list of tasks that wait for `old` to stop.
   ///
   /// Invariant: `awaiting` lists a replacement exactly while its start has an `old`.
-  private mutating func stopAwaiting(_ old: TaskID, by replacement: TaskID) {
+  private mutating func stopWaiting(forOldTask old: TaskID, replacement: TaskID) {
     let isEmpty = awaiting.update(old) { replacements in
       replacements.removeAll { $0 == replacement }
       return replacements.isEmpty

@@ -28,13 +28,13 @@ func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: ino
   let constraints = Constraint.parseAll(service.value.spec.value.task.placement)
   var stranded: SlotTasks = []
   for (id, node) in store.nodes where constraints.allow(node.value) {
-    if node.value.isInvalid {
+    if node.value.isDownOrDrained {
       if let task = current[id], task.value.status.state <= .running { stranded.append(task) }
     } else if node.value.spec.availability == .active && node.value.status.state == .ready && current[id] == nil {
       writes.append(.create(service, slot: 0, node: id))
     }
   }
   for id in failed { writes.append(.restart(id)) }
-  writes.raiseDesiredState(outdated, to: .remove)
-  writes.raiseDesiredState(stranded, to: .shutdown)
+  writes.raiseDesiredState(of: outdated, to: .remove)
+  writes.raiseDesiredState(of: stranded, to: .shutdown)
 }

@@ -48,7 +48,7 @@ public struct GlobalOrchestrator: LeaderComponent {
   private var waiting: Set<PendingEvent> = []
   private var writes = TaskWriteQueue()
 
-  public init(updating behavior: UpdateBehavior = .plain) { updates = UpdateSupervisor(behavior) }
+  public init(updating behavior: RollingUpdateFidelity = .plain) { updates = UpdateSupervisor(behavior) }
 
   /// The time at which the next restart delay or rolling update delay expires.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }
@@ -60,15 +60,15 @@ public struct GlobalOrchestrator: LeaderComponent {
 
   /// Resumes the restarts that the previous leader left unfinished, then queues every global service for
   /// reconciliation.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     var ended: [TaskID] = []
     var stranded: [TaskID] = []
     let orphans = TaskRecovery.recoverTasks(
-      store, at: now, restarts: &restarts, governs: { $0.isGlobal },
-      place: { SlotKey(service: $1, node: $0.nodeID) },
-      fix: { task in
+      in: store, at: now, restarts: &restarts, includesService: { $0.isGlobal },
+      slotKeyForTask: { SlotKey(service: $1, node: $0.nodeID) },
+      repairTask: { task in
         if task.desiredState > .running { return }
-        if assignedNode(of: task, in: store)?.isInvalid ?? true {
+        if assignedNode(of: task, in: store)?.isDownOrDrained ?? true {
           stranded.append(task.id)
         } else if task.status.state > .running {
           ended.append(task.id)
@@ -76,10 +76,10 @@ public struct GlobalOrchestrator: LeaderComponent {
       })
     for id in orphans { writes.append(.delete(id)) }
     for id in stranded { writes.append(.raise(id, .shutdown)) }
-    for id in ended { enqueueWork(.taskEnded(id)) }
+    for id in ended { enqueuePendingEvent(.taskEnded(id)) }
     for (id, service) in store.services where service.value.isGlobal {
-      trackService(service.value)
-      enqueueWork(.serviceChanged(id))
+      trackGlobalService(service.value)
+      enqueuePendingEvent(.serviceChanged(id))
     }
   }
 
@@ -93,16 +93,16 @@ public struct GlobalOrchestrator: LeaderComponent {
       if task.desiredState <= .running, task.status.state > .running, let service = task.serviceID,
         services.contains(service)
       {
-        enqueueWork(.taskEnded(task.id))
+        enqueuePendingEvent(.taskEnded(task.id))
       }
     case .service(_, let new?):
       if new.value.isGlobal {
-        trackService(new.value)
-        enqueueWork(.serviceChanged(new.value.id))
+        trackGlobalService(new.value)
+        enqueuePendingEvent(.serviceChanged(new.value.id))
       }
     case .service(let old?, nil): if old.value.isGlobal { handleServiceRemoved(old.value.id) }
-    case .node(_, let new?): enqueueWork(.nodeChanged(new.value.id))
-    case .node(let old?, nil): enqueueWork(.nodeDeleted(old.value.id))
+    case .node(_, let new?): enqueuePendingEvent(.nodeChanged(new.value.id))
+    case .node(let old?, nil): enqueuePendingEvent(.nodeDeleted(old.value.id))
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: break
     }
   }
@@ -118,21 +118,21 @@ public struct GlobalOrchestrator: LeaderComponent {
     for start in restarts.startDueTasks(in: &tx) {
       updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now)
     }
-    writes.write(to: &tx, restarts: &restarts, rng: &rng)
+    writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
     while !tx.isFull, let work = queue.popFirst() {
       waiting.remove(work)
-      performWork(work, in: &tx)
-      writes.write(to: &tx, restarts: &restarts, rng: &rng)
+      handlePendingEvent(work, in: &tx)
+      writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
     }
     updates.writeChanges(&tx, restarts: &restarts, rng: &rng)
   }
 
-  private mutating func performWork(_ work: PendingEvent, in tx: inout Transaction) {
-    switch work {
+  private mutating func handlePendingEvent(_ pendingEvent: PendingEvent, in tx: inout Transaction) {
+    switch pendingEvent {
     case .serviceChanged(let id): reconcileService(id, in: &tx)
-    case .serviceDeleted(let id): writes.raiseDesiredState(tx.store.tasks(of: id), to: .remove)
+    case .serviceDeleted(let id): writes.raiseDesiredState(of: tx.store.tasks(of: id), to: .remove)
     case .nodeChanged(let id): reconcileNode(id, in: tx.store)
-    case .nodeDeleted(let id): writes.delete(globalTasks(on: id, in: tx.store))
+    case .nodeDeleted(let id): writes.enqueueDeletions(of: globalTasks(on: id, in: tx.store))
     case .taskEnded(let id): replaceEndedTask(id, in: tx.store)
     }
   }
@@ -148,10 +148,10 @@ public struct GlobalOrchestrator: LeaderComponent {
       if let node { slots[node] = updatable } else { strays += updatable }
     }
     var kept: [SlotTasks] = []
-    for (id, node) in tx.store.nodes where !node.value.isInvalid {
+    for (id, node) in tx.store.nodes where !node.value.isDownOrDrained {
       let slot = slots.removeValue(id) ?? []
       if !constraints.allow(node.value) {
-        writes.raiseDesiredState(slot, to: .shutdown)
+        writes.raiseDesiredState(of: slot, to: .shutdown)
       } else if node.value.spec.availability == .pause {
         continue
       } else if slot.isEmpty {
@@ -160,26 +160,26 @@ public struct GlobalOrchestrator: LeaderComponent {
         kept.append(slot)
       }
     }
-    for slot in [strays] + slots.values { writes.raiseDesiredState(slot, to: .shutdown) }
+    for slot in [strays] + slots.values { writes.raiseDesiredState(of: slot, to: .shutdown) }
     if !kept.isEmpty { updates.updateService(service, slots: kept, in: &tx) }
   }
 
-  private mutating func trackService(_ service: Service) {
+  private mutating func trackGlobalService(_ service: Service) {
     services[service.id] = Constraint.parseAll(service.spec.value.task.placement)
   }
 
   private mutating func handleServiceRemoved(_ service: ServiceID) {
     services[service] = nil
-    restarts.clearHistory(service)
-    updates.cancel(service)
-    enqueueWork(.serviceDeleted(service))
+    restarts.clearRestartHistory(of: service)
+    updates.cancelUpdate(of: service)
+    enqueuePendingEvent(.serviceDeleted(service))
   }
 
   // MARK: Nodes
 
   private mutating func reconcileNode(_ id: NodeID, in store: Store) {
     guard let node = store.nodes[id]?.value else { return }
-    if node.isInvalid { return writes.raiseDesiredState(globalTasks(on: id, in: store), to: .shutdown) }
+    if node.isDownOrDrained { return writes.raiseDesiredState(of: globalTasks(on: id, in: store), to: .shutdown) }
     if node.spec.availability == .pause { return }
     var slots = SortedMap<ServiceID, SlotTasks>()
     for task in globalTasks(on: id, in: store) {
@@ -191,7 +191,7 @@ public struct GlobalOrchestrator: LeaderComponent {
       let dirty = slot.filter { isTaskOutdated($0.value, of: service.value, on: node) }
       let clean = slot.filter { task in !dirty.contains { $0 === task } }
       if clean.isEmpty { writes.append(.create(service, slot: 0, node: id)) }
-      writes.raiseDesiredState(dirty + clean.dropFirst(), to: .shutdown)
+      writes.raiseDesiredState(of: dirty + clean.dropFirst(), to: .shutdown)
     }
   }
 
@@ -203,14 +203,14 @@ public struct GlobalOrchestrator: LeaderComponent {
 
   private mutating func replaceEndedTask(_ id: TaskID, in store: Store) {
     guard let task = store.tasks[id]?.value, task.desiredState <= .running, let service = task.serviceID,
-      let constraints = services[service], let node = assignedNode(of: task, in: store), !node.isInvalid
+      let constraints = services[service], let node = assignedNode(of: task, in: store), !node.isDownOrDrained
     else { return }
     let isUnfit = node.spec.availability == .pause || !constraints.allow(node)
     writes.append(isUnfit ? .raise(id, .shutdown) : .restart(id))
   }
 
-  private mutating func enqueueWork(_ work: PendingEvent) {
-    if waiting.insert(work).inserted { queue.append(work) }
+  private mutating func enqueuePendingEvent(_ pendingEvent: PendingEvent) {
+    if waiting.insert(pendingEvent).inserted { queue.append(pendingEvent) }
   }
 }
 

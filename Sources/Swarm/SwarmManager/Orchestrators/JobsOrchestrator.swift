@@ -42,18 +42,18 @@ public struct JobsOrchestrator: LeaderComponent {
   }
 
   /// Resumes the restarts that the previous leader left unfinished, then queues every job for reconciliation.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     var stranded: [TaskID] = []
     let orphans = TaskRecovery.recoverTasks(
-      store, at: now, restarts: &restarts, governs: { $0.spec.value.mode.isJob },
-      place: { task, id in
+      in: store, at: now, restarts: &restarts, includesService: { $0.spec.value.mode.isJob },
+      slotKeyForTask: { task, id in
         // A replicated job's tasks are grouped by slot number, and a global job's tasks by node.
         store.services[id]?.value.spec.value.mode == .globalJob
           ? SlotKey(service: id, node: task.nodeID) : SlotKey(service: id, slot: task.slot)
       },
-      fix: { task in
+      repairTask: { task in
         let isGlobal = task.serviceID.flatMap { store.services[$0] }?.value.spec.value.mode == .globalJob
-        let isLost = task.nodeID.flatMap { store.nodes[$0] }?.value.isInvalid ?? true
+        let isLost = task.nodeID.flatMap { store.nodes[$0] }?.value.isDownOrDrained ?? true
         if isGlobal && isLost && task.desiredState <= .complete { stranded.append(task.id) }
       })
     for id in orphans { writes.append(.delete(id)) }
@@ -77,7 +77,7 @@ public struct JobsOrchestrator: LeaderComponent {
       if old.value.spec.value.mode.isJob {
         changedServices.remove(old.value.id)
         deletedServices.insert(old.value.id)
-        restarts.clearHistory(old.value.id)
+        restarts.clearRestartHistory(of: old.value.id)
       }
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: break
     }
@@ -91,14 +91,14 @@ public struct JobsOrchestrator: LeaderComponent {
   /// Starts tasks and reconciles jobs until the transaction is full.
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     _ = restarts.startDueTasks(in: &tx)
-    writes.write(to: &tx, restarts: &restarts, rng: &rng)
-    while !tx.isFull, reconcileNextJob(in: tx.store) { writes.write(to: &tx, restarts: &restarts, rng: &rng) }
+    writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
+    while !tx.isFull, reconcileNextJob(in: tx.store) { writes.performWrites(in: &tx, restarts: &restarts, rng: &rng) }
   }
 
   /// Reconciles the next deleted or changed job. Returns false if none is left.
   private mutating func reconcileNextJob(in store: Store) -> Bool {
     if let id = deletedServices.popFirst() {
-      writes.raiseDesiredState(store.tasks(of: id), to: .remove)
+      writes.raiseDesiredState(of: store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {
       if let service = store.services[id] { reconcileJob(service, in: store) }
     } else {

@@ -10,7 +10,7 @@ func newTask(
   for service: Service, slot: UInt64, node: NodeID? = nil, cluster: Cluster?, at now: Instant, rng: inout SeededRNG
 ) -> SwarmTask {
   let spec = service.spec.value
-  var endpoint = Endpoint()
+  var endpoint = ServiceEndpoint()
   endpoint.spec = spec.endpoint
   var task = SwarmTask()
   task.id = TaskID(drawnFrom: &rng)

@@ -18,7 +18,7 @@ func isTaskOutdated(_ task: SwarmTask, of service: Service, on node: Node?) -> B
     return false
   }
   if let endpoint = task.endpoint, endpoint.spec != wanted.endpoint { return true }
-  return !isSameSpec && specDiffers(task, otherThan: wanted.task)
+  return !isSameSpec && specDiffers(of: task, from: wanted.task)
 }
 
 private func meetsConstraints(_ node: Node?, of spec: TaskSpec) -> Bool {
@@ -32,7 +32,7 @@ private func differsInPlacementAlone(_ old: TaskSpec, _ new: TaskSpec) -> Bool {
   return moved == old
 }
 
-private func specDiffers(_ task: SwarmTask, otherThan spec: TaskSpec) -> Bool {
+private func specDiffers(of task: SwarmTask, from spec: TaskSpec) -> Bool {
   let hasItsImage = task.desiredState <= .running && task.status.state >= .ready && task.status.state <= .running
   guard hasItsImage, let own = task.spec.container, case .container(var container) = spec.runtime else {
     return task.spec != spec

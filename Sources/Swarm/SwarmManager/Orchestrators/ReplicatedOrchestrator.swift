@@ -38,7 +38,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   private var changedServices = SortedPendingSet<ServiceID>()
   var writes = TaskWriteQueue()
 
-  public init(updating behavior: UpdateBehavior = .plain) { updates = UpdateSupervisor(behavior) }
+  public init(updating behavior: RollingUpdateFidelity = .plain) { updates = UpdateSupervisor(behavior) }
 
   /// The time at which the next restart delay or rolling update delay expires.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }
@@ -51,12 +51,12 @@ public struct ReplicatedOrchestrator: LeaderComponent {
 
   /// Resumes the restarts that the previous leader left unfinished, then queues every replicated service for
   /// reconciliation.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     var ended = SortedPendingSet<TaskID>()
     let orphans = TaskRecovery.recoverTasks(
-      store, at: now, restarts: &restarts, governs: { $0.isReplicated },
-      place: { SlotKey(service: $1, slot: $0.slot) },
-      fix: { if mustRestart($0, in: store) { ended.insert($0.id) } })
+      in: store, at: now, restarts: &restarts, includesService: { $0.isReplicated },
+      slotKeyForTask: { SlotKey(service: $1, slot: $0.slot) },
+      repairTask: { if mustRestart($0, in: store) { ended.insert($0.id) } })
     endedTasks = ended
     for id in orphans { writes.append(.delete(id)) }
     for (id, service) in store.services where service.value.isReplicated { changedServices.insert(id) }
@@ -73,7 +73,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
       if let service = old.value.serviceID, old.value.desiredState <= .running, isReplicatedTask(old.value, in: store) {
         changedServices.insert(service)
       }
-    case .node(_, let new?): if new.value.isInvalid { restartTasks(on: new.value.id, in: store) }
+    case .node(_, let new?): if new.value.isDownOrDrained { restartTasks(on: new.value.id, in: store) }
     case .node(let old?, nil): restartTasks(on: old.value.id, in: store)
     case .service(_, let new?): if new.value.isReplicated { changedServices.insert(new.value.id) }
     case .service(let old?, nil): if old.value.isReplicated { handleServiceRemoved(old.value.id) }
@@ -97,8 +97,8 @@ public struct ReplicatedOrchestrator: LeaderComponent {
         restarts.restartTask(id, in: &tx, rng: &rng)
       }
     }
-    writes.write(to: &tx, restarts: &restarts, rng: &rng)
-    while !tx.isFull, reconcileNextService(in: &tx) { writes.write(to: &tx, restarts: &restarts, rng: &rng) }
+    writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
+    while !tx.isFull, reconcileNextService(in: &tx) { writes.performWrites(in: &tx, restarts: &restarts, rng: &rng) }
     updates.writeChanges(&tx, restarts: &restarts, rng: &rng)
   }
 
@@ -107,7 +107,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   /// Reconciles the next deleted or changed service. Returns false if none is left.
   private mutating func reconcileNextService(in tx: inout Transaction) -> Bool {
     if let id = deletedServices.popFirst() {
-      writes.raiseDesiredState(tx.store.tasks(of: id), to: .remove)
+      writes.raiseDesiredState(of: tx.store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {
       reconcileService(id, in: &tx)
     } else {
@@ -130,23 +130,23 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     let wanted = replicas > InputLimits.tasks ? running.count : Int(replicas)
     if wanted > running.count {
       updates.updateService(service, slots: running, in: &tx)
-      addTasks(wanted - running.count, of: service, besides: running, dead: &dead)
-      writes.delete(dead.joined())
+      planNewTasks(count: wanted - running.count, for: service, runningSlots: running, deadSlots: &dead)
+      writes.enqueueDeletions(of: dead.joined())
     } else if wanted < running.count {
-      let ordered = scaleDownOrder(running)
+      let ordered = sortedForScaleDown(running)
       updates.updateService(service, slots: Array(ordered[..<wanted]), in: &tx)
-      writes.delete(dead.joined())
-      writes.raiseDesiredState(ordered[wanted...].joined(), to: .remove)
+      writes.enqueueDeletions(of: dead.joined())
+      writes.raiseDesiredState(of: ordered[wanted...].joined(), to: .remove)
     } else {
-      writes.delete(dead.joined())
+      writes.enqueueDeletions(of: dead.joined())
       updates.updateService(service, slots: running, in: &tx)
     }
   }
 
   /// Plans `count` new tasks in the lowest slot numbers that no running slot uses. If a slot without a running task is
   /// reused, its old tasks are kept as history.
-  private mutating func addTasks(
-    _ count: Int, of service: Shared<Service>, besides running: [SlotTasks], dead: inout [SlotTasks]
+  private mutating func planNewTasks(
+    count: Int, for service: Shared<Service>, runningSlots running: [SlotTasks], deadSlots dead: inout [SlotTasks]
   ) {
     let taken = Set(running.map { $0[0].value.slot })
     var filled: Set<UInt64> = []
@@ -162,8 +162,8 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   private mutating func handleServiceRemoved(_ service: ServiceID) {
     changedServices.remove(service)
     deletedServices.insert(service)
-    restarts.clearHistory(service)
-    updates.cancel(service)
+    restarts.clearRestartHistory(of: service)
+    updates.cancelUpdate(of: service)
   }
 
   // MARK: Tasks
@@ -184,7 +184,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
 private func mustRestart(_ task: SwarmTask, in store: Store) -> Bool {
   if task.desiredState > .running { return false }
   if task.status.state > .running { return true }
-  return task.nodeID.map { store.nodes[$0]?.value.isInvalid ?? true } ?? false
+  return task.nodeID.map { store.nodes[$0]?.value.isDownOrDrained ?? true } ?? false
 }
 
 extension Service {

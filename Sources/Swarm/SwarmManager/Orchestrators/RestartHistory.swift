@@ -17,7 +17,7 @@ struct RestartHistory: Sendable {
   init() {}
 
   /// Records that a replacement task was created.
-  mutating func recordRestart(_ replacement: SwarmTask, at now: Instant) {
+  mutating func recordRestart(replacement: SwarmTask, at now: Instant) {
     let version = replacement.specVersion ?? 0
     if version != specVersion {
       self = RestartHistory()

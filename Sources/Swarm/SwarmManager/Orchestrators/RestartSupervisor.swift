@@ -54,7 +54,7 @@ struct RestartSupervisor: Sendable {
     replacement.desiredState = .ready
     tx.put(replacement, by: .orchestrator)
     recordRestart(
-      replacement, in: SlotKey(service: serviceID, slot: replacement.slot, node: replacement.nodeID), at: tx.now)
+      replacement: replacement, in: SlotKey(service: serviceID, slot: replacement.slot, node: replacement.nodeID), at: tx.now)
 
     let node = old.nodeID.flatMap { tx.store.nodes[$0]?.value }
     let isDrained = node?.spec.availability == .drain
@@ -67,7 +67,7 @@ struct RestartSupervisor: Sendable {
   mutating func delayStart(
     of task: SwarmTask, after delay: Duration, waitingFor old: SwarmTask?, at now: Instant
   ) {
-    starts.add(task.id, of: task.serviceID, after: delay, waitingFor: old, at: now)
+    starts.addDelayedStart(task.id, of: task.serviceID, after: delay, waitingFor: old, at: now)
   }
 
   /// Starts the replacement tasks whose delay has expired, until the transaction is full. Returns those tasks,
@@ -88,7 +88,7 @@ struct RestartSupervisor: Sendable {
   /// Updates the delayed starts after a task or node changed.
   mutating func handleStoreEvent(_ event: StoreEvent) {
     switch event {
-    case .task(let old?, nil): starts.cancel(old.value.id)
+    case .task(let old?, nil): starts.cancelDelayedStart(of: old.value.id)
     case .task(.some, let new?): starts.handleTaskChanged(new.value)
     case .node(_, let new?): if new.value.status.state == .down { starts.handleNodeLost(new.value.id) }
     case .node(let old?, nil): starts.handleNodeLost(old.value.id)
@@ -102,13 +102,13 @@ struct RestartSupervisor: Sendable {
   // MARK: History
 
   /// Counts a replacement task against its slot's limit of restart attempts.
-  mutating func recordRestart(_ replacement: SwarmTask, in place: SlotKey, at now: Instant) {
+  mutating func recordRestart(replacement: SwarmTask, in slotKey: SlotKey, at now: Instant) {
     guard let limit = replacement.spec.restart?.maxAttempts, limit > 0 else { return }
-    histories[place.service, default: SortedMap()][place, default: RestartHistory()].recordRestart(replacement, at: now)
+    histories[slotKey.service, default: SortedMap()][slotKey, default: RestartHistory()].recordRestart(replacement: replacement, at: now)
   }
 
   /// Clears a service's restart history.
-  mutating func clearHistory(_ service: ServiceID) { histories[service] = nil }
+  mutating func clearRestartHistory(of service: ServiceID) { histories[service] = nil }
 
   /// Returns whether the task's restart policy allows a replacement.
   mutating func mayRestart(_ task: SwarmTask, of service: Service) -> Bool {

@@ -59,7 +59,7 @@ private func groupTasks<Key: Hashable & Comparable>(
 /// without a node, or in the middle of an update, is removed before all others.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/replicated/services.go`, `slot.go`.
-func scaleDownOrder(_ slots: [SlotTasks]) -> [SlotTasks] {
+func sortedForScaleDown(_ slots: [SlotTasks]) -> [SlotTasks] {
   let preferred = slots.enumerated().sorted { a, b in
     let aRuns = hasRunningTask(a.element)
     let bRuns = hasRunningTask(b.element)

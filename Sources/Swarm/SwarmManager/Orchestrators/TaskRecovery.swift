@@ -16,8 +16,8 @@ enum TaskRecovery {
   ///
   /// Returns the tasks whose service no longer exists, in ascending order of ID, for the caller to delete.
   static func recoverTasks(
-    _ store: Store, at now: Instant, restarts: inout RestartSupervisor, governs: (Service) -> Bool,
-    place: (SwarmTask, ServiceID) -> SlotKey, fix: (SwarmTask) -> Void
+    in store: Store, at now: Instant, restarts: inout RestartSupervisor, includesService: (Service) -> Bool,
+    slotKeyForTask: (SwarmTask, ServiceID) -> SlotKey, repairTask: (SwarmTask) -> Void
   ) -> [TaskID] {
     var orphans: [TaskID] = []
     var places = SortedMap<SlotKey, SlotTasks>()
@@ -27,12 +27,12 @@ enum TaskRecovery {
         orphans.append(id)
         continue
       }
-      if !governs(service.value) { continue }
-      places[place(box.value, serviceID), default: []].append(box)
-      fix(box.value)
+      if !includesService(service.value) { continue }
+      places[slotKeyForTask(box.value, serviceID), default: []].append(box)
+      repairTask(box.value)
       resumeDelayedStart(box.value, at: now, restarts: &restarts)
     }
-    for (place, slot) in places { rebuildRestartHistory(slot, in: place, at: now, restarts: &restarts) }
+    for (slotKeyForTask, slot) in places { rebuildRestartHistory(from: slot, slotKey: slotKeyForTask, at: now, restarts: &restarts) }
     return orphans
   }
 
@@ -44,12 +44,12 @@ enum TaskRecovery {
   }
 
   private static func rebuildRestartHistory(
-    _ slot: SlotTasks, in place: SlotKey, at now: Instant, restarts: inout RestartSupervisor
+    from slot: SlotTasks, slotKey: SlotKey, at now: Instant, restarts: inout RestartSupervisor
   ) {
     let newest = slot.compactMap(\.value.specVersion).max() ?? 0
     let current = slot.filter { $0.value.specVersion == newest }.sorted {
       ($0.value.meta.createdAt, $0.value.id) < ($1.value.meta.createdAt, $1.value.id)
     }
-    for replacement in current.dropFirst() { restarts.recordRestart(replacement.value, in: place, at: now) }
+    for replacement in current.dropFirst() { restarts.recordRestart(replacement: replacement.value, in: slotKey, at: now) }
   }
 }

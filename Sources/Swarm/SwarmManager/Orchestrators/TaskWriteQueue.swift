@@ -32,17 +32,17 @@ struct TaskWriteQueue: Sendable {
   mutating func append(_ write: PlannedTaskWrite) { queue.append(write) }
 
   /// Adds writes that raise the desired state of tasks.
-  mutating func raiseDesiredState(_ tasks: some Sequence<Shared<SwarmTask>>, to state: TaskState) {
+  mutating func raiseDesiredState(of tasks: some Sequence<Shared<SwarmTask>>, to state: TaskState) {
     for task in tasks where task.value.desiredState < state { append(.raise(task.value.id, state)) }
   }
 
   /// Adds writes that delete tasks.
-  mutating func delete(_ tasks: some Sequence<Shared<SwarmTask>>) {
+  mutating func enqueueDeletions(of tasks: some Sequence<Shared<SwarmTask>>) {
     for task in tasks { append(.delete(task.value.id)) }
   }
 
   /// Performs the queued writes until the transaction is full.
-  mutating func write(to tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
+  mutating func performWrites(in tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
     while !tx.isFull, let write = queue.popFirst() {
       switch write {
       case .create(let planned, let slot, let node):

@@ -37,10 +37,10 @@ public struct TaskReaper: LeaderComponent {
   public init() {}
 
   /// Queues the stopped tasks that the previous leader did not delete.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     limit = store.cluster?.value.spec.taskHistoryRetentionLimit ?? 0
     for (_, task) in store.tasks { enqueueIfStopped(task.value) }
-    if !stopped.isEmpty { selectTasksToDelete(store) }
+    if !stopped.isEmpty { selectTasksToDelete(in: store) }
   }
 
   /// Queues the slots of created tasks, and the tasks that have stopped.
@@ -57,7 +57,7 @@ public struct TaskReaper: LeaderComponent {
     }
     if dirtySlots.count + stopped.count > TaskReaper.gatherLimit {
       nextDeadline = nil
-      selectTasksToDelete(store)
+      selectTasksToDelete(in: store)
     } else if nextDeadline == nil {
       nextDeadline = now + TaskReaper.batchingInterval
     }
@@ -67,7 +67,7 @@ public struct TaskReaper: LeaderComponent {
   public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let deadline = nextDeadline, deadline <= now else { return }
     nextDeadline = nil
-    selectTasksToDelete(store)
+    selectTasksToDelete(in: store)
   }
 
   /// Deletes tasks until the transaction is full.
@@ -81,27 +81,27 @@ public struct TaskReaper: LeaderComponent {
     if isRemoved || (task.serviceID == nil && state >= .orphaned) { stopped.insert(task.id) }
   }
 
-  private mutating func selectTasksToDelete(_ store: Store) {
+  private mutating func selectTasksToDelete(in store: Store) {
     while let id = stopped.popFirst() { tasksToDelete.insert(id) }
     // Scan each service once, because thousands of its slots may be queued together.
     var gathered = dirtySlots.all[...]
     while let service = gathered.first?.service {
       let own = gathered.prefix { $0.service == service }
       gathered = gathered.dropFirst(own.count)
-      trimServiceHistory(service, own, in: store)
+      trimTaskHistory(of: service, slotKeys: own, in: store)
     }
   }
 
-  private mutating func trimServiceHistory(_ id: ServiceID, _ own: ArraySlice<SlotKey>, in store: Store) {
+  private mutating func trimTaskHistory(of id: ServiceID, slotKeys: ArraySlice<SlotKey>, in store: Store) {
     guard let service = store.services[id]?.value else {
-      for place in own { dirtySlots.remove(place) }
+      for place in slotKeys { dirtySlots.remove(place) }
       return
     }
     let spec = service.spec.value
     var kept = limit
     if let attempts = spec.task.restart?.maxAttempts, attempts > 0 { kept = Int64(clamping: attempts &+ 1) }
     if kept < 0 || spec.mode.isJob {
-      for place in own { dirtySlots.remove(place) }
+      for place in slotKeys { dirtySlots.remove(place) }
       return
     }
     var slots = SortedMap<SlotKey, SlotTasks>()
@@ -111,7 +111,7 @@ public struct TaskReaper: LeaderComponent {
         service: id, slot: spec.mode.isGlobal ? 0 : task.value.slot, node: spec.mode.isGlobal ? task.value.nodeID : nil)
       slots[key, default: []].append(task)
     }
-    for place in own {
+    for place in slotKeys {
       if !trimSlotHistory(slots[place] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(place) }
     }
   }

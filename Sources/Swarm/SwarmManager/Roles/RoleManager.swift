@@ -44,10 +44,10 @@ public struct RoleManager: LeaderComponent {
   }
 
   /// Reconciles every node's role, and removes the Raft members whose nodes were deleted.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     for (id, node) in store.nodes where node.value.role != node.value.spec.desiredRole { pending[id] = false }
     for member in view.members where !store.nodes.contains(member.node) { removed[member.node] = true }
-    reconcilePendingNodes(store, at: now)
+    reconcilePendingNodes(in: store, at: now)
   }
 
   /// Handles nodes whose role differs from the desired role, and nodes that were deleted.
@@ -62,7 +62,7 @@ public struct RoleManager: LeaderComponent {
     } else if let old {
       pending[old.value.id] = nil
       removed[old.value.id] = true
-      reconcileRemoval(old.value.id, at: now)
+      reconcileRemovedNode(old.value.id, at: now)
     }
   }
 
@@ -73,15 +73,15 @@ public struct RoleManager: LeaderComponent {
   public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let due = retryAt, due <= now else { return }
     retryAt = nil
-    reconcilePendingNodes(store, at: now)
+    reconcilePendingNodes(in: store, at: now)
   }
 
-  private mutating func reconcilePendingNodes(_ store: Store, at now: Instant) {
+  private mutating func reconcilePendingNodes(in store: Store, at now: Instant) {
     for id in pending.keys {
       pending[id] = false
       if let node = store.nodes[id]?.value { reconcileRole(node, at: now) } else { pending[id] = nil }
     }
-    for id in removed.keys { reconcileRemoval(id, at: now) }
+    for id in removed.keys { reconcileRemovedNode(id, at: now) }
   }
 
   private mutating func reconcileRole(_ node: Node, at now: Instant) {
@@ -97,25 +97,25 @@ public struct RoleManager: LeaderComponent {
     }
     // Nothing is certain until Raft has removed the member, so this node is checked again in any case.
     if retryAt == nil { retryAt = now + RoleManager.reconcileInterval }
-    if !wasAsked { pending[node.id] = removeMember(on: node.id) }
+    if !wasAsked { pending[node.id] = requestRaftMemberRemoval(on: node.id) }
   }
 
   /// Requests the removal of a node's Raft member, provided that a quorum would remain. Returns whether the removal was
   /// requested; if not, the caller retries later.
   @discardableResult
-  private mutating func removeMember(on node: NodeID) -> Bool {
+  private mutating func requestRaftMemberRemoval(on node: NodeID) -> Bool {
     if !view.canRemove(node) { return false }
     actions.append(node == leader ? .transferLeadership : .removeMember(node))
     return true
   }
 
-  private mutating func reconcileRemoval(_ node: NodeID, at now: Instant) {
+  private mutating func reconcileRemovedNode(_ node: NodeID, at now: Instant) {
     if view.member(on: node) == nil {
       removed[node] = nil
       return
     }
     if retryAt == nil { retryAt = now + RoleManager.reconcileInterval }
-    removeMember(on: node)
+    requestRaftMemberRemoval(on: node)
   }
 
   /// Whether any node's role change is waiting to be written to the store.

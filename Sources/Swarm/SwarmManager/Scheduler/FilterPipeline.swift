@@ -16,7 +16,7 @@ struct FilterPipeline: Sendable {
   private let maxReplicas: Int32
   private let mountsClusterVolume: Bool
   /// The requirements beyond CPU and memory; nil if the task has none.
-  private let needs: NodeRequirements?
+  private let nodeRequirements: NodeRequirements?
   private var failures: SIMD8<Int32> = .zero
 
   /// Sets up the filters that a task needs.
@@ -28,13 +28,13 @@ struct FilterPipeline: Sendable {
     reserves = wanted.nanoCPUs != 0 || wanted.memoryBytes != 0 || !wanted.generic.isEmpty
     maxReplicas = Int32(clamping: spec.placement?.maxReplicas ?? 0)
     mountsClusterVolume = spec.container?.mounts.contains { $0.kind == .cluster } ?? false
-    needs = NodeRequirements(of: task, spec)
+    nodeRequirements = NodeRequirements(of: task, spec: spec)
   }
 
   /// Returns whether a node passes all filters; if not, counts the failure for the explanation. `serviceTaskCount` is
   /// the number of the service's active tasks on the node.
-  mutating func checkNode(_ nodes: SchedulerNodeSet, _ position: Int, held: Int32) -> Bool {
-    if let failed = firstFailedFilter(nodes, position, held: held) {
+  mutating func checkNode(in nodes: SchedulerNodeSet, at position: Int, serviceTaskCount: Int32) -> Bool {
+    if let failed = firstFailedFilter(forNodeIn: nodes, at: position, serviceTaskCount: serviceTaskCount) {
       failures[failed.rawValue] &+= 1
       return false
     }
@@ -43,12 +43,12 @@ struct FilterPipeline: Sendable {
   }
 
   /// The first filter that a node fails; nil if it passes all.
-  func firstFailedFilter(_ nodes: SchedulerNodeSet, _ position: Int, held: Int32) -> PlacementFilter? {
+  func firstFailedFilter(forNodeIn nodes: SchedulerNodeSet, at position: Int, serviceTaskCount: Int32) -> PlacementFilter? {
     let load = nodes.loads[position]
     if !load.isReady { return .ready }
     if reserves && (nanoCPUs > load.nanoCPUs || memoryBytes > load.memoryBytes) { return .resource }
-    if let needs, let failed = needs.firstFailedFilter(nodes.infos[position]) { return failed }
-    if maxReplicas > 0 && held >= maxReplicas { return .maxReplicas }
+    if let needs = nodeRequirements, let failed = needs.firstFailedFilter(on: nodes.infos[position]) { return failed }
+    if maxReplicas > 0 && serviceTaskCount >= maxReplicas { return .maxReplicas }
     if mountsClusterVolume { return .volumes }
     return nil
   }
@@ -61,7 +61,7 @@ struct FilterPipeline: Sendable {
         let ofB = failures[b.rawValue]
         return ofA != ofB ? ofA > ofB : a.rawValue < b.rawValue
       }
-      .map { $0.explanation(nodes: Int(failures[$0.rawValue])) }
+      .map { $0.explanation(failedNodeCount: Int(failures[$0.rawValue])) }
       .joined(separator: "; ")
   }
 }
@@ -77,7 +77,7 @@ private struct NodeRequirements: Sendable {
   private var hostPorts: [HostPort]
 
   /// Collects a task's requirements; nil if it has none.
-  init?(of task: SwarmTask, _ spec: TaskSpec) {
+  init?(of task: SwarmTask, spec: TaskSpec) {
     generic = spec.resources?.reservations?.generic ?? []
     constraints = Constraint.parseAll(spec.placement)
     platforms = spec.placement?.platforms ?? []
@@ -98,32 +98,32 @@ private struct NodeRequirements: Sendable {
   }
 
   /// Returns the first scheduling filter that a node fails; nil if it meets all requirements.
-  func firstFailedFilter(_ node: NodeInfo) -> PlacementFilter? {
+  func firstFailedFilter(on node: SchedulerNodeState) -> PlacementFilter? {
     if !generic.allSatisfy(node.generic.hasEnough) { return .resource }
-    if !hasPlugins(node.node.value.description) { return .plugin }
+    if !areRequiredPluginsInstalled(on: node.node.value.description) { return .plugin }
     if !constraints.isEmpty && !constraints.allow(node.node.value) { return .constraint }
-    if !platforms.isEmpty && !supportsPlatform(node.node.value.description) { return .platform }
+    if !platforms.isEmpty && !supportsPlatform(of: node.node.value.description) { return .platform }
     if !hostPorts.isEmpty && node.hostPorts.contains(where: hostPorts.contains) { return .hostPort }
     return nil
   }
 
   /// Returns whether a node has the plugins that the task requires. A node without a description passes, and a node
   /// that lists no log plugins passes the check for the log plugin.
-  private func hasPlugins(_ node: NodeDescription?) -> Bool {
+  private func areRequiredPluginsInstalled(on node: NodeDescription?) -> Bool {
     guard let plugins = node?.plugins else { return true }
-    for name in volumeDrivers where !hasPlugin(plugins, "Volume", name) { return false }
-    for name in networkDrivers where !hasPlugin(plugins, "Network", name) { return false }
-    if let logDriver, !hasPlugin(plugins, "Log", logDriver), plugins.contains(where: { $0.type == "Log" }) {
+    for name in volumeDrivers where !hasPlugin(in: plugins, type: "Volume", name: name) { return false }
+    for name in networkDrivers where !hasPlugin(in: plugins, type: "Network", name: name) { return false }
+    if let logDriver, !hasPlugin(in: plugins, type: "Log", name: logDriver), plugins.contains(where: { $0.type == "Log" }) {
       return false
     }
     return true
   }
 
-  private func hasPlugin(_ plugins: [EnginePlugin], _ type: String, _ name: String) -> Bool {
+  private func hasPlugin(in plugins: [EnginePlugin], type: String, name: String) -> Bool {
     plugins.contains { $0.type == type && ($0.name == name || $0.name == name + ":latest") }
   }
 
-  private func supportsPlatform(_ node: NodeDescription?) -> Bool {
+  private func supportsPlatform(of node: NodeDescription?) -> Bool {
     guard let node else { return false }
     let architecture = canonicalArchitecture(node.architecture)
     return platforms.contains { platform in

@@ -22,9 +22,9 @@ extension [GenericResource] {
 
   /// Removes and returns the resources that satisfy the reservations: a count for a discrete kind, or the first free
   /// names for a named kind. Claims nothing if a kind is missing.
-  mutating func claim(_ wishes: [GenericResource]) -> [GenericResource] {
+  mutating func claim(_ reservations: [GenericResource]) -> [GenericResource] {
     var claimed: [GenericResource] = []
-    for request in wishes {
+    for request in reservations {
       guard case .discrete(let kind, let wanted) = request else { return [] }
       let held = resourcesMatching(kind: kind)
       switch held.first {
@@ -39,10 +39,10 @@ extension [GenericResource] {
   }
 
   /// Subtracts the given resources from this list, and removes any resource whose count reaches zero.
-  mutating func consume(_ pieces: [GenericResource]) {
+  mutating func consume(_ usedResources: [GenericResource]) {
     var rest: [GenericResource] = []
     next: for var held in self {
-      for piece in pieces where piece.kind == held.kind {
+      for piece in usedResources where piece.kind == held.kind {
         switch (held, piece) {
         case (.discrete(let kind, let have), .discrete(_, let take)):
           held = .discrete(kind: kind, value: have - take)
@@ -57,8 +57,8 @@ extension [GenericResource] {
   }
 
   /// Adds resources back, then reconciles the list with the node's description, which may have changed meanwhile.
-  mutating func reclaim(_ pieces: [GenericResource], on node: [GenericResource]) {
-    for piece in pieces {
+  mutating func reclaim(_ releasedResources: [GenericResource], advertisedByNode node: [GenericResource]) {
+    for piece in releasedResources {
       switch piece {
       case .named: append(piece)
       case .discrete(let kind, let value):
@@ -75,17 +75,17 @@ extension [GenericResource] {
 
   /// Replaces each resource kind that no longer matches the node's description with the node's values, at the end of
   /// the list.
-  private mutating func resetInconsistentKinds(to node: [GenericResource]) {
+  private mutating func resetInconsistentKinds(to advertisedResources: [GenericResource]) {
     var kept: [GenericResource] = []
     var reset: [GenericResource] = []
     var kindsReset: [String] = []
     for piece in self {
-      let described = node.resourcesMatching(kind: piece.kind)
-      if piece.isConsistent(where: described) {
+      let described = advertisedResources.resourcesMatching(kind: piece.kind)
+      if piece.isConsistent(with: described) {
         kept.append(piece)
       } else if !kindsReset.contains(piece.kind) {
         kindsReset.append(piece.kind)
-        if !piece.isMissingName(where: described) { reset += described }
+        if !piece.isNameMissing(from: described) { reset += described }
       }
     }
     self = kept + reset
@@ -94,13 +94,13 @@ extension [GenericResource] {
 
 extension GenericResource {
   /// Returns whether this free resource is consistent with what the node advertises for its kind.
-  fileprivate func isConsistent(where described: [GenericResource]) -> Bool {
+  fileprivate func isConsistent(with advertisedResources: [GenericResource]) -> Bool {
     switch self {
     case .discrete(_, let value):
-      if described.count == 1, case .discrete(_, let all) = described[0] { return value <= all }
+      if advertisedResources.count == 1, case .discrete(_, let all) = advertisedResources[0] { return value <= all }
       return false
     case .named(_, let name):
-      for piece in described {
+      for piece in advertisedResources {
         guard case .named(_, let other) = piece else { return false }
         if other == name { return true }
       }
@@ -109,8 +109,8 @@ extension GenericResource {
   }
 
   /// Returns whether this named resource is missing from a node that still has other names of its kind.
-  fileprivate func isMissingName(where described: [GenericResource]) -> Bool {
-    guard case .named = self, !described.isEmpty else { return false }
-    return described.allSatisfy { if case .named = $0 { true } else { false } }
+  fileprivate func isNameMissing(from advertisedResources: [GenericResource]) -> Bool {
+    guard case .named = self, !advertisedResources.isEmpty else { return false }
+    return advertisedResources.allSatisfy { if case .named = $0 { true } else { false } }
   }
 }

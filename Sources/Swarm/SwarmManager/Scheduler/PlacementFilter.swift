@@ -20,7 +20,7 @@ public enum PlacementFilter: Int, Sendable, CaseIterable {
   case volumes
 
   /// Returns Docker's message for `count` nodes that failed this filter.
-  public func explanation(nodes count: Int) -> String {
+  public func explanation(failedNodeCount count: Int) -> String {
     let nodes = count == 1 ? "1 node" : "\(count) nodes"
     return switch self {
     case .ready: "\(nodes) not available for new tasks"

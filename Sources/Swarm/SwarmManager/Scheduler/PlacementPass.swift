@@ -35,10 +35,10 @@ struct PlacementPass {
   private var pipeline = FilterPipeline(for: SwarmTask())
   private var tree = SpreadDecisionTree(limit: 0)
   /// The number of the current service's active tasks on each node, indexed by node position.
-  private var held: [Int32] = []
+  private var serviceTaskCountsByNode: [Int32] = []
 
   /// Creates a pass over tasks that are sorted by ID.
-  init(_ tasks: [Shared<SwarmTask>], _ store: Store, at now: Instant) {
+  init(tasks: [Shared<SwarmTask>], store: Store, at now: Instant) {
     self.tasks = tasks
     self.store = store
     self.now = now
@@ -87,41 +87,41 @@ struct PlacementPass {
     let model = tasks[first].value
     pipeline = FilterPipeline(for: model)
     tree = SpreadDecisionTree(limit: group.members.count)
-    held = nodes.activeTaskCounts(of: group.service)
+    serviceTaskCountsByNode = nodes.activeTaskCounts(of: group.service)
     let spreads = (model.spec.placement?.preferences ?? []).compactMap(SpreadPreference.init)
     for position in 0..<nodes.count {
       var labels: [String] = []
       for spread in spreads { labels.append(spread.labelValue(of: nodes.infos[position].node.value)) }
-      let leaf = tree.findOrCreateLeaf(labels, counting: Int(held[position]))
-      let candidate = NodeCandidate(rank: nodeRank(position), position: Int32(position))
-      if tree.hasRoom(for: candidate, in: leaf) && passesFilters(position) { tree.insert(candidate, into: leaf) }
+      let leaf = tree.findOrCreateLeaf(labelValues: labels, addingTaskCount: Int(serviceTaskCountsByNode[position]))
+      let candidate = NodeCandidate(rank: rankOfNode(at: position), position: Int32(position))
+      if tree.hasRoom(for: candidate, inLeaf: leaf) && nodePassesFilters(at: position) { tree.insert(candidate, intoLeaf: leaf) }
     }
-    _ = spreadTasks(group.members.count, over: 0)
+    _ = spreadTasks(count: group.members.count, overSubtree: 0)
     if group.placed < group.members.count { handleUnplacedTasks() }
   }
 
-  private func nodeRank(_ position: Int) -> UInt64 {
+  private func rankOfNode(at position: Int) -> UInt64 {
     let load = nodes.loads[position]
     var failures = 0
     if load.hasFailures {
       failures = nodes.infos[position].failures.recentFailureCount(
-        group.service, specVersion: group.specVersion, at: now)
+        of: group.service, specVersion: group.specVersion, at: now)
     }
-    return NodeCandidate.computeRank(failures: failures, ofService: held[position], all: load.active)
+    return NodeCandidate.computeRank(recentFailures: failures, serviceTaskCount: serviceTaskCountsByNode[position], totalTaskCount: load.active)
   }
 
-  private mutating func passesFilters(_ position: Int) -> Bool {
-    pipeline.checkNode(nodes, position, held: held[position])
+  private mutating func nodePassesFilters(at position: Int) -> Bool {
+    pipeline.checkNode(in: nodes, at: position, serviceTaskCount: serviceTaskCountsByNode[position])
   }
 
   /// Spreads `count` tasks evenly over the branches of a subtree of the spread decision tree, taking into account the
   /// tasks that the branches already have. Returns the number of tasks placed.
-  private mutating func spreadTasks(_ count: Int, over part: Int) -> Int {
-    let branches = tree.subtrees[part].branches.values
-    if branches.isEmpty { return placeTasksInLeaf(part, with: count) }
+  private mutating func spreadTasks(count: Int, overSubtree subtreeIndex: Int) -> Int {
+    let branches = tree.subtrees[subtreeIndex].branches.values
+    if branches.isEmpty { return placeTasks(inLeaf: subtreeIndex, count: count) }
     var isFull = Array(repeating: false, count: branches.count)
     var open = branches.count
-    var tasksInOpen = tree.subtrees[part].tasks
+    var tasksInOpen = tree.subtrees[subtreeIndex].tasks
     var placed = 0
     var isConverging = true
     while placed != count && open > 0 && isConverging {
@@ -133,7 +133,7 @@ struct PlacementPass {
         guard had < wanted || (had == wanted && remainder > 0) else { continue }
         isConverging = true
         let share = wanted - had + (remainder > 0 ? 1 : 0)
-        let got = spreadTasks(share, over: branch)
+        let got = spreadTasks(count: share, overSubtree: branch)
         if got < share {
           isFull[index] = true
           open -= 1
@@ -149,13 +149,13 @@ struct PlacementPass {
 
   /// Places up to `count` tasks on the nodes of a leaf of the spread decision tree, starting with the best-ranked node.
   /// Returns the number of tasks placed.
-  private mutating func placeTasksInLeaf(_ leaf: Int, with count: Int) -> Int {
-    let isAgain = tree.subtrees[leaf].isUsed
-    var candidates = tree.takeCandidates(leaf)
+  private mutating func placeTasks(inLeaf leafIndex: Int, count: Int) -> Int {
+    let isAgain = tree.subtrees[leafIndex].isUsed
+    var candidates = tree.takeCandidates(fromLeaf: leafIndex)
     if isAgain { removeUnsuitableNodes(&candidates) }
     candidates.sort()
-    let placed = placeTasksOnNodes(&candidates, with: count)
-    tree.returnCandidates(candidates, to: leaf)
+    let placed = placeTasks(on: &candidates, count: count)
+    tree.returnCandidates(candidates, toLeaf: leafIndex)
     return placed
   }
 
@@ -163,15 +163,15 @@ struct PlacementPass {
   ///
   /// Each node gets tasks until it ranks worse than the next node; after the last node, tasks are assigned round-robin.
   /// A node that no longer passes the filters is skipped from then on.
-  private mutating func placeTasksOnNodes(_ candidates: inout [NodeCandidate], with count: Int) -> Int {
+  private mutating func placeTasks(on candidates: inout [NodeCandidate], count: Int) -> Int {
     var placed = 0
     var isFull = Array(repeating: false, count: candidates.count)
     var pointer = 0
     var isFirstRound = true
     while !candidates.isEmpty && group.placed < group.members.count {
       let position = Int(candidates[pointer].position)
-      assignTask(group.members[group.placed], to: position)
-      candidates[pointer].rank = nodeRank(position)
+      assignTask(at: group.members[group.placed], toNodeAt: position)
+      candidates[pointer].rank = rankOfNode(at: position)
       group.placed += 1
       placed += 1
       if placed == count { return placed }
@@ -184,7 +184,7 @@ struct PlacementPass {
           pointer = 0
           isFirstRound = false
         }
-        if !isFull[pointer] && passesFilters(Int(candidates[pointer].position)) { break }
+        if !isFull[pointer] && nodePassesFilters(at: Int(candidates[pointer].position)) { break }
         isFull[pointer] = true
         pointer += 1
         skipped += 1
@@ -199,7 +199,7 @@ struct PlacementPass {
   private mutating func removeUnsuitableNodes(_ candidates: inout [NodeCandidate]) {
     var index = 0
     while index < candidates.count {
-      if passesFilters(Int(candidates[index].position)) {
+      if nodePassesFilters(at: Int(candidates[index].position)) {
         index += 1
       } else {
         candidates[index] = candidates[candidates.count - 1]
@@ -208,10 +208,10 @@ struct PlacementPass {
     }
   }
 
-  private mutating func assignTask(_ index: Int, to position: Int) {
+  private mutating func assignTask(at index: Int, toNodeAt position: Int) {
     var record = SchedulerTaskRecord(tasks[index], on: nodes.ids[position])
-    nodes.addTask(&record, at: position)
-    if record.isActive { held[position] += 1 }
+    nodes.addTask(&record, toNodeAt: position)
+    if record.isActive { serviceTaskCountsByNode[position] += 1 }
     decisions[index] = Scheduler.Decision(record: record, outcome: .assign(record.assigned))
   }
 
@@ -222,7 +222,7 @@ struct PlacementPass {
     for index in group.members[group.placed...] {
       let box = tasks[index]
       guard let service = box.value.serviceID.flatMap({ store.services[$0] }) else { continue }
-      let outcome: Scheduler.Decision.Outcome
+      let outcome: Scheduler.Decision.DecisionAction
       if let version = box.value.specVersion, service.value.specVersion > version {
         // The task is queued again only when it changes.
         let isUnwanted = box.value.status.state == .pending && box.value.desiredState >= .shutdown

@@ -36,7 +36,7 @@ public struct Scheduler: LeaderComponent {
 
   /// The scheduler's decision for one task.
   struct Decision: Sendable {
-    enum Outcome: Sendable {
+    enum DecisionAction: Sendable {
       /// The task is assigned to the record's node, with these generic resources.
       case assign([GenericResource])
       /// The task stays pending, with this error message.
@@ -49,10 +49,10 @@ public struct Scheduler: LeaderComponent {
 
     /// The task as it was when the pass decided, with the node that it has or was given.
     var record: SchedulerTaskRecord
-    var outcome: Outcome
+    var outcome: DecisionAction
   }
 
-  private enum Stage: Sendable {
+  private enum SchedulingStage: Sendable {
     case idle
     case writingPreassigned
     case writingQueue
@@ -64,9 +64,9 @@ public struct Scheduler: LeaderComponent {
   /// Tasks that were created with a node, such as global tasks. The scheduler has yet to check that they fit there.
   private var pendingPreassigned = SortedMap<TaskID, Shared<SwarmTask>>()
   /// The tasks that were created with a node. Their failures do not count against that node.
-  private var preassigned = SortedMap<TaskID, SetMarker>()
+  private var preassigned = SortedMap<TaskID, EmptyMapValue>()
 
-  private var stage = Stage.idle
+  private var stage = SchedulingStage.idle
   /// The current pass's decisions in task ID order; nil for a task without a decision.
   private var decisions: [Decision?] = []
   private var written = 0
@@ -84,25 +84,25 @@ public struct Scheduler: LeaderComponent {
 
   /// Returns, for each node in order of ID, the first filter that the node would fail for this task, or nil if the node
   /// is suitable. It changes nothing, and is used by `swarmlab explain`.
-  public func filterResults(on task: SwarmTask) -> [(node: NodeID, failed: PlacementFilter?)] {
+  public func filterResults(for task: SwarmTask) -> [(node: NodeID, failed: PlacementFilter?)] {
     let pipeline = FilterPipeline(for: task)
     let held = nodes.activeTaskCounts(of: task.serviceID ?? ServiceID(raw: 0))
-    return nodes.ids.indices.map { (nodes.ids[$0], pipeline.firstFailedFilter(nodes, $0, held: held[$0])) }
+    return nodes.ids.indices.map { (nodes.ids[$0], pipeline.firstFailedFilter(forNodeIn: nodes, at: $0, serviceTaskCount: held[$0])) }
   }
 
   // MARK: LeaderComponent
 
   /// Loads all tasks and nodes, and starts a pass immediately.
-  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     for (_, node) in store.nodes { nodes.addOrUpdateNode(node) }
     for (id, box) in store.tasks {
       let state = box.value.status.state
       let desired = box.value.desiredState
       if state < .pending || state > .running || (state == .pending && desired > .complete) { continue }
-      _ = trackTask(id, box)
+      _ = trackTask(id: id, task: box)
     }
     hasRelevantChange = true
-    beginPass(store, at: now)
+    beginSchedulingPass(in: store, at: now)
   }
 
   /// Handles a task or node event, or defers it while a pass is being written.
@@ -122,7 +122,7 @@ public struct Scheduler: LeaderComponent {
       timer = now + Scheduler.debounceGap
     } else if now - debounceStart > Scheduler.maxLatency {
       timer = nil
-      beginPass(store, at: now)
+      beginSchedulingPass(in: store, at: now)
     } else {
       timer = now + Scheduler.debounceGap
     }
@@ -132,7 +132,7 @@ public struct Scheduler: LeaderComponent {
   public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let due = timer, due <= now else { return }
     timer = nil
-    beginPass(store, at: now)
+    beginSchedulingPass(in: store, at: now)
   }
 
   /// When the next pass begins, if no further commit comes.
@@ -150,30 +150,30 @@ public struct Scheduler: LeaderComponent {
     while stage != .idle {
       while written < decisions.count {
         if tx.isFull { return }
-        writeDecision(written, &tx)
+        writeDecision(at: written, in: &tx)
         written += 1
       }
       // What was written must be committed before the next stage decides.
       if tx.changes.count > before { return }
-      endStage(tx.store, at: tx.now)
+      finishSchedulingStage(in: tx.store, at: tx.now)
     }
   }
 
   /// Once all decisions of the current stage are committed, moves on from preassigned tasks to queued tasks, or ends
   /// the scheduling pass.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {
-    if stage != .idle && written == decisions.count { endStage(store, at: now) }
+    if stage != .idle && written == decisions.count { finishSchedulingStage(in: store, at: now) }
   }
 
   // MARK: Stages
 
-  private mutating func beginPass(_ store: Store, at now: Instant) {
+  private mutating func beginSchedulingPass(in store: Store, at now: Instant) {
     stage = .writingPreassigned
     decisions = pendingPreassigned.isEmpty ? [] : schedulePreassignedTasks(at: now)
-    if decisions.isEmpty { endStage(store, at: now) }
+    if decisions.isEmpty { finishSchedulingStage(in: store, at: now) }
   }
 
-  private mutating func endStage(_ store: Store, at now: Instant) {
+  private mutating func finishSchedulingStage(in store: Store, at now: Instant) {
     rollBackFailedDecisions()
     decisions.removeAll()
     written = 0
@@ -181,7 +181,7 @@ public struct Scheduler: LeaderComponent {
       stage = .writingQueue
       if hasRelevantChange {
         hasRelevantChange = false
-        decisions = scheduleQueuedTasks(store, at: now)
+        decisions = scheduleQueuedTasks(in: store, at: now)
       }
       if !decisions.isEmpty { return }
     }
@@ -204,8 +204,8 @@ public struct Scheduler: LeaderComponent {
       var record = SchedulerTaskRecord(box)
       guard let position = nodes.position(of: record.node) else { continue }
       var pipeline = FilterPipeline(for: box.value)
-      if pipeline.checkNode(nodes, position, held: nodes.activeTaskCount(of: record.service, at: position)) {
-        nodes.addTask(&record, at: position)
+      if pipeline.checkNode(in: nodes, at: position, serviceTaskCount: nodes.activeTaskCount(of: record.service, at: position)) {
+        nodes.addTask(&record, toNodeAt: position)
         decided.append(Decision(record: record, outcome: .assign(record.assigned)))
       } else {
         decided.append(Decision(record: record, outcome: .explain(pipeline.explanation)))
@@ -214,9 +214,9 @@ public struct Scheduler: LeaderComponent {
     return decided
   }
 
-  private mutating func scheduleQueuedTasks(_ store: Store, at now: Instant) -> [Decision?] {
+  private mutating func scheduleQueuedTasks(in store: Store, at now: Instant) -> [Decision?] {
     passTime = now
-    var pass = PlacementPass(queue.values, store, at: now)
+    var pass = PlacementPass(tasks: queue.values, store: store, at: now)
     queue.removeAll()
     swap(&pass.nodes, &nodes)
     pass.placeAllTasks()
@@ -227,7 +227,7 @@ public struct Scheduler: LeaderComponent {
 
   // MARK: Writing
 
-  private mutating func writeDecision(_ index: Int, _ tx: inout Transaction) {
+  private mutating func writeDecision(at index: Int, in tx: inout Transaction) {
     guard let decision = decisions[index] else { return }
     guard let stored = tx.store.tasks[decision.record.id] else {
       untrackTask(decision.record.id, on: decision.record.node)
@@ -269,7 +269,7 @@ public struct Scheduler: LeaderComponent {
   private mutating func rollBackFailedDecisions() {
     for decision in failed {
       let id = decision.record.id
-      if let position = nodes.position(of: decision.record.node) { nodes.removeTask(id, at: position) }
+      if let position = nodes.position(of: decision.record.node) { nodes.removeTask(id, fromNodeAt: position) }
       if stage == .writingQueue { queue[id] = decision.record.task }
     }
     failed.removeAll()
@@ -283,54 +283,54 @@ public struct Scheduler: LeaderComponent {
       nodes.addOrUpdateNode(new)
       hasRelevantChange = true
     case .node(let old?, nil): nodes.removeNode(old.value.id)
-    case .task(let old, let new?): if handleTaskChange(old, new, at: now) { hasRelevantChange = true }
+    case .task(let old, let new?): if handleTaskChanged(from: old, to: new, at: now) { hasRelevantChange = true }
     case .task(let old?, nil): if untrackTask(old) { hasRelevantChange = true }
     case .task, .node, .cluster, .service, .network, .secret, .config, .volume: break
     }
   }
 
   /// Handles a created or updated task, and returns whether the queue needs another pass.
-  private mutating func handleTaskChange(_ old: Shared<SwarmTask>?, _ new: Shared<SwarmTask>, at now: Instant) -> Bool {
+  private mutating func handleTaskChanged(from old: Shared<SwarmTask>?, to new: Shared<SwarmTask>, at now: Instant) -> Bool {
     let state = new.value.status.state
     if state < .pending { return false }
     let isKnown = old.map { $0.value.status.state >= .pending && $0.value.status.state <= .running } ?? false
     if state > .running {
       guard isKnown, let old else { return false }
-      if state == .failed || state == .rejected { recordFailure(new.value, at: now) }
+      if state == .failed || state == .rejected { recordFailure(of: new.value, at: now) }
       untrackTask(old)
       return true
     }
     if isKnown, let old, new.value.nodeID == nil || state == .pending { untrackTask(old) }
-    return trackTask(new.value.id, new)
+    return trackTask(id: new.value.id, task: new)
   }
 
   /// Queues a task for scheduling if it has no node, and otherwise records it on its node. Returns whether it was
   /// queued.
-  private mutating func trackTask(_ id: TaskID, _ box: Shared<SwarmTask>) -> Bool {
-    guard let node = box.value.nodeID else {
-      queue[id] = box
+  private mutating func trackTask(id: TaskID, task sharedTask: Shared<SwarmTask>) -> Bool {
+    guard let node = sharedTask.value.nodeID else {
+      queue[id] = sharedTask
       return true
     }
-    if box.value.status.state == .pending {
-      preassigned[id] = SetMarker()
-      pendingPreassigned[id] = box
+    if sharedTask.value.status.state == .pending {
+      preassigned[id] = EmptyMapValue()
+      pendingPreassigned[id] = sharedTask
     } else if let position = nodes.position(of: node) {
-      var record = SchedulerTaskRecord(box)
-      nodes.addTask(&record, at: position)
+      var record = SchedulerTaskRecord(sharedTask)
+      nodes.addTask(&record, toNodeAt: position)
     }
     return false
   }
 
-  private mutating func recordFailure(_ task: SwarmTask, at now: Instant) {
+  private mutating func recordFailure(of task: SwarmTask, at now: Instant) {
     guard !preassigned.contains(task.id), let position = nodes.position(of: task.nodeID) else { return }
     nodes.recordFailure(
-      of: task.serviceID ?? ServiceID(raw: 0), specVersion: task.specVersion ?? 0, at: position, now)
+      of: task.serviceID ?? ServiceID(raw: 0), specVersion: task.specVersion ?? 0, onNodeAt: position, at: now)
   }
 
   /// Removes a task from its node, and returns whether it was on one. A queued task stays until the next pass.
   @discardableResult
-  private mutating func untrackTask(_ box: Shared<SwarmTask>) -> Bool {
-    untrackTask(box.value.id, on: box.value.nodeID)
+  private mutating func untrackTask(_ sharedTask: Shared<SwarmTask>) -> Bool {
+    untrackTask(sharedTask.value.id, on: sharedTask.value.nodeID)
   }
 
   @discardableResult
@@ -340,6 +340,6 @@ public struct Scheduler: LeaderComponent {
       pendingPreassigned[id] = nil
     }
     guard let position = nodes.position(of: node) else { return false }
-    return nodes.removeTask(id, at: position)
+    return nodes.removeTask(id, fromNodeAt: position)
   }
 }

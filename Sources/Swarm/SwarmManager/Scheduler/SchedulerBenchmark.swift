@@ -44,7 +44,7 @@ public struct SchedulerBenchmark: Sendable {
 
   /// Loads the store into the scheduler and runs one pass. Returns the number of decisions.
   public mutating func runSchedulingPass() -> Int {
-    scheduler.start(store, at: now, rng: &rng)
+    scheduler.start(with: store, at: now, rng: &rng)
     return scheduler.decisionsLeft
   }
 

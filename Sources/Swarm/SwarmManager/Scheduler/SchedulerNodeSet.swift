@@ -11,7 +11,7 @@ import SwarmModel
 struct SchedulerNodeSet: Sendable {
   private(set) var ids: [NodeID] = []
   private(set) var loads: [NodeLoad] = []
-  private(set) var infos: [NodeInfo] = []
+  private(set) var infos: [SchedulerNodeState] = []
   /// The active task counts by service and node; zero counts are not stored.
   private var active = SortedMap<ServiceID, SortedMap<NodeID, Int32>>()
 
@@ -33,7 +33,7 @@ struct SchedulerNodeSet: Sendable {
     if place == ids.count || ids[place] != id {
       ids.insert(id, at: place)
       loads.insert(NodeLoad(node.value), at: place)
-      infos.insert(NodeInfo(node), at: place)
+      infos.insert(SchedulerNodeState(node), at: place)
       return
     }
     let old = loads[place]
@@ -52,7 +52,7 @@ struct SchedulerNodeSet: Sendable {
   /// Removes a node and its task records.
   mutating func removeNode(_ id: NodeID) {
     guard let place = position(of: id) else { return }
-    for (_, record) in infos[place].tasks where record.isActive { adjustActiveCount(record.service, at: place, by: -1) }
+    for (_, record) in infos[place].tasks where record.isActive { adjustActiveTaskCount(of: record.service, onNodeAt: place, by: -1) }
     ids.remove(at: place)
     loads.remove(at: place)
     infos.remove(at: place)
@@ -76,11 +76,11 @@ struct SchedulerNodeSet: Sendable {
   }
 
   /// Adds a task and reserves its resources. For a known task, only updates whether it is active.
-  mutating func addTask(_ record: inout SchedulerTaskRecord, at position: Int) {
+  mutating func addTask(_ record: inout SchedulerTaskRecord, toNodeAt position: Int) {
     if let known = infos[position].tasks[record.id] {
       if known.isActive == record.isActive { return }
       infos[position].tasks[record.id] = record
-      adjustActiveCount(record.service, at: position, by: record.isActive ? 1 : -1)
+      adjustActiveTaskCount(of: record.service, onNodeAt: position, by: record.isActive ? 1 : -1)
       return
     }
     record.assigned = []
@@ -91,32 +91,32 @@ struct SchedulerNodeSet: Sendable {
     let ports = record.hostPorts
     if !ports.isEmpty { infos[position].reservePorts(ports) }
     infos[position].tasks[record.id] = record
-    if record.isActive { adjustActiveCount(record.service, at: position, by: 1) }
+    if record.isActive { adjustActiveTaskCount(of: record.service, onNodeAt: position, by: 1) }
   }
 
   /// Removes a task and releases its resources. Returns whether the task was known.
   @discardableResult
-  mutating func removeTask(_ id: TaskID, at position: Int) -> Bool {
+  mutating func removeTask(_ id: TaskID, fromNodeAt position: Int) -> Bool {
     guard let known = infos[position].tasks.removeValue(id) else { return false }
-    if known.isActive { adjustActiveCount(known.service, at: position, by: -1) }
+    if known.isActive { adjustActiveTaskCount(of: known.service, onNodeAt: position, by: -1) }
     let ports = known.hostPorts
     if !ports.isEmpty { infos[position].releasePorts(ports) }
     if let reserved = known.reservations { loads[position].release(reserved) }
     if let described = infos[position].node.value.description?.resources.generic, !described.isEmpty {
-      infos[position].generic.reclaim(known.assigned, on: described)
+      infos[position].generic.reclaim(known.assigned, advertisedByNode: described)
     }
     return true
   }
 
   /// Records that a task of this service and spec version failed on the node at `position`.
-  mutating func recordFailure(of service: ServiceID, specVersion: UInt64, at position: Int, _ now: Instant) {
-    infos[position].failures.record(service, specVersion: specVersion, at: now)
+  mutating func recordFailure(of service: ServiceID, specVersion: UInt64, onNodeAt position: Int, at now: Instant) {
+    infos[position].failures.recordFailure(of: service, specVersion: specVersion, at: now)
     loads[position].hasFailures = true
   }
 
-  private mutating func adjustActiveCount(_ service: ServiceID, at position: Int, by step: Int32) {
-    loads[position].active += step
-    let isEmpty = active[service, default: SortedMap()].adjustCount(step, to: ids[position])
+  private mutating func adjustActiveTaskCount(of service: ServiceID, onNodeAt position: Int, by delta: Int32) {
+    loads[position].active += delta
+    let isEmpty = active[service, default: SortedMap()].adjustCount(by: delta, for: ids[position])
     if isEmpty { active[service] = nil }
   }
 
@@ -133,9 +133,9 @@ struct SchedulerNodeSet: Sendable {
 
 extension SortedMap<NodeID, Int32> {
   /// Adds to a node's count, and removes it at zero. Returns whether the map became empty.
-  fileprivate mutating func adjustCount(_ step: Int32, to node: NodeID) -> Bool {
-    self[node, default: 0] += step
-    if step < 0 && self[node] == 0 {
+  fileprivate mutating func adjustCount(by delta: Int32, for node: NodeID) -> Bool {
+    self[node, default: 0] += delta
+    if delta < 0 && self[node] == 0 {
       self[node] = nil
       return self.isEmpty
     }

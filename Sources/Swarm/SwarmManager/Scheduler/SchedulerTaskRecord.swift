@@ -41,7 +41,7 @@ struct HostPort: Sendable, Equatable {
   var number: UInt32
 
   /// Returns an endpoint's host-mode ports that have a fixed number.
-  static func fixedPortsOpened(by endpoint: Endpoint) -> [HostPort] {
+  static func fixedPortsOpened(by endpoint: ServiceEndpoint) -> [HostPort] {
     if endpoint.ports.isEmpty { return [] }
     return endpoint.ports.filter { $0.mode == .host && $0.publishedPort != 0 }
       .map { HostPort(protocol: $0.protocol, number: $0.publishedPort) }

@@ -15,7 +15,7 @@ struct NodeCandidate: Comparable, Sendable {
 
   /// Ranks a node: by recent failures of the service and spec (from five on), then by the service's tasks, then by
   /// all tasks. Source: moby/swarmkit `scheduler.go` (`nodeLess`).
-  static func computeRank(failures: Int, ofService: Int32, all: Int32) -> UInt64 {
+  static func computeRank(recentFailures failures: Int, serviceTaskCount ofService: Int32, totalTaskCount all: Int32) -> UInt64 {
     let bad = failures >= TaskFailureHistory.limit ? UInt64(min(failures, 0xFFF)) : 0
     return bad << 52 | UInt64(clamping: ofService) << 26 | UInt64(clamping: all)
   }
@@ -49,7 +49,7 @@ struct SpreadDecisionTree {
   init(limit: Int) { self.limit = limit }
 
   /// Returns the leaf for these label values, creating it if needed, and adds `tasks` to each subtree on the path.
-  mutating func findOrCreateLeaf(_ values: [String], counting tasks: Int) -> Int {
+  mutating func findOrCreateLeaf(labelValues values: [String], addingTaskCount tasks: Int) -> Int {
     var part = 0
     subtrees[part].tasks += tasks
     for value in values {
@@ -67,31 +67,31 @@ struct SpreadDecisionTree {
 
   /// Returns whether a leaf can take a candidate node: either the leaf is not full, or the candidate ranks better than
   /// the leaf's worst node.
-  func hasRoom(for candidate: NodeCandidate, in leaf: Int) -> Bool {
+  func hasRoom(for candidate: NodeCandidate, inLeaf leaf: Int) -> Bool {
     subtrees[leaf].candidates.count < limit || candidate.rank < subtrees[leaf].candidates[0].rank
   }
 
   /// Inserts a node into a leaf that has room for it, replacing the worst node if the leaf is full.
-  mutating func insert(_ candidate: NodeCandidate, into leaf: Int) {
+  mutating func insert(_ candidate: NodeCandidate, intoLeaf leaf: Int) {
     let count = subtrees[leaf].candidates.count
     if count < limit {
       subtrees[leaf].candidates.append(candidate)
       if count + 1 == limit { subtrees[leaf].candidates.heapify() }
     } else {
       subtrees[leaf].candidates[0] = candidate
-      subtrees[leaf].candidates.siftDown(0)
+      subtrees[leaf].candidates.siftDown(from: 0)
     }
   }
 
   /// Moves a leaf's candidates out of the tree, so that they can be mutated in place.
-  mutating func takeCandidates(_ leaf: Int) -> [NodeCandidate] {
+  mutating func takeCandidates(fromLeaf leaf: Int) -> [NodeCandidate] {
     var lent: [NodeCandidate] = []
     swap(&lent, &subtrees[leaf].candidates)
     return lent
   }
 
   /// Puts a leaf's candidates back, and marks the leaf as used.
-  mutating func returnCandidates(_ candidates: [NodeCandidate], to leaf: Int) {
+  mutating func returnCandidates(_ candidates: [NodeCandidate], toLeaf leaf: Int) {
     subtrees[leaf].candidates = candidates
     subtrees[leaf].isUsed = true
   }
@@ -100,10 +100,10 @@ struct SpreadDecisionTree {
 extension [NodeCandidate] {
   /// Arranges the array as a heap with the worst node on top.
   fileprivate mutating func heapify() {
-    for start in stride(from: count / 2 - 1, through: 0, by: -1) { siftDown(start) }
+    for start in stride(from: count / 2 - 1, through: 0, by: -1) { siftDown(from: start) }
   }
 
-  fileprivate mutating func siftDown(_ start: Int) {
+  fileprivate mutating func siftDown(from start: Int) {
     let moved = self[start]
     var parent = start
     while 2 * parent + 1 < count {

@@ -133,7 +133,7 @@ struct RollingUpdate: Sendable {
     let state = task.status.state
     if state > .running && config.failureAction != .continue {
       switch phase {
-      case .handingOut, .monitoring: checkFailure(task.id, at: now)
+      case .handingOut, .monitoring: countFailureIfMonitored(of: task.id, at: now)
       case .draining: if !isStopped && createdTasks.contains(task.id) { deferredFailures.append(task.id) }
       case .over: break
       }
@@ -141,7 +141,7 @@ struct RollingUpdate: Sendable {
     guard let worker = awaiting[task.id] else { return }
     switch workers[worker] {
     case .starting(let slot, .awaited): workers[worker] = .starting(slot: slot, .arrived(state))
-    case .coming(let slot): handleNewTaskState(task.id, as: state, for: worker, slot: slot, at: now)
+    case .coming(let slot): handleNewTaskStartedOrEnded(task.id, state: state, workerIndex: worker, slotIndex: slot, at: now)
     case .idle, .taken, .starting, .clearing, .sleeping: break
     }
   }
@@ -152,9 +152,9 @@ struct RollingUpdate: Sendable {
     switch arrival {
     case .notAwaited:
       awaiting[task] = nil
-      startWorkerDelay(worker, at: now)
+      startUpdateDelay(forWorker: worker, at: now)
     case .awaited: workers[worker] = .coming(slot: slot)
-    case .arrived(let state): handleNewTaskState(task, as: state, for: worker, slot: slot, at: now)
+    case .arrived(let state): handleNewTaskStartedOrEnded(task, state: state, workerIndex: worker, slotIndex: slot, at: now)
     }
   }
 
@@ -169,10 +169,10 @@ struct RollingUpdate: Sendable {
     while let step = steps.popFirst() { step.write(to: service.value.id, in: &tx) }
     while !tx.isFull, let worker = writers.popFirst() {
       switch workers[worker] {
-      case .taken(let slot): updateSlot(slot, by: worker, in: &tx, restarts: &restarts, rng: &rng)
+      case .taken(let slot): updateSlot(at: slot, workerIndex: worker, in: &tx, restarts: &restarts, rng: &rng)
       case .clearing(let slot):
         _ = shutDownOldTasks(slots[slot], in: &tx)
-        startWorkerDelay(worker, at: tx.now)
+        startUpdateDelay(forWorker: worker, at: tx.now)
       case .idle, .starting, .coming, .sleeping: break
       }
     }
@@ -188,15 +188,15 @@ struct RollingUpdate: Sendable {
       busyCount += 1
       nextSlot += 1
     }
-    if nextSlot == slots.count { beginDraining(at: now) }
+    if nextSlot == slots.count { beginWaitingForWorkers(at: now) }
   }
 
-  private mutating func beginDraining(at now: Instant) {
+  private mutating func beginWaitingForWorkers(at now: Instant) {
     phase = .draining
-    if busyCount == 0 { finishDraining(at: now) }
+    if busyCount == 0 { finishWaitingForWorkers(at: now) }
   }
 
-  private mutating func finishDraining(at now: Instant) {
+  private mutating func finishWaitingForWorkers(at now: Instant) {
     if isStopped {
       phase = .over
       return
@@ -204,7 +204,7 @@ struct RollingUpdate: Sendable {
     // Otherwise the monitoring would be over before a task that came before the last delay has been watched.
     if config.delay >= monitor { monitor = config.delay + .seconds(1) }
     phase = .monitoring(until: now + (slots.isEmpty ? RollingUpdate.emptyRollbackDuration : monitor))
-    while let task = deferredFailures.popFirst() { checkFailure(task, at: now) }
+    while let task = deferredFailures.popFirst() { countFailureIfMonitored(of: task, at: now) }
   }
 
   private mutating func completeUpdate() {
@@ -216,7 +216,7 @@ struct RollingUpdate: Sendable {
 
   /// Counts an ended task as a failure of this update, at most once, if this update is monitoring it. Takes the
   /// configured failure action if the maximum failure ratio is exceeded.
-  private mutating func checkFailure(_ task: TaskID, at now: Instant) {
+  private mutating func countFailureIfMonitored(of task: TaskID, at now: Instant) {
     guard phase != .over, let entry = createdTasks[task], !failed.contains(task) else { return }
     if let arrived = entry, now - arrived > monitor { return }
     failed.insert(task)
@@ -232,7 +232,7 @@ struct RollingUpdate: Sendable {
       isStopped = true
       steps.append(.rollBack("update rolled back due to failure or early termination of task \(task)"))
     }
-    if phase == .handingOut { return beginDraining(at: now) }
+    if phase == .handingOut { return beginWaitingForWorkers(at: now) }
     if isStopped { phase = .over } else { completeUpdate() }
   }
 
@@ -240,8 +240,8 @@ struct RollingUpdate: Sendable {
 
   /// Advances an update worker whose new task has started or ended. If the task runs and the order is start-first, the
   /// worker stops the old tasks next; otherwise it begins the update delay.
-  private mutating func handleNewTaskState(
-    _ task: TaskID, as state: TaskState, for worker: Int, slot: Int, at now: Instant
+  private mutating func handleNewTaskStartedOrEnded(
+    _ task: TaskID, state: TaskState, workerIndex worker: Int, slotIndex slot: Int, at now: Instant
   ) {
     awaiting[task] = nil
     createdTasks[task] = .some(now)
@@ -249,11 +249,11 @@ struct RollingUpdate: Sendable {
       workers[worker] = .clearing(slot: slot)
       writers.append(worker)
     } else {
-      startWorkerDelay(worker, at: now)
+      startUpdateDelay(forWorker: worker, at: now)
     }
   }
 
-  private mutating func startWorkerDelay(_ worker: Int, at now: Instant) {
+  private mutating func startUpdateDelay(forWorker worker: Int, at now: Instant) {
     if config.delay <= .zero { return releaseWorker(worker, at: now) }
     workers[worker] = .sleeping
     sleepers.set(worker, to: now + config.delay)
@@ -266,7 +266,7 @@ struct RollingUpdate: Sendable {
     case .handingOut:
       idle.append(worker)
       assignSlotsToWorkers(at: now)
-    case .draining: if busyCount == 0 { finishDraining(at: now) }
+    case .draining: if busyCount == 0 { finishWaitingForWorkers(at: now) }
     case .monitoring, .over: break
     }
   }
@@ -274,12 +274,12 @@ struct RollingUpdate: Sendable {
   // MARK: A slot
 
   private mutating func updateSlot(
-    _ slot: Int, by worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG
+    at slot: Int, workerIndex worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG
   ) {
     if let clean = findUpToDateTask(in: slots[slot], store: tx.store) {
-      reuseUpToDateTask(clean, in: slot, by: worker, in: &tx, restarts: &restarts)
+      reuseUpToDateTask(clean, slotIndex: slot, workerIndex: worker, in: &tx, restarts: &restarts)
     } else {
-      replaceSlotTask(slot, by: worker, in: &tx, restarts: &restarts, rng: &rng)
+      replaceTask(inSlot: slot, workerIndex: worker, in: &tx, restarts: &restarts, rng: &rng)
     }
   }
 
@@ -297,26 +297,26 @@ struct RollingUpdate: Sendable {
   }
 
   private mutating func reuseUpToDateTask(
-    _ clean: Shared<SwarmTask>, in slot: Int, by worker: Int, in tx: inout Transaction,
+    _ upToDateTask: Shared<SwarmTask>, slotIndex slot: Int, workerIndex worker: Int, in tx: inout Transaction,
     restarts: inout RestartSupervisor
   ) {
-    let others = slots[slot].filter { $0 !== clean }
-    guard case .stopping(let old) = shutDownOldTasks(others, in: &tx), clean.value.desiredState != .running else {
-      return startWorkerDelay(worker, at: tx.now)
+    let others = slots[slot].filter { $0 !== upToDateTask }
+    guard case .stopping(let old) = shutDownOldTasks(others, in: &tx), upToDateTask.value.desiredState != .running else {
+      return startUpdateDelay(forWorker: worker, at: tx.now)
     }
     workers[worker] = .starting(slot: slot, .notAwaited)
-    awaiting[clean.value.id] = worker
-    restarts.delayStart(of: clean.value, after: .zero, waitingFor: old, at: tx.now)
+    awaiting[upToDateTask.value.id] = worker
+    restarts.delayStart(of: upToDateTask.value, after: .zero, waitingFor: old, at: tx.now)
   }
 
-  private mutating func replaceSlotTask(
-    _ slot: Int, by worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG
+  private mutating func replaceTask(
+    inSlot slot: Int, workerIndex worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG
   ) {
     // Create nothing if the service was removed, or if the old tasks were just shut down or deleted by another
     // component. The worker then continues with the next slot.
     let isStopFirst = config.order == .stopFirst
     guard tx.store.services.contains(service.value.id), !isStopFirst || mayShutDown(slots[slot], in: tx.store) else {
-      return startWorkerDelay(worker, at: tx.now)
+      return startUpdateDelay(forWorker: worker, at: tx.now)
     }
     let first = slots[slot][0].value
     let isGlobal = service.value.spec.value.mode.isGlobal

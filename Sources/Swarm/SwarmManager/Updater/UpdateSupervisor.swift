@@ -17,9 +17,9 @@ struct UpdateSupervisor: Sendable {
   private var deadlines = DeadlineHeap<ServiceID>()
   private var writers = SortedPendingSet<ServiceID>()
 
-  private let behavior: UpdateBehavior
+  private let behavior: RollingUpdateFidelity
 
-  init(_ behavior: UpdateBehavior) { self.behavior = behavior }
+  init(_ behavior: RollingUpdateFidelity) { self.behavior = behavior }
 
   /// The time at which the next update delay or monitoring period ends.
   var nextDeadline: Instant? { deadlines.first?.instant }
@@ -29,25 +29,25 @@ struct UpdateSupervisor: Sendable {
   mutating func updateService(_ service: Shared<Service>, slots: [SlotTasks], in tx: inout Transaction) {
     let id = service.value.id
     if let goal = updates.update(id, { $0.service.value.spec }), goal == service.value.spec { return }
-    cancel(id)
+    cancelUpdate(of: id)
     let state = service.value.updateStatus?.state
     if state == .paused || state == .rollbackPaused { return }
     var dirty = slots.filter { UpdateSupervisor.isSlotOutdated($0, of: service.value, in: tx.store) }
     if behavior == .lifelike {
       // The service's ID is drawn from the lab's seed.
       var rng = SeededRNG(seed: UInt64(bitPattern: tx.now.nanoseconds), label: "update/\(id)")
-      dirty.shuffleLikeGoMap(&rng)
+      dirty.shuffleLikeGoMap(rng: &rng)
     }
     if dirty.isEmpty, behavior == .plain || state != .rollbackStarted {
       if state == .updating || state == .rollbackStarted { UpdateStatusChange.complete.write(to: id, in: &tx) }
       return
     }
     updates[id] = RollingUpdate(of: service, slots: dirty, at: tx.now)
-    rescheduleUpdate(id)
+    rescheduleUpdate(of: id)
   }
 
   /// Cancels a service's update. Replacement tasks with a delayed start are still started.
-  mutating func cancel(_ service: ServiceID) {
+  mutating func cancelUpdate(of service: ServiceID) {
     updates[service] = nil
     deadlines.cancel(service)
     writers.remove(service)
@@ -59,14 +59,14 @@ struct UpdateSupervisor: Sendable {
       updates.contains(id)
     else { return }
     updates[existing: id].handleTaskChanged(new.value, at: now)
-    rescheduleUpdate(id)
+    rescheduleUpdate(of: id)
   }
 
   /// Notifies a service's update that the delayed start of a replacement task has ended.
   mutating func handleDelayedStart(_ replacement: TaskID, of service: ServiceID?, at now: Instant) {
     guard let service, updates.contains(service) else { return }
     updates[existing: service].handleDelayedStart(replacement, at: now)
-    rescheduleUpdate(service)
+    rescheduleUpdate(of: service)
   }
 
   /// Wakes the updates whose delay or monitoring period has expired.
@@ -74,7 +74,7 @@ struct UpdateSupervisor: Sendable {
     while let (_, id) = deadlines.popFirst(upTo: now) {
       if !updates.contains(id) { continue }
       updates[existing: id].handleDeadline(at: now)
-      rescheduleUpdate(id)
+      rescheduleUpdate(of: id)
     }
   }
 
@@ -82,15 +82,15 @@ struct UpdateSupervisor: Sendable {
   mutating func writeChanges(_ tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
     while !tx.isFull, let id = writers.popFirst() {
       updates[existing: id].writeChanges(&tx, restarts: &restarts, rng: &rng)
-      rescheduleUpdate(id)
+      rescheduleUpdate(of: id)
     }
   }
 
   /// Removes a finished update, or else refreshes its deadline and whether it has writes pending.
-  private mutating func rescheduleUpdate(_ id: ServiceID) {
+  private mutating func rescheduleUpdate(of id: ServiceID) {
     guard let (isOver, wantsToWrite, deadline) = updates.update(id, { ($0.isOver, $0.wantsToWrite, $0.nextDeadline) })
     else { return }
-    if isOver { return cancel(id) }
+    if isOver { return cancelUpdate(of: id) }
     if wantsToWrite { writers.insert(id) }
     if deadlines[id] != deadline {
       if let deadline { deadlines.set(id, to: deadline) } else { deadlines.cancel(id) }
@@ -106,7 +106,7 @@ struct UpdateSupervisor: Sendable {
 
 extension [SlotTasks] {
   /// Mimics Go's map iteration: up to eight entries are rotated from a random offset, and more are shuffled.
-  fileprivate mutating func shuffleLikeGoMap(_ rng: inout SeededRNG) {
+  fileprivate mutating func shuffleLikeGoMap(rng: inout SeededRNG) {
     if count > 8 { return rng.shuffle(&self) }
     let start = rng.int(in: 0..<8)
     if start < count { self = Array(self[start...] + self[..<start]) }

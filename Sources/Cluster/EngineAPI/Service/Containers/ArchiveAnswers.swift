@@ -9,69 +9,69 @@ import SwarmNode
 //
 // Source: moby/moby `daemon/archive_unix.go`, `daemon/server/router/container/copy.go`.
 
-extension EngineAnswer {
+extension SimulatedAPIResponse {
   /// Returns the metadata of a path in a container, in a response header.
   static func pathStatResponse(
-    _ name: String, _ path: String, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
-    let files = try containerFiles(of: name, on: &node, at: now)
-    let place = try resolveArchivePath(of: path, in: files, name)
-    return EngineAnswer(status: 200, headers: [place.header])
+    container name: String, path: String, on node: inout SwarmNode, at now: Instant
+  ) throws(APIError) -> SimulatedAPIResponse {
+    let files = try fileTree(ofContainer: name, on: &node, at: now)
+    let place = try resolveArchivePath(path, in: files, containerName: name)
+    return SimulatedAPIResponse(status: 200, headers: [place.header])
   }
 
   /// Returns a path in a container as a tar archive, recursively for a directory.
   static func pathArchiveResponse(
-    _ name: String, _ path: String, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
-    let files = try containerFiles(of: name, on: &node, at: now)
-    let place = try resolveArchivePath(of: path, in: files, name)
+    container name: String, path: String, on node: inout SwarmNode, at now: Instant
+  ) throws(APIError) -> SimulatedAPIResponse {
+    let files = try fileTree(ofContainer: name, on: &node, at: now)
+    let place = try resolveArchivePath(path, in: files, containerName: name)
     var archive = TarArchive()
     let source = place.entry.isLink ? place.path : files.realPath(place.path) ?? place.path
     archive.addRecursively(source, in: files, as: place.name == "/" ? "." : place.name)
-    try emitEvent("archive-path", of: name, on: &node, at: now)
+    try emitEvent("archive-path", forContainer: name, on: &node, at: now)
     let headers = [HTTPHeader("Content-Type", "application/x-tar"), place.header]
-    return EngineAnswer(status: 200, headers: headers, body: DatedBytes(archive.bytes))
+    return SimulatedAPIResponse(status: 200, headers: headers, body: DatePlaceholderBuffer(archive.bytes))
   }
 
   /// Returns a response with a container's whole file system as a tar archive, for `docker export`.
   static func exportContainer(
     _ name: String, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
-    let files = try containerFiles(of: name, on: &node, at: now)
+  ) throws(APIError) -> SimulatedAPIResponse {
+    let files = try fileTree(ofContainer: name, on: &node, at: now)
     var archive = TarArchive()
     for child in (try? files.listDirectory("/")) ?? [] { archive.addRecursively("/" + child, in: files, as: child) }
-    try emitEvent("export", of: name, on: &node, at: now)
-    return EngineAnswer(
-      status: 200, headers: [HTTPHeader("Content-Type", "application/octet-stream")], body: DatedBytes(archive.bytes))
+    try emitEvent("export", forContainer: name, on: &node, at: now)
+    return SimulatedAPIResponse(
+      status: 200, headers: [HTTPHeader("Content-Type", "application/octet-stream")], body: DatePlaceholderBuffer(archive.bytes))
   }
 
   /// Unpacks an archive into a directory of a container.
   static func extractArchive(
-    _ bytes: [UInt8], _ name: String, _ path: String, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
-    let files = try containerFiles(of: name, on: &node, at: now)
-    let place = try resolveArchivePath(of: path, in: files, name)
+    _ bytes: [UInt8], intoContainer name: String, path: String, on node: inout SwarmNode, at now: Instant
+  ) throws(APIError) -> SimulatedAPIResponse {
+    let files = try fileTree(ofContainer: name, on: &node, at: now)
+    let place = try resolveArchivePath(path, in: files, containerName: name)
     if files.entry(place.path)?.isDirectory != true {
       throw APIError(.invalidParameter, "extraction point is not a directory")
     }
-    try checkWritable(files.realPath(place.path) ?? place.path, of: name, on: node)
+    try checkWritable(files.realPath(place.path) ?? place.path, inContainer: name, on: node)
     let archive: TarArchive
     do { archive = try TarArchive.unpack(bytes).archive } catch {
-      throw APIError(.system, (error == .short ? "" : "Error processing tar file(exit status 1): ") + error.message)
+      throw APIError(.system, (error == .truncated ? "" : "Error processing tar file(exit status 1): ") + error.message)
     }
     let root = files.realPath(place.path) ?? place.path
     let refusal = node.changeEngine(at: now) { engine, _ in
-      unpackIntoContainer(archive, at: root, of: name, in: &engine, now)
+      unpackArchive(archive, toPath: root, inContainer: name, engine: &engine, at: now)
     }
     if let refusal { throw refusal }
-    try emitEvent("extract-to-dir", of: name, on: &node, at: now)
+    try emitEvent("extract-to-dir", forContainer: name, on: &node, at: now)
     return .emptyResponse()
   }
 
   /// Throws if the path is in a read-only mount or a read-only root file system.
   ///
   /// Source: moby/moby `daemon/archive_unix.go` (`containerExtractToDir`).
-  private static func checkWritable(_ path: String, of name: String, on node: SwarmNode) throws(APIError) {
+  private static func checkWritable(_ path: String, inContainer name: String, on node: SwarmNode) throws(APIError) {
     let container = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
     let mount = container.mounts.filter { path == $0.target || path.hasPrefix($0.target + "/") }.max {
       $0.target.count < $1.target.count
@@ -84,14 +84,14 @@ extension EngineAnswer {
   }
 
   private static func emitEvent(
-    _ action: String, of name: String, on node: inout SwarmNode, at now: Instant
+    _ action: String, forContainer name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) {
     let id = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)).id }
     node.updateEngine(at: now) { $0.emitEvent(action, of: id, at: now, into: &$1) }
   }
 
-  private static func unpackIntoContainer(
-    _ archive: TarArchive, at root: String, of name: String, in engine: inout Engine, _ now: Instant
+  private static func unpackArchive(
+    _ archive: TarArchive, toPath root: String, inContainer name: String, engine: inout Engine, at now: Instant
   ) -> APIError? {
     do {
       try engine.changeFiles(of: .typed(name), at: now) { files throws(FileError) in
@@ -105,14 +105,14 @@ extension EngineAnswer {
     }
   }
 
-  private static func containerFiles(
-    of name: String, on node: inout SwarmNode, at now: Instant
+  private static func fileTree(
+    ofContainer name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> FileTree {
     try node.callEngine(at: now) { engine, _ throws(EngineError) in try engine.files(of: .typed(name), at: now) }
   }
 
   private static func resolveArchivePath(
-    of path: String, in files: FileTree, _ container: String
+    _ path: String, in files: FileTree, containerName container: String
   ) throws(APIError) -> ArchivePath {
     let absolute = FileTree.normalizedPath("/" + path)
     // A trailing `/` or `/.` follows a symlink to its directory; with `/.`, the directory is named `.`.
@@ -158,7 +158,7 @@ extension TarArchive {
   /// Adds a path from a file tree, recursively, under the given name.
   fileprivate mutating func addRecursively(_ path: String, in files: FileTree, as name: String) {
     guard let entry = files.entryWithoutFollowingLink(path) else { return }
-    add(name, entry)
+    addEntry(at: name, entry: entry)
     if !entry.isDirectory { return }
     for child in (try? files.listDirectory(path)) ?? [] {
       addRecursively(path == "/" ? "/" + child : "\(path)/\(child)", in: files, as: "\(name)/\(child)")

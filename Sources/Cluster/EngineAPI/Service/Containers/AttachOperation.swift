@@ -17,7 +17,7 @@ struct AttachOperation: EngineOperation {
   private let options: AttachOptions
   private let version: APIVersion
   private var container: ContainerID?
-  private var framing = OutputFraming(isRaw: false)
+  private var framing = OutputFrameEncoder(isRaw: false)
   private var detachKeys: DetachKeyScanner?
   private let handshake: [HTTPHeader]?
   private var socket: WebSocket?
@@ -53,7 +53,7 @@ struct AttachOperation: EngineOperation {
       try checkAttachable(known)
       let keys = try DetachKeyScanner(options.detachKeys)
       if known.config.value.tty { detachKeys = keys }
-      framing = OutputFraming(isRaw: known.config.value.tty || socket != nil)
+      framing = OutputFrameEncoder(isRaw: known.config.value.tty || socket != nil)
       if let handshake {
         if handshake.isEmpty { throw APIError(.invalidParameter, "bad websocket handshake") }
         context.hijackConnection(status: 101, headers: handshake)
@@ -61,27 +61,27 @@ struct AttachOperation: EngineOperation {
         let head = framing.hijackResponseHead(upgrades: options.upgrades, for: version)
         context.hijackConnection(status: head.status, headers: head.headers)
       }
-      if options.logs { replayLog(known.id, &context, node) }
+      if options.logs { replayLog(of: known.id, &context, on: node) }
       if !options.stream { return closeConnection(&context) }
       container = try node.callEngine(at: now) { engine, out throws(EngineError) in
-        try engine.attachClient(.id(known.id), at: now, into: &out)
+        try engine.attachClient(to: .id(known.id), at: now, into: &out)
       }
     } catch {
       if socket != nil { return context.respond(.errorResponse(error)) }
-      context.hijackConnection(status: error.status, headers: [HTTPHeader("Content-Type", OutputFraming.raw)])
-      context.sendBody(DatedBytes(error.message + "\r\n"))
+      context.hijackConnection(status: error.status, headers: [HTTPHeader("Content-Type", OutputFrameEncoder.raw)])
+      context.sendBody(DatePlaceholderBuffer(error.message + "\r\n"))
       context.finishStream()
     }
   }
 
   mutating func handleEvent(
-    _ news: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let container else { return }
     let now = context.now
-    switch news {
+    switch operationEvent {
     case .notice(.output(container, let stream, let bytes)):
-      if stream == .output ? options.stdout : options.stderr { sendOutput(bytes, stream, &context) }
+      if stream == .output ? options.stdout : options.stderr { sendOutput(bytes, stream: stream, &context) }
     case .input(let bytes):
       guard let events = socket?.decodeEvents(bytes) else {
         return forwardInput(bytes, to: container, &context, on: &node)
@@ -89,31 +89,31 @@ struct AttachOperation: EngineOperation {
       for event in events {
         switch event {
         case .bytes(let bytes): forwardInput(bytes, to: container, &context, on: &node)
-        case .ping(let bytes): context.sendBody(DatedBytes(WebSocket.encodePongFrame(bytes)))
+        case .ping(let bytes): context.sendBody(DatePlaceholderBuffer(WebSocket.encodePongFrame(bytes)))
         case .closed:
           closeInput(of: container, at: now, on: &node)
           closeConnection(&context)
-          return abandon(at: now, on: &node)
+          return releaseResources(at: now, on: &node)
         }
       }
     case .inputEnded: closeInput(of: container, at: now, on: &node)
     case .notice(.died(container, _)), .notice(.removed(container)), .notice(.startFailed(container, _)):
       closeConnection(&context)
-      abandon(at: context.now, on: &node)
+      releaseResources(at: context.now, on: &node)
     default: break
     }
   }
 
-  private func sendOutput(_ bytes: [UInt8], _ stream: OutputStream, _ context: inout OperationContext) {
+  private func sendOutput(_ bytes: [UInt8], stream: OutputStream, _ context: inout OperationContext) {
     if let socket {
-      context.sendBody(DatedBytes(socket.encodeDataFrame(bytes)))
+      context.sendBody(DatePlaceholderBuffer(socket.encodeDataFrame(bytes)))
     } else {
-      context.sendBody(framing.encodeFrame(bytes, stream))
+      context.sendBody(framing.encodeFrame(bytes, stream: stream))
     }
   }
 
   private func closeConnection(_ context: inout OperationContext) {
-    if socket != nil { context.sendBody(DatedBytes(WebSocket.close)) }
+    if socket != nil { context.sendBody(DatePlaceholderBuffer(WebSocket.close)) }
     context.finishStream()
   }
 
@@ -127,9 +127,9 @@ struct AttachOperation: EngineOperation {
     }
   }
 
-  mutating func abandon(at now: Instant, on node: inout SwarmNode) {
+  mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
     guard let container else { return }
-    node.updateEngine(at: now) { engine, out in engine.detachClient(container, at: now, into: &out) }
+    node.updateEngine(at: now) { engine, out in engine.detachClient(from: container, at: now, into: &out) }
     self.container = nil
   }
 
@@ -140,11 +140,11 @@ struct AttachOperation: EngineOperation {
     let now = context.now
     let typed = detachKeys?.scanInput(bytes) ?? (passed: bytes, isDetached: false)
     node.updateEngine(at: now) { engine, out in
-      try? engine.sendInput(to: .id(container), typed.passed, at: now, into: &out)
+      try? engine.sendInput(to: .id(container), bytes: typed.passed, at: now, into: &out)
     }
     if typed.isDetached {
       closeConnection(&context)
-      abandon(at: now, on: &node)
+      releaseResources(at: now, on: &node)
     }
   }
 
@@ -158,13 +158,13 @@ struct AttachOperation: EngineOperation {
     }
   }
 
-  private func replayLog(_ id: ContainerID, _ context: inout OperationContext, _ node: SwarmNode) {
+  private func replayLog(of id: ContainerID, _ context: inout OperationContext, on node: SwarmNode) {
     var selection = LogSelection()
     selection.output = options.stdout
     selection.error = options.stderr
     // A log that cannot be read is not replayed.
-    for line in (try? node.engine.readLog(of: .id(id), selection).lines) ?? [] {
-      sendOutput(Array((line.text + (line.isWhole ? "\n" : "")).utf8), line.stream, &context)
+    for line in (try? node.engine.readLog(of: .id(id), selection: selection).lines) ?? [] {
+      sendOutput(Array((line.text + (line.isWhole ? "\n" : "")).utf8), stream: line.stream, &context)
     }
   }
 }

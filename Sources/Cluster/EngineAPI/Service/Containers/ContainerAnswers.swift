@@ -8,12 +8,12 @@ import Workloads
 // Container requests that are answered immediately. Source: moby/moby `daemon/create.go`, `list.go`, `inspect.go`,
 // `top_unix.go`, `changes.go`, `update.go`, `prune.go`.
 
-extension EngineAnswer {
+extension SimulatedAPIResponse {
   static func createContainer(
-    _ name: String, _ json: JSON, for version: APIVersion, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
+    named name: String, body json: JSON, for version: APIVersion, on node: inout SwarmNode, at now: Instant
+  ) throws(APIError) -> SimulatedAPIResponse {
     let creation: ContainerCreateRequest
-    do { creation = try ContainerCreateRequest(name: name, json, for: version) } catch { throw APIError(error) }
+    do { creation = try ContainerCreateRequest(name: name, body: json, for: version) } catch { throw APIError(error) }
     try creation.validateSettings(on: node.engine)
     let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
       try engine.createContainer(creation.spec, at: now, into: &out)
@@ -26,31 +26,31 @@ extension EngineAnswer {
     }
   }
 
-  static func listContainers(_ request: ContainerListOptions, _ engine: Engine, at now: Instant) throws(APIError)
-    -> EngineAnswer
+  static func listContainers(_ options: ContainerListOptions, on engine: Engine, at now: Instant) throws(APIError)
+    -> SimulatedAPIResponse
   {
-    let containers = try ContainerListSelector(request, engine).containers
+    let containers = try ContainerListSelector(options, engine).containers
     return .jsonResponse { writer in
       writer.array(containers) { writer, container in
-        let view = ContainerView(container: container, engine: engine, now: now)
-        writer.writeContainerSummary(view, sizes: request.withSize ? engine.diskSizes(of: container) : nil)
+        let view = ContainerResponseModel(container: container, engine: engine, now: now)
+        writer.writeContainerSummary(view, sizes: options.withSize ? engine.diskSizes(of: container) : nil)
       }
     }
   }
 
   static func inspectContainer(
-    _ name: String, _ withSize: Bool, _ engine: Engine, at now: Instant, for version: APIVersion
-  ) throws(APIError) -> EngineAnswer {
+    _ name: String, withSize: Bool, on engine: Engine, at now: Instant, for version: APIVersion
+  ) throws(APIError) -> SimulatedAPIResponse {
     let container = try withAPIError { () throws(EngineError) in try engine.container(.typed(name)) }
-    var view = ContainerView(container: container, engine: engine, now: now)
+    var view = ContainerResponseModel(container: container, engine: engine, now: now)
     view.hasShortAlias = version < APIVersion("1.45")
     return .jsonResponse { $0.writeContainer(view, sizes: withSize ? engine.diskSizes(of: container) : nil) }
   }
 
   /// Lists a container's processes, with the `ps` columns that `arguments` select.
   static func listProcesses(
-    _ name: String, _ arguments: String, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
+    inContainer name: String, psArguments arguments: String, on node: inout SwarmNode, at now: Instant
+  ) throws(APIError) -> SimulatedAPIResponse {
     let container = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
     switch container.state.status {
     case .running, .paused: break
@@ -64,7 +64,7 @@ extension EngineAnswer {
       writer.object { writer in
         writer.field("Processes") { writer in
           writer.array(rows) { writer, row in
-            writer.array(columns) { $0.writeProcessCell($1, of: row, under: container.state.pid) }
+            writer.array(columns) { $0.writeProcessCell($1, of: row, firstPID: container.state.pid) }
           }
         }
         writer.field("Titles", columns.map(\.rawValue))
@@ -73,8 +73,8 @@ extension EngineAnswer {
   }
 
   static func listFileChanges(
-    _ name: String, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
+    inContainer name: String, on node: inout SwarmNode, at now: Instant
+  ) throws(APIError) -> SimulatedAPIResponse {
     let changes = try node.callEngine(at: now) { engine, _ throws(EngineError) in
       try engine.fileChanges(of: .typed(name), at: now)
     }
@@ -91,11 +91,11 @@ extension EngineAnswer {
 
   /// Updates a container's limits and restart policy. Omitted settings are left unchanged.
   static func updateContainer(
-    _ name: String, _ json: JSON, for version: APIVersion, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
+    _ name: String, body json: JSON, for version: APIVersion, on node: inout SwarmNode, at now: Instant
+  ) throws(APIError) -> SimulatedAPIResponse {
     let (wanted, warnings): (HostConfig, [String])
     do throws(JSONDecodingError) {
-      let fields = try JSONObjectDecoder(json, "container.UpdateConfig")
+      let fields = try JSONObjectDecoder(json, goType: "container.UpdateConfig")
       try fields.checkMachineLimits()
       wanted = try HostConfig(fields)
       warnings = try fields.blockIOWeightWarnings()
@@ -115,17 +115,17 @@ extension EngineAnswer {
         if hasPolicy { host.restartPolicy = wanted.restartPolicy }
       }
     }
-    return .jsonResponse { writer in writer.object { $0.writeFieldOrNull("Warnings", warnings) } }
+    return .jsonResponse { writer in writer.object { $0.writeFieldOrNull("Warnings", strings: warnings) } }
   }
 
   static func pruneContainers(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
+  ) throws(APIError) -> SimulatedAPIResponse {
     try filters.validateNames("label", "label!", "until")
     let until = try filters.parseUntil(at: now)
     let admitted = node.engine.containers.filter { container in
       !container.state.isRunning && until.map { container.created < $0 } ?? true
-        && filters.matchesLabels("label", container.labels) && filters.passesNegatedLabelFilter(container.labels)
+        && filters.matchesLabels(filter: "label", labels: container.labels) && filters.passesNegatedLabelFilter(container.labels)
     }
     var removed: [String] = []
     var reclaimed: UInt64 = 0
@@ -141,7 +141,7 @@ extension EngineAnswer {
     }
     return .jsonResponse { writer in
       writer.object { writer in
-        writer.writeFieldOrNull("ContainersDeleted", removed)
+        writer.writeFieldOrNull("ContainersDeleted", strings: removed)
         writer.field("SpaceReclaimed", reclaimed)
       }
     }
@@ -170,19 +170,19 @@ extension Engine {
 extension HostConfig {
   /// Copies the non-zero resource limits of `other`.
   fileprivate mutating func mergeLimits(of other: HostConfig) {
-    func merge<Value: Equatable>(_ path: WritableKeyPath<HostConfig, Value>, unless blank: Value) {
+    func copyField<Value: Equatable>(_ path: WritableKeyPath<HostConfig, Value>, unlessEqualTo blank: Value) {
       if other[keyPath: path] != blank { self[keyPath: path] = other[keyPath: path] }
     }
-    merge(\.cpuShares, unless: 0)
-    merge(\.memory, unless: 0)
-    merge(\.nanoCPUs, unless: 0)
-    merge(\.memoryReservation, unless: 0)
-    merge(\.memorySwap, unless: 0)
-    merge(\.cpuPeriod, unless: 0)
-    merge(\.cpuQuota, unless: 0)
-    merge(\.cpusetCpus, unless: "")
-    merge(\.cpusetMems, unless: "")
-    merge(\.pidsLimit, unless: nil)
+    copyField(\.cpuShares, unlessEqualTo: 0)
+    copyField(\.memory, unlessEqualTo: 0)
+    copyField(\.nanoCPUs, unlessEqualTo: 0)
+    copyField(\.memoryReservation, unlessEqualTo: 0)
+    copyField(\.memorySwap, unlessEqualTo: 0)
+    copyField(\.cpuPeriod, unlessEqualTo: 0)
+    copyField(\.cpuQuota, unlessEqualTo: 0)
+    copyField(\.cpusetCpus, unlessEqualTo: "")
+    copyField(\.cpusetMems, unlessEqualTo: "")
+    copyField(\.pidsLimit, unlessEqualTo: nil)
   }
 }
 
@@ -256,21 +256,21 @@ enum ProcessColumn: String {
 
 extension JSONWriter {
   /// Writes one `ps` column of a process. Values that only a real kernel would know are invented.
-  fileprivate mutating func writeProcessCell(_ column: ProcessColumn, of row: ProcessRow, under first: Int) {
+  fileprivate mutating func writeProcessCell(_ column: ProcessColumn, of row: ProcessRow, firstPID first: Int) {
     switch column {
-    case .user, .uid: string(row.machineUser)
-    case .pid: string(String(row.pid))
+    case .user, .uid: writeString(row.machineUser)
+    case .pid: writeString(String(row.pid))
     // The parent of the container's first process is the containerd shim.
-    case .parent: string(String(row.pid == first ? first - 35 : first))
-    case .load: string("0")
-    case .cpu, .memory: string("0.0")
-    case .virtualSize: string("4440")
-    case .residentSize: string("1664")
-    case .terminal: string("?")
-    case .state: string(row.pid == first ? "Ss" : "S")
-    case .begun, .start: date(row.started, as: .quotedClock)
-    case .time: string("00:00:00")
-    case .cmd, .command: string(row.command)
+    case .parent: writeString(String(row.pid == first ? first - 35 : first))
+    case .load: writeString("0")
+    case .cpu, .memory: writeString("0.0")
+    case .virtualSize: writeString("4440")
+    case .residentSize: writeString("1664")
+    case .terminal: writeString("?")
+    case .state: writeString(row.pid == first ? "Ss" : "S")
+    case .begun, .start: writeDate(row.started, as: .quotedClock)
+    case .time: writeString("00:00:00")
+    case .cmd, .command: writeString(row.command)
     }
   }
 }

@@ -10,16 +10,16 @@ extension ContainerCall {
     for version: APIVersion, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> APICallOutcome {
     switch self {
-    case .list(let request): return .answer(try .listContainers(request, node.engine, at: now))
+    case .list(let request): return .answer(try .listContainers(request, on: node.engine, at: now))
     case .create(let name, let platform, let config):
       let wanted = version < APIVersion("1.41") ? "" : platform
-      try ImagePlatform.checkPlatformMatches(wanted, of: config.field("Image").string ?? "", on: node.engine)
-      return .answer(try .createContainer(name, config, for: version, on: &node, at: now))
+      try ImagePlatformParser.checkPlatformMatches(wanted, imageName: config.field("Image").string ?? "", on: node.engine)
+      return .answer(try .createContainer(named: name, body: config, for: version, on: &node, at: now))
     case .inspect(let name, let withSize):
-      return .answer(try .inspectContainer(name, withSize, node.engine, at: now, for: version))
+      return .answer(try .inspectContainer(name, withSize: withSize, on: node.engine, at: now, for: version))
     case .logs(let name, let options): return .operation(LogsOperation(name, options, for: version))
-    case .top(let name, let arguments): return .answer(try .listProcesses(name, arguments, on: &node, at: now))
-    case .changes(let name): return .answer(try .listFileChanges(name, on: &node, at: now))
+    case .top(let name, let arguments): return .answer(try .listProcesses(inContainer: name, psArguments: arguments, on: &node, at: now))
+    case .changes(let name): return .answer(try .listFileChanges(inContainer: name, on: &node, at: now))
     case .stats(let name, let isStream, let isOneShot):
       return .operation(StatsOperation(name, isStream: isStream, isOneShot: isOneShot))
     case .start(let name): return .operation(ContainerLifecycleOperation(.start, name))
@@ -34,7 +34,7 @@ extension ContainerCall {
       return .operation(AttachOperation(name, options, overWebSocket: handshake, for: version))
     case .remove(let name, let force, let volumes, let link):
       if link {
-        try node.callEngine(at: now) { engine, _ throws(EngineError) in try engine.removeLink(name) }
+        try node.callEngine(at: now) { engine, _ throws(EngineError) in try engine.removeLink(named: name) }
         return .answer(.emptyResponse(204))
       }
       return .operation(ContainerLifecycleOperation(.remove(force: force, volumes: volumes), name))
@@ -60,16 +60,16 @@ extension ContainerCall {
       node.updateEngine(at: now) { $0.emitEvent("resize", of: container.id, attributes: size, at: now, into: &$1) }
       return .answer(.emptyResponse())
     case .update(let name, let config):
-      return .answer(try .updateContainer(name, config, for: version, on: &node, at: now))
+      return .answer(try .updateContainer(name, body: config, for: version, on: &node, at: now))
     case .exec(let name, let config):
       if (try? DetachKeyScanner(config.detachKeys)) == nil {
         throw APIError(.system, "Invalid escape keys (\(config.detachKeys)) provided")
       }
       return .operation(ExecCreateOperation(container: name, spec: ExecSpec(config)))
-    case .statPath(let name, let path): return .answer(try .pathStatResponse(name, path, on: &node, at: now))
-    case .getArchive(let name, let path): return .answer(try .pathArchiveResponse(name, path, on: &node, at: now))
+    case .statPath(let name, let path): return .answer(try .pathStatResponse(container: name, path: path, on: &node, at: now))
+    case .getArchive(let name, let path): return .answer(try .pathArchiveResponse(container: name, path: path, on: &node, at: now))
     case .putArchive(let name, let path, let archive):
-      return .answer(try .extractArchive(archive, name, path, on: &node, at: now))
+      return .answer(try .extractArchive(archive, intoContainer: name, path: path, on: &node, at: now))
     case .export(let name): return .answer(try .exportContainer(name, on: &node, at: now))
     case .prune(let filters): return .answer(try .pruneContainers(filters, on: &node, at: now))
     }
@@ -114,7 +114,7 @@ extension JSONWriter {
     object { writer in
       writer.field("ID", exec.id.description)
       writer.field("Running", exec.isRunning)
-      if let code = exec.exitCode { writer.field("ExitCode", Int(code)) } else { writer.null("ExitCode") }
+      if let code = exec.exitCode { writer.field("ExitCode", Int(code)) } else { writer.writeNullField("ExitCode") }
       writer.object("ProcessConfig") { writer in
         writer.field("tty", exec.spec.tty)
         writer.field("entrypoint", exec.spec.command.first ?? "")

@@ -22,7 +22,7 @@ extension JSONObjectDecoder {
     if shares < 0 { throw .malformed("invalid CPU shares (\(shares)): value must be a positive integer") }
     for (key, name) in [("CpusetCpus", "cpus"), ("CpusetMems", "mems")] {
       let text = try decodeString(key)
-      guard let last = JSONObjectDecoder.highestNumber(in: text) else {
+      guard let last = JSONObjectDecoder.highestNumber(inCPUSet: text) else {
         throw .malformed("Invalid value \(text) for cpuset \(name): invalid format: \(text)")
       }
       if last > 8_192 {
@@ -36,7 +36,7 @@ extension JSONObjectDecoder {
   }
 
   /// Returns the highest number in a cpuset list such as `0-2,7`; 0 if the list is empty, nil if it is invalid.
-  private static func highestNumber(in text: String) -> Int? {
+  private static func highestNumber(inCPUSet text: String) -> Int? {
     if text.isEmpty { return 0 }
     var last = 0
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
@@ -109,24 +109,24 @@ extension HostConfig {
   /// Returns an error message if the requested limits conflict with the container's current ones.
   ///
   /// Source: moby/moby `container/container_unix.go` (`UpdateContainer`).
-  func conflictMessage(updatedWith asked: HostConfig) -> String? {
-    if asked.nanoCPUs > 0, cpuPeriod > 0 {
+  func conflictMessage(updatedWith requested: HostConfig) -> String? {
+    if requested.nanoCPUs > 0, cpuPeriod > 0 {
       return "Conflicting options: Nano CPUs cannot be updated as CPU Period has already been set"
     }
-    if asked.nanoCPUs > 0, cpuQuota > 0 {
+    if requested.nanoCPUs > 0, cpuQuota > 0 {
       return "Conflicting options: Nano CPUs cannot be updated as CPU Quota has already been set"
     }
-    if asked.cpuPeriod > 0, nanoCPUs > 0 {
+    if requested.cpuPeriod > 0, nanoCPUs > 0 {
       return "Conflicting options: CPU Period cannot be updated as NanoCPUs has already been set"
     }
-    if asked.cpuQuota > 0, nanoCPUs > 0 {
+    if requested.cpuQuota > 0, nanoCPUs > 0 {
       return "Conflicting options: CPU Quota cannot be updated as NanoCPUs has already been set"
     }
     // A container without a limit has none for memory and swap together, which counts as 0.
-    if asked.memory != 0, asked.memorySwap == 0, asked.memory > memorySwap {
+    if requested.memory != 0, requested.memorySwap == 0, requested.memory > memorySwap {
       return "Memory limit should be smaller than already set memoryswap limit, update the memoryswap at the same time"
     }
-    if autoRemove, asked.restartPolicy.name != .no {
+    if autoRemove, requested.restartPolicy.name != .no {
       return "Restart policy cannot be updated because AutoRemove is enabled for the container"
     }
     return nil

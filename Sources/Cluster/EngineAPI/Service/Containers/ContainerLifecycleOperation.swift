@@ -33,7 +33,7 @@ struct ContainerLifecycleOperation: EngineOperation {
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
-    let key = ContainerKey.typed(name)
+    let key = ContainerReference.typed(name)
     let now = context.now
     do throws(APIError) {
       // The signal is validated before the container is looked up.
@@ -45,12 +45,12 @@ struct ContainerLifecycleOperation: EngineOperation {
         throw APIError(error.cause, "cannot kill container: \(name): \(error.message)")
       }
       switch change {
-      case .start: try startOrAttach(&context, on: &node)
+      case .start: try attachNetworksThenStart(&context, on: &node)
       case .stop(let signal, let seconds):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.stopContainer(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
         }
-      case .restart(let signal, let seconds) where try needsReattachment(node):
+      case .restart(let signal, let seconds) where try needsNetworkReattachment(on: node):
         isRestartingInTwoSteps = true
         try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.stopContainer(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
@@ -77,12 +77,12 @@ struct ContainerLifecycleOperation: EngineOperation {
   var nextDeadline: Instant? { attaching?.nextDeadline }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    if attaching != nil { return resumeAttaching(event, &context, on: &node) }
-    guard case .notice(let notice) = event, let container else { return }
+    if attaching != nil { return resumeAttachingNetworks(after: operationEvent, &context, on: &node) }
+    guard case .notice(let notice) = operationEvent, let container else { return }
     if isRestartingInTwoSteps, case .stopped(container) = notice {
-      do throws(APIError) { try startOrAttach(&context, on: &node) } catch { context.respond(.errorResponse(error)) }
+      do throws(APIError) { try attachNetworksThenStart(&context, on: &node) } catch { context.respond(.errorResponse(error)) }
       return
     }
     switch (change, notice) {
@@ -103,21 +103,21 @@ struct ContainerLifecycleOperation: EngineOperation {
 
 extension ContainerLifecycleOperation {
   /// Returns whether the container is running and has swarm network attachments, which it loses when it stops.
-  private func needsReattachment(_ node: SwarmNode) throws(APIError) -> Bool {
+  private func needsNetworkReattachment(on node: SwarmNode) throws(APIError) -> Bool {
     guard let known = container.flatMap({ node.engine.container($0) }), known.task == nil else { return false }
     return known.state.isRunning && !known.host.value.autoRemove
       && known.endpoints.contains { node.engine.network($0.network)?.hasSwarmAddresses == true }
   }
 
   /// Starts the container, after first attaching it to any swarm networks that it needs.
-  private mutating func startOrAttach(
+  private mutating func attachNetworksThenStart(
     _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(APIError) {
     guard let container, let known = node.engine.container(container) else { return }
     let now = context.now
     let isRestart = isRestartingInTwoSteps
-    if let next = SwarmNetworkAttacher.pendingNetwork(of: known, on: node, settled: attachedNetworks) {
-      attaching = SwarmNetworkAttacher(container, to: next.name, asking: next.address, at: now)
+    if let next = SwarmNetworkAttacher.firstUnattachedNetwork(of: known, on: node, alreadyAttached: attachedNetworks) {
+      attaching = SwarmNetworkAttacher(container, to: next.name, requestedAddress: next.address, at: now)
       attaching?.requestAttachment(context.id, on: &node, at: now)
       return
     }
@@ -126,8 +126,8 @@ extension ContainerLifecycleOperation {
     }
   }
 
-  private mutating func resumeAttaching(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+  private mutating func resumeAttachingNetworks(
+    after event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     switch attaching?.handleEvent(event, context, on: &node) {
     case .pending, nil: return
@@ -147,7 +147,7 @@ extension ContainerLifecycleOperation {
         try node.callEngine(at: context.now) { engine, _ throws(EngineError) in
           try engine.assignAddress(address, to: .id(place.container), on: place.network)
         }
-        try startOrAttach(&context, on: &node)
+        try attachNetworksThenStart(&context, on: &node)
       } catch {
         node.releaseAttachments(of: place.container, at: context.now)
         context.respond(.errorResponse(error))

@@ -27,21 +27,21 @@ struct ContainerListSelector {
       case .success(let code): codes.append(Int32(truncatingIfNeeded: code))
       case .failure(let failure):
         throw APIError(
-          .invalidParameter, "invalid filter 'exited=\(text)': \(failure.goErrorMessage(of: "Atoi", text))")
+          .invalidParameter, "invalid filter 'exited=\(text)': \(failure.goErrorMessage(functionName: "Atoi", input: text))")
       }
     }
     exitCodes = codes
     ancestors = filters["ancestor"].compactMap { try? engine.findImage($0).id }
-    before = try ContainerListSelector.findContainerID(filters["before"].last, engine)
-    since = try ContainerListSelector.findContainerID(filters["since"].last, engine)
-    for name in ["expose", "publish"] { try ContainerListSelector.validatePortFilter(filters[name], name) }
+    before = try ContainerListSelector.findContainerID(named: filters["before"].last, on: engine)
+    since = try ContainerListSelector.findContainerID(named: filters["since"].last, on: engine)
+    for name in ["expose", "publish"] { try ContainerListSelector.validatePortFilter(values: filters[name], filterName: name) }
     if let text = filters["is-task"].first, !["true", "1", "false", "0"].contains(text) {
       throw APIError(.invalidParameter, "invalid filter 'is-task=[\(text)]'")
     }
   }
 
   /// Rejects filter values that are not a port or a port range.
-  private static func validatePortFilter(_ texts: [String], _ name: String) throws(APIError) {
+  private static func validatePortFilter(values texts: [String], filterName name: String) throws(APIError) {
     for text in texts {
       for end in text.prefix(while: { $0 != "/" }).split(separator: "-", omittingEmptySubsequences: false) {
         let failure: GoNumberParser.ParseError
@@ -51,13 +51,13 @@ struct ContainerListSelector {
         case .failure(let found): failure = found
         }
         throw APIError(
-          .system, "error while looking up for \(name) \(text): \(failure.goErrorMessage(of: "ParseUint", String(end)))"
+          .system, "error while looking up for \(name) \(text): \(failure.goErrorMessage(functionName: "ParseUint", input: String(end)))"
         )
       }
     }
   }
 
-  private static func findContainerID(_ name: String?, _ engine: Engine) throws(APIError) -> ContainerID? {
+  private static func findContainerID(named name: String?, on engine: Engine) throws(APIError) -> ContainerID? {
     guard let name else { return nil }
     return try withAPIError { () throws(EngineError) in try engine.container(.typed(name)).id }
   }
@@ -81,19 +81,19 @@ struct ContainerListSelector {
   private func matchesFilters(_ container: Container) -> Bool {
     let showsAll = request.all || request.limit > 0 || filters.contains("status")
     if !container.state.isRunning && !showsAll { return false }
-    return filters.matchesExactly("status", container.state.status.text)
-      && filters.matchesExactly("health", container.health?.status.text ?? "none")
-      && filters.matches("id", container.id.description) && matchesName(container) && matchesExitCode(container)
+    return filters.matchesExactly(filter: "status", text: container.state.status.text)
+      && filters.matchesExactly(filter: "health", text: container.health?.status.text ?? "none")
+      && filters.matches(filter: "id", text: container.id.description) && matchesName(container) && matchesExitCode(container)
       && (!filters.contains("ancestor") || ancestors.contains(container.image))
-      && filters.matchesLabels("label", container.labels) && matchesNetwork(container) && matchesVolume(container)
-      && matchesPorts("expose", container.config.value.exposedPorts)
+      && filters.matchesLabels(filter: "label", labels: container.labels) && matchesNetwork(container) && matchesVolume(container)
+      && matchesPorts(filter: "expose", ports: container.config.value.exposedPorts)
       && matchesPorts(
-        "publish", container.boundPorts.map { ContainerPort($0.hostPort, $0.port.transport) })
+        filter: "publish", ports: container.boundPorts.map { ContainerPort($0.hostPort, $0.port.transport) })
       && matchesIsTaskFilter(container)
   }
 
   private func matchesName(_ container: Container) -> Bool {
-    filters.matches("name", container.name) || filters.matches("name", "/" + container.name)
+    filters.matches(filter: "name", text: container.name) || filters.matches(filter: "name", text: "/" + container.name)
   }
 
   private func matchesExitCode(_ container: Container) -> Bool {
@@ -104,7 +104,7 @@ struct ContainerListSelector {
   private func matchesNetwork(_ container: Container) -> Bool {
     let wanted = filters["network"]
     if wanted.isEmpty { return true }
-    return ContainerView(container: container, engine: engine, now: .zero).networkEndpoints.contains {
+    return ContainerResponseModel(container: container, engine: engine, now: .zero).networkEndpoints.contains {
       networkEndpoint in
       wanted.contains { $0 == networkEndpoint.name || networkEndpoint.networkID.hasPrefix($0) }
     }
@@ -121,7 +121,7 @@ struct ContainerListSelector {
   }
 
   /// Returns whether the ports match the named filter, whose values are ports (`80`, `80/udp`) or ranges (`8000-8080`).
-  private func matchesPorts(_ name: String, _ ports: [ContainerPort]) -> Bool {
+  private func matchesPorts(filter name: String, ports: [ContainerPort]) -> Bool {
     let wanted = filters[name]
     return wanted.isEmpty
       || wanted.contains { text in

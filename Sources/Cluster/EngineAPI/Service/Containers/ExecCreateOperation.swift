@@ -16,7 +16,7 @@ struct ExecCreateOperation: EngineOperation {
     let now = context.now
     do throws(APIError) {
       let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
-        try engine.createExec(in: .typed(container), spec, at: now, into: &out)
+        try engine.createExec(in: .typed(container), spec: spec, at: now, into: &out)
       }
       context.respond(.jsonResponse(201) { $0.object { $0.field("Id", id.description) } })
     } catch {
@@ -24,7 +24,7 @@ struct ExecCreateOperation: EngineOperation {
     }
   }
 
-  func handleEvent(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+  func handleEvent(_ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
     begin(&context, on: &node)
   }
 }

@@ -14,7 +14,7 @@ struct ExecStartOperation: EngineOperation {
   private let isDetached: Bool
   private let upgrades: Bool
   private let version: APIVersion
-  private let framing: OutputFraming
+  private let framing: OutputFrameEncoder
   private var exec: ExecID?
   private var takesInput = false
   /// The detach sequence, if the process has a terminal.
@@ -25,7 +25,7 @@ struct ExecStartOperation: EngineOperation {
     self.version = version
     isDetached = detach
     self.upgrades = upgrades
-    framing = OutputFraming(isRaw: tty)
+    framing = OutputFrameEncoder(isRaw: tty)
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
@@ -49,7 +49,7 @@ struct ExecStartOperation: EngineOperation {
           context.respond(.errorResponse(APIError(error)))
         } else {
           hijackConnection(&context)
-          context.sendBody(framing.encodeFrame(Array((error.message + "\r\n").utf8), .output))
+          context.sendBody(framing.encodeFrame(Array((error.message + "\r\n").utf8), stream: .output))
           context.finishStream()
         }
       default: context.respond(.errorResponse(APIError(error)))
@@ -58,17 +58,17 @@ struct ExecStartOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let exec else { return }
     let text = text
     let now = context.now
-    switch event {
+    switch operationEvent {
     case .input(let bytes):
       let typed = detachKeys?.scanInput(bytes) ?? (passed: bytes, isDetached: false)
       node.updateEngine(at: now) { engine, out in
         // The process that reads the input may already have exited.
-        if takesInput { try? engine.sendInput(toExec: text, typed.passed, at: now, into: &out) }
+        if takesInput { try? engine.sendInput(toExec: text, bytes: typed.passed, at: now, into: &out) }
       }
       if typed.isDetached { context.finishStream() }
     case .inputEnded:
@@ -79,7 +79,7 @@ struct ExecStartOperation: EngineOperation {
     case .notice(.execOutput(exec, _, let bytes)) where isDetached:
       // The only output of a detached exec is the reason why it could not start.
       context.respond(.errorResponse(APIError(.invalidParameter, String(decoding: bytes.dropLast(2), as: UTF8.self))))
-    case .notice(.execOutput(exec, let stream, let bytes)): context.sendBody(framing.encodeFrame(bytes, stream))
+    case .notice(.execOutput(exec, let stream, let bytes)): context.sendBody(framing.encodeFrame(bytes, stream: stream))
     case .notice(.execEnded(exec, _)):
       if isDetached { context.respond(.emptyResponse()) } else { context.finishStream() }
     default: break
@@ -89,6 +89,6 @@ struct ExecStartOperation: EngineOperation {
   /// Hijacks the connection. Unlike attach, exec also sends the engine's common headers, after the stream headers.
   private func hijackConnection(_ context: inout OperationContext) {
     let head = framing.hijackResponseHead(upgrades: upgrades, for: version)
-    context.hijackConnection(status: head.status, headers: head.headers + EngineAnswer(status: head.status).headers)
+    context.hijackConnection(status: head.status, headers: head.headers + SimulatedAPIResponse(status: head.status).headers)
   }
 }

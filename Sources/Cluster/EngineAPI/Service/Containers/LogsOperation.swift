@@ -18,7 +18,7 @@ struct LogsOperation: EngineOperation {
   /// The container whose log is being sent, while more lines may follow.
   private var container: ContainerID?
   private var isFollowing = false
-  private var framing = OutputFraming(isRaw: false)
+  private var framing = OutputFrameEncoder(isRaw: false)
   private var selection = LogSelection()
   /// The indices of the log lines that have not been sent yet.
   private var unsentLines = 0..<0
@@ -46,18 +46,18 @@ struct LogsOperation: EngineOperation {
     selection.until = options.until
     do throws(APIError) {
       let selection = selection
-      let key = ContainerKey.typed(name)
+      let key = ContainerReference.typed(name)
       let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
-      unsentLines = try withAPIError { () throws(EngineError) in try node.engine.logRange(of: key, selection) }
-      framing = OutputFraming(isRaw: known.config.value.tty)
+      unsentLines = try withAPIError { () throws(EngineError) in try node.engine.logRange(of: key, selection: selection) }
+      framing = OutputFrameEncoder(isRaw: known.config.value.tty)
       if options.details { attributes = node.engine.logAttributes(of: known.id) }
       context.beginStream(headers: [framing.contentType(for: version)])
       container = known.id
-      sendBatch(&context, node)
+      sendNextBatchOfLines(&context, on: node)
       let isOver = options.until.map { $0 <= context.now } ?? false
       if options.follow && known.state.isRunning && !isOver {
         isFollowing = true
-        node.updateEngine(at: context.now) { engine, _ in engine.followLog(of: known.id) }
+        node.updateEngine(at: context.now) { engine, _ in engine.addLogFollower(of: known.id) }
       } else if unsentLines.isEmpty {
         context.finishStream()
       }
@@ -67,36 +67,36 @@ struct LogsOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let container else { return }
-    switch event {
-    case .due where !unsentLines.isEmpty: sendBatch(&context, node)
+    switch operationEvent {
+    case .due where !unsentLines.isEmpty: sendNextBatchOfLines(&context, on: node)
     case .notice(.logged(container)) where isFollowing:
-      queueNewLines(node)
-      sendBatch(&context, node)
+      queueNewLines(from: node)
+      sendNextBatchOfLines(&context, on: node)
       return
     case .notice(.died(container, _)) where isFollowing, .notice(.removed(container)) where isFollowing, .due:
-      queueNewLines(node)
-      sendBatch(&context, node)
-      abandon(at: context.now, on: &node)
+      queueNewLines(from: node)
+      sendNextBatchOfLines(&context, on: node)
+      releaseResources(at: context.now, on: &node)
     default: return
     }
     if !isFollowing && unsentLines.isEmpty { context.finishStream() }
   }
 
-  mutating func abandon(at now: Instant, on node: inout SwarmNode) {
+  mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
     guard let container, isFollowing else { return }
-    node.updateEngine(at: now) { engine, _ in engine.unfollowLog(of: container) }
+    node.updateEngine(at: now) { engine, _ in engine.removeLogFollower(of: container) }
     isFollowing = false
   }
 
-  private mutating func queueNewLines(_ node: SwarmNode) {
+  private mutating func queueNewLines(from node: SwarmNode) {
     guard let container else { return }
-    unsentLines = unsentLines.lowerBound..<max(unsentLines.lowerBound, node.engine.logEnd(of: container))
+    unsentLines = unsentLines.lowerBound..<max(unsentLines.lowerBound, node.engine.nextLogLineNumber(of: container))
   }
 
-  private mutating func sendBatch(_ context: inout OperationContext, _ node: SwarmNode) {
+  private mutating func sendNextBatchOfLines(_ context: inout OperationContext, on node: SwarmNode) {
     guard let container else { return }
     let piece = unsentLines.prefix(LogsOperation.batchSize)
     unsentLines = piece.upperBound..<unsentLines.upperBound
@@ -104,13 +104,13 @@ struct LogsOperation: EngineOperation {
   }
 
   private func sendLines(_ lines: [LogLine], _ context: inout OperationContext) {
-    var bytes = DatedBytes()
+    var bytes = DatePlaceholderBuffer()
     for line in lines { bytes.append(encodeLogFrame(line)) }
     context.sendBody(bytes)
   }
 
-  private func encodeLogFrame(_ line: LogLine) -> DatedBytes {
-    var content = DatedBytes()
+  private func encodeLogFrame(_ line: LogLine) -> DatePlaceholderBuffer {
+    var content = DatePlaceholderBuffer()
     if options.timestamps {
       content.append(line.instant, as: .plain)
       content.append(UInt8(ascii: " "))
@@ -119,6 +119,6 @@ struct LogsOperation: EngineOperation {
     if options.details { content.append("\(formatLogDetails(attributes)) ".utf8) }
     content.append(line.text.utf8)
     if line.isWhole { content.append(UInt8(ascii: "\n")) }
-    return framing.encodeFrame(content, line.stream, dates: options.timestamps ? 1 : 0)
+    return framing.encodeFrame(content, stream: line.stream, timestampCount: options.timestamps ? 1 : 0)
   }
 }

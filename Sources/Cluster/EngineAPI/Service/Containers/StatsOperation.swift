@@ -32,37 +32,37 @@ struct StatsOperation: EngineOperation {
       let isRunning = known.state.isRunning && known.state.status != .restarting
       if !isStream && (isOneShot || !isRunning) {
         let sample = isRunning ? try? node.engine.stats(of: .id(known.id), at: context.now) : nil
-        let view = ContainerStatsView(name: isRunning ? nil : known, at: context.now, now: sample, before: nil)
+        let view = ContainerStatsSample(name: isRunning ? nil : known, at: context.now, now: sample, before: nil)
         context.respond(.jsonResponse { $0.writeStats(view) })
         return
       }
       container = known.id
       context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
-      takeSample(&context, node)
+      takeSample(&context, on: node)
     } catch {
       context.respond(.errorResponse(error))
     }
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let container else { return }
-    switch event {
-    case .due: takeSample(&context, node)
+    switch operationEvent {
+    case .due: takeSample(&context, on: node)
     case .notice(.removed(container)): context.finishStream()
     default: break
     }
   }
 
   /// Takes one sample. For a non-streaming request, the first sample serves only as the baseline.
-  private mutating func takeSample(_ context: inout OperationContext, _ node: SwarmNode) {
+  private mutating func takeSample(_ context: inout OperationContext, on node: SwarmNode) {
     guard let container, let known = node.engine.container(container) else { return context.finishStream() }
     let isRunning = known.state.isRunning && known.state.status != .restarting
     let sample = isRunning ? try? node.engine.stats(of: .id(container), at: context.now) : nil
     if isStream || previous != nil {
       var writer = JSONWriter()
-      writer.writeStats(ContainerStatsView(name: known, at: context.now, now: sample, before: previous))
+      writer.writeStats(ContainerStatsSample(name: known, at: context.now, now: sample, before: previous))
       context.sendBody(writer.line)
       if !isStream { return context.finishStream() }
     }
@@ -73,7 +73,7 @@ struct StatsOperation: EngineOperation {
 }
 
 /// The data of one `docker stats` sample.
-struct ContainerStatsView {
+struct ContainerStatsSample {
   /// The container; nil omits its name and ID, as in a one-shot response.
   let name: Container?
   /// The time of the sample.
@@ -86,7 +86,7 @@ struct ContainerStatsView {
 
 extension JSONWriter {
   /// Writes a stats sample, with cgroup v1 memory fields. Source: moby/moby `api/types/container/stats.go`.
-  mutating func writeStats(_ view: ContainerStatsView) {
+  mutating func writeStats(_ view: ContainerStatsSample) {
     object { writer in
       if let container = view.name {
         writer.field("name", "/" + container.name)
@@ -97,7 +97,7 @@ extension JSONWriter {
       writer.object("pids_stats") { $0.writeUnlessZero("current", Int64(view.now?.processes ?? 0)) }
       writer.object("blkio_stats") { writer in
         for key in StatsJSONKeys.blockDevices {
-          if view.now == nil { writer.null(key) } else { writer.field(key, [String]()) }
+          if view.now == nil { writer.writeNullField(key) } else { writer.field(key, [String]()) }
         }
       }
       writer.field("num_procs", 0)
@@ -119,7 +119,7 @@ extension JSONWriter {
     object("cpu_usage") { writer in
       writer.field("total_usage", total)
       if stats != nil {
-        writer.field("percpu_usage") { $0.array([total / 3, total - total / 3]) { $0.int(Int64($1)) } }
+        writer.field("percpu_usage") { $0.array([total / 3, total - total / 3]) { $0.writeInt(Int64($1)) } }
       }
       // The kernel counts these in hundredths of a second.
       writer.field("usage_in_kernelmode", total / 3 / 10_000_000 * 10_000_000)

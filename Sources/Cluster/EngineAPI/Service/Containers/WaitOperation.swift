@@ -33,9 +33,9 @@ struct WaitOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .notice(let notice) = event, let container else { return }
+    guard case .notice(let notice) = operationEvent, let container else { return }
     switch notice {
     case .died(container, let code):
       exitCode = code
@@ -55,7 +55,7 @@ struct WaitOperation: EngineOperation {
 
 extension JSONWriter {
   /// The JSON written so far, followed by a newline.
-  var line: DatedBytes {
+  var line: DatePlaceholderBuffer {
     var line = content
     line.append(UInt8(ascii: "\n"))
     return line

@@ -22,7 +22,7 @@ struct WebSocket: Sendable {
     guard let key = request.header("Sec-WebSocket-Key"), request.header("Sec-WebSocket-Version") == "13",
       request.header("Upgrade")?.lowercased() == "websocket"
     else { return nil }
-    let accept = WebSocketReader.acceptValue(key)
+    let accept = WebSocketReader.acceptValue(forKey: key)
     return [
       HTTPHeader("Upgrade", "websocket"), HTTPHeader("Connection", "Upgrade"),
       HTTPHeader("Sec-WebSocket-Accept", accept),
@@ -36,13 +36,13 @@ struct WebSocket: Sendable {
   init(isBinary: Bool) { self.isBinary = isBinary }
 
   /// Encodes bytes as a data frame.
-  func encodeDataFrame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(isBinary ? 0x82 : 0x81, bytes) }
+  func encodeDataFrame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(firstByte: isBinary ? 0x82 : 0x81, payload: bytes) }
 
   /// Encodes the pong frame that answers a ping.
-  static func encodePongFrame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(0x8A, bytes) }
+  static func encodePongFrame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(firstByte: 0x8A, payload: bytes) }
 
   /// The close frame, with status 1000 (normal closure).
-  static let close = WebSocketReader.encodeFrame(0x88, [0x03, 0xE8])
+  static let close = WebSocketReader.encodeFrame(firstByte: 0x88, payload: [0x03, 0xE8])
 
   /// Decodes bytes received from the client into events.
   mutating func decodeEvents(_ bytes: [UInt8]) -> [Event] {

@@ -26,9 +26,9 @@ struct DistributionInspectOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch event {
+    switch operationEvent {
     case .due:
       if call != nil { return }
       nextDeadline = nil

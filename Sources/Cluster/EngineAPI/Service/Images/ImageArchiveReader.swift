@@ -42,7 +42,7 @@ struct ImageArchiveReader {
     guard let manifest = files["/manifest.json"] else { throw missingFileError("repositories") }
     let list: JSON
     do { list = try JSON.parse(manifest) } catch { throw LoadError(message: error.message) }
-    for entry in list.array ?? [] { images.append(try readImage(entry, engine)) }
+    for entry in list.array ?? [] { images.append(try readImage(manifestEntry: entry, on: engine)) }
   }
 
   private func missingFileError(_ name: String) -> LoadError {
@@ -50,7 +50,7 @@ struct ImageArchiveReader {
     return LoadError(message: "open \(folder)/\(name): no such file or directory")
   }
 
-  private func readImage(_ entry: JSON, _ engine: Engine) throws(LoadError) -> (Image, [ImageReference]) {
+  private func readImage(manifestEntry entry: JSON, on engine: Engine) throws(LoadError) -> (Image, [ImageReference]) {
     let name = entry["Config"].string ?? ""
     guard let bytes = files["/" + name] else { throw missingFileError(name) }
     let document: JSON
@@ -62,7 +62,7 @@ struct ImageArchiveReader {
     {
       return (image, names)
     }
-    let layers = try self.readLayers(entry, document, mark)
+    let layers = try self.readLayers(manifestEntry: entry, configDocument: document, personaMetadata: mark)
     var config: ImageConfig
     do throws(JSONDecodingError) { config = try ImageConfig(document["config"]) } catch {
       throw LoadError(message: "invalid config")
@@ -79,7 +79,7 @@ struct ImageArchiveReader {
   }
 
   private func readLayers(
-    _ entry: JSON, _ document: JSON, _ mark: ImageConfigCodec.PersonaMetadata?
+    manifestEntry entry: JSON, configDocument document: JSON, personaMetadata mark: ImageConfigCodec.PersonaMetadata?
   ) throws(LoadError) -> [Image.Layer] {
     let names = (entry["Layers"].array ?? []).compactMap(\.string)
     let digests = ImageConfigCodec.decodeLayerDigests(document)

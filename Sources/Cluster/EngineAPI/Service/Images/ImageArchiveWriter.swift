@@ -12,7 +12,7 @@ import Workloads
 ///
 /// Source: moby/moby `image/tarexport/save.go`; OCI image specification `image-layout.md`.
 struct ImageArchiveWriter {
-  private struct Entry {
+  private struct SavedImage {
     var image: Image
     var document: [UInt8]
     var names: [ImageReference]
@@ -22,20 +22,20 @@ struct ImageArchiveWriter {
     var documentPath: String { image.isLocallyCreated ? "blobs/sha256/\(image.id)" : "\(image.id).json" }
   }
 
-  private var entries: [Entry] = []
+  private var entries: [SavedImage] = []
   private var blobs = SortedMap<String, [UInt8]>()
 
   /// Collects the images that `names` refer to, each only once.
   init(_ names: [String], of engine: Engine) throws(APIError) {
     for name in names {
-      let image = try ImageArchiveWriter.findImage(name, engine)
+      let image = try ImageArchiveWriter.findImage(named: name, on: engine)
       let place = entries.firstIndex { $0.image.id == image.id } ?? entries.count
       if place == entries.count {
         let base = engine.withLayerContents(image)
         entries.append(
-          Entry(image: base, document: base.document?.value ?? ImageConfigCodec.encodeDocument(of: base), names: []))
+          SavedImage(image: base, document: base.document?.value ?? ImageConfigCodec.encodeDocument(of: base), names: []))
       }
-      entries[place].names += ImageArchiveWriter.savedReferences(name, image, engine).filter {
+      entries[place].names += ImageArchiveWriter.savedReferences(forName: name, image: image, on: engine).filter {
         !entries[place].names.contains($0)
       }
     }
@@ -44,15 +44,15 @@ struct ImageArchiveWriter {
   /// Returns the manifest digest of a locally built image; empty for an image whose digest comes from its registry.
   static func manifestDigest(of image: Image, on engine: Engine) -> String {
     guard let document = image.document?.value else { return "" }
-    let entry = Entry(image: engine.withLayerContents(image), document: document, names: [])
-    return "sha256:" + hexText(SHA256.digest(encodeOCIManifest(config: image.id.description, entry)))
+    let entry = SavedImage(image: engine.withLayerContents(image), document: document, names: [])
+    return "sha256:" + hexText(SHA256.digest(encodeOCIManifest(config: image.id.description, for: entry)))
   }
 
   /// The IDs of the images in the archive.
   var images: [ImageID] { entries.map(\.image.id) }
 
   /// Looks up an image. The error message depends on whether the name has a tag.
-  private static func findImage(_ name: String, _ engine: Engine) throws(APIError) -> Image {
+  private static func findImage(named name: String, on engine: Engine) throws(APIError) -> Image {
     if let image = try? engine.findImage(name) { return image }
     let hasTag = (try? ImageReference(name))?.tag != nil
     throw APIError(.notFound, hasTag ? "reference does not exist" : "No such image: \(name)")
@@ -60,7 +60,7 @@ struct ImageArchiveWriter {
 
   /// Returns the names to record for a saved image. A repository name without a tag gives all of its tags, and an image
   /// ID gives no names.
-  private static func savedReferences(_ name: String, _ image: Image, _ engine: Engine) -> [ImageReference] {
+  private static func savedReferences(forName name: String, image: Image, on engine: Engine) -> [ImageReference] {
     let bare = name.hasPrefix("sha256:") ? String(name.dropFirst(7)) : name
     guard let reference = try? ImageReference(name), reference.digest == nil else { return [] }
     let known = engine.tagsAndDigests(of: image.id).tags
@@ -77,15 +77,15 @@ struct ImageArchiveWriter {
     for folder in ["blobs", "blobs/sha256"] {
       archive.add(TarArchive.Item(path: folder, kind: .directory, mode: 0o755))
     }
-    func addFile(_ name: String, _ bytes: [UInt8]) {
+    func addFile(named name: String, contents bytes: [UInt8]) {
       archive.add(TarArchive.Item(path: name, kind: .file(bytes), mode: 0o644))
     }
-    for (digest, bytes) in blobs { addFile("blobs/sha256/\(digest)", bytes) }
-    for entry in entries where !entry.image.isLocallyCreated { addFile(entry.documentPath, entry.document) }
-    addFile("index.json", index)
-    addFile("manifest.json", manifest)
-    addFile("oci-layout", Array("{\"imageLayoutVersion\": \"1.0.0\"}".utf8))
-    if let repositories { addFile("repositories", repositories) }
+    for (digest, bytes) in blobs { addFile(named: "blobs/sha256/\(digest)", contents: bytes) }
+    for entry in entries where !entry.image.isLocallyCreated { addFile(named: entry.documentPath, contents: entry.document) }
+    addFile(named: "index.json", contents: index)
+    addFile(named: "manifest.json", contents: manifest)
+    addFile(named: "oci-layout", contents: Array("{\"imageLayoutVersion\": \"1.0.0\"}".utf8))
+    if let repositories { addFile(named: "repositories", contents: repositories) }
     return archive.bytes
   }
 
@@ -99,7 +99,7 @@ struct ImageArchiveWriter {
     var manifests: [(digest: String, size: Int, name: ImageReference?)] = []
     for entry in entries {
       for layer in entry.image.layers { if let content = layer.content { blobs[content.digest] = content.bytes } }
-      let manifest = ImageArchiveWriter.encodeOCIManifest(config: addBlob(entry.document), entry)
+      let manifest = ImageArchiveWriter.encodeOCIManifest(config: addBlob(entry.document), for: entry)
       let digest = addBlob(manifest)
       for name in entry.names.isEmpty ? [nil] : entry.names.map(Optional.some) {
         manifests.append((digest, manifest.count, name))
@@ -124,7 +124,7 @@ struct ImageArchiveWriter {
     return writer.bytes
   }
 
-  private static func encodeOCIManifest(config: String, _ entry: Entry) -> [UInt8] {
+  private static func encodeOCIManifest(config: String, for entry: SavedImage) -> [UInt8] {
     var writer = JSONWriter()
     writer.object { writer in
       writer.field("schemaVersion", 2)
@@ -148,7 +148,7 @@ struct ImageArchiveWriter {
         writer.object { writer in
           let layers = entry.image.layers.compactMap(\.content)
           writer.field("Config", entry.documentPath)
-          writer.writeFieldOrNull("RepoTags", entry.names.isEmpty ? nil : entry.names.map(\.familiar))
+          writer.writeFieldOrNull("RepoTags", strings: entry.names.isEmpty ? nil : entry.names.map(\.familiar))
           writer.field("Layers", layers.map { "blobs/sha256/\($0.digest)" })
           writer.object("LayerSources") { writer in
             for (name, layer) in SortedMap(layers.map { ("sha256:\($0.digest)", $0) }) {
@@ -173,7 +173,7 @@ struct ImageArchiveWriter {
     if tops.isEmpty { return nil }
     var writer = JSONWriter()
     writer.object { writer in
-      for (name, tags) in tops { writer.field(named: name) { $0.map(tags) } }
+      for (name, tags) in tops { writer.field(named: name) { $0.writeStringMap(tags) } }
     }
     writer.endLine()
     return writer.bytes

@@ -11,15 +11,15 @@ extension ImageCall {
   ) throws(APIError) -> APICallOutcome {
     switch self {
     case .list(let all, let sharedSize, let filters):
-      return .answer(try .listImages(filters, all: all, withSharedSize: sharedSize, node.engine, at: now, for: version))
+      return .answer(try .listImages(filters, all: all, withSharedSize: sharedSize, on: node.engine, at: now, for: version))
     case .inspect(let name, let platform):
-      if let error = ImagePlatform.validationError(inJSON: platform) { throw error }
+      if let error = ImagePlatformParser.validationError(inJSON: platform) { throw error }
       let image = try withAPIError { () throws(EngineError) in try node.engine.findImage(name) }
-      let view = ImageView(image, node.engine)
-      return .answer(.jsonResponse { $0.writeImage(view, version) })
-    case .history(let name): return .answer(try .imageHistoryResponse(name, node.engine))
+      let view = ImageResponseModel(image, node.engine)
+      return .answer(.jsonResponse { $0.writeImage(view, for: version) })
+    case .history(let name): return .answer(try .imageHistoryResponse(forImage: name, on: node.engine))
     case .pull(let pull):
-      _ = try ImagePlatform.parse(pull.platform)
+      _ = try ImagePlatformParser.parse(pull.platform)
       return .operation(
         ImagePullOperation(try ImageReference(pull.name, tag: pull.tag), login: pull.registryAuth))
     case .push(let name, let tag, let login):
@@ -67,33 +67,33 @@ extension ImageReference {
   }
 }
 
-extension EngineAnswer {
+extension SimulatedAPIResponse {
   static func listImages(
-    _ filters: FilterArguments, all: Bool, withSharedSize: Bool, _ engine: Engine, at now: Instant,
+    _ filters: FilterArguments, all: Bool, withSharedSize: Bool, on engine: Engine, at now: Instant,
     for version: APIVersion
-  ) throws(APIError) -> EngineAnswer {
+  ) throws(APIError) -> SimulatedAPIResponse {
     let images = try ImageListSelector(filters, engine, all: all, at: now).images
     var shared = SortedMap<ImageID, UInt64>()
     if withSharedSize { for usage in engine.diskUsage.images { shared[usage.image.id] = usage.shared } }
     return .jsonResponse { writer in
       writer.array(images) { writer, view in
-        writer.writeImageSummary(view, sharedSize: shared[view.image.id].map { Int64($0) } ?? -1, version)
+        writer.writeImageSummary(view, sharedSize: shared[view.image.id].map { Int64($0) } ?? -1, for: version)
       }
     }
   }
 
-  static func imageHistoryResponse(_ name: String, _ engine: Engine) throws(APIError) -> EngineAnswer {
+  static func imageHistoryResponse(forImage name: String, on engine: Engine) throws(APIError) -> SimulatedAPIResponse {
     let entries = try withAPIError { () throws(EngineError) in try engine.imageHistory(of: name) }
     return .jsonResponse { writer in
       writer.array(entries) { writer, entry in
         writer.object { writer in
           writer.field("Comment", entry.comment)
-          writer.field("Created") { $0.date(entry.created, as: .unixSeconds) }
+          writer.field("Created") { $0.writeDate(entry.created, as: .unixSeconds) }
           writer.field("CreatedBy", entry.createdBy)
           writer.field("Id", entry.image.map { "sha256:\($0)" } ?? "<missing>")
           writer.field("Size", entry.size)
           let tags = entry.image.map { engine.tagsAndDigests(of: $0).tags } ?? []
-          writer.writeFieldOrNull("Tags", tags.isEmpty ? nil : tags)
+          writer.writeFieldOrNull("Tags", strings: tags.isEmpty ? nil : tags)
         }
       }
     }
@@ -101,32 +101,32 @@ extension EngineAnswer {
 
   static func saveImages(
     _ names: [String], on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
+  ) throws(APIError) -> SimulatedAPIResponse {
     var archive = try ImageArchiveWriter(names, of: node.engine)
     let images = archive.images
     node.updateEngine(at: now) { engine, out in
       for image in images { engine.emitEvent("save", ofImage: image, at: now, into: &out) }
     }
     let headers = [HTTPHeader("Content-Type", "application/x-tar")]
-    return EngineAnswer(status: 200, headers: headers, body: DatedBytes(archive.tarBytes()))
+    return SimulatedAPIResponse(status: 200, headers: headers, body: DatePlaceholderBuffer(archive.tarBytes()))
   }
 
   static func pruneImages(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
+  ) throws(APIError) -> SimulatedAPIResponse {
     try filters.validateNames("dangling", "label", "label!", "until")
-    let isDanglingOnly = try filters.parseBool("dangling") ?? true
+    let isDanglingOnly = try filters.parseBool(ofFilter: "dangling") ?? true
     let until: Instant?
     // An invalid time is an uncategorised error (500) here, unlike in container pruning.
     do { until = try filters.parseUntil(at: now) } catch { throw APIError(.system, error.text) }
     var removals: [Engine.ImageRemoval] = []
     var reclaimed: UInt64 = 0
-    for view in node.engine.images.map({ ImageView($0, node.engine) }) {
+    for view in node.engine.images.map({ ImageResponseModel($0, node.engine) }) {
       let isNamed = !view.tags.isEmpty || !view.digests.isEmpty
       let isOld = until.map { view.image.created < $0 } ?? true
       if view.containers > 0 || isDanglingOnly && isNamed || !isOld { continue }
       if !isNamed && !node.engine.childImages(of: view.image.id).isEmpty { continue }
-      if !filters.matchesLabels("label", view.labels) || !filters.passesNegatedLabelFilter(view.labels) { continue }
+      if !filters.matchesLabels(filter: "label", labels: view.labels) || !filters.passesNegatedLabelFilter(view.labels) { continue }
       let done = try? node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeImage(view.image.id.description, force: true, at: now, into: &out)
       }
@@ -137,7 +137,7 @@ extension EngineAnswer {
     return .jsonResponse { writer in
       writer.object { writer in
         if removals.isEmpty {
-          writer.null("ImagesDeleted")
+          writer.writeNullField("ImagesDeleted")
         } else {
           writer.field("ImagesDeleted") { $0.writeRemovals(removals) }
         }

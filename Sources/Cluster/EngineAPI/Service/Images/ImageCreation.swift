@@ -38,13 +38,13 @@ public struct ImageCommitRequest: Sendable {
     author = query["author"]
     self.changes = changes
     self.config = config
-    pauses = query.boolValue("pause", absent: true)
+    pauses = query.boolValue("pause", default: true)
   }
 
   func execute(
     on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
-    let key = ContainerKey.typed(container)
+  ) throws(APIError) -> SimulatedAPIResponse {
+    let key = ContainerReference.typed(container)
     let reference = repository.isEmpty ? nil : try ImageReference(repository, tag: tag)
     let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
     let own = ImageConfig(known.config.value)
@@ -68,8 +68,8 @@ public struct ImageCommitRequest: Sendable {
       let layer = try engine.makeLayer(of: key, at: now)
       let parent = (try? engine.findImage(known.image.description)) ?? Image.scratch(at: now)
       let image = engine.withLayerContents(parent).makeChildImage(
-        layer, config: settings, step: [known.path] + known.arguments, author: author, comment: comment,
-        by: EngineBuildInfo.version, at: now
+        layer: layer, config: settings, step: [known.path] + known.arguments, author: author, comment: comment,
+        dockerVersion: EngineBuildInfo.version, at: now
       ).withComputedID()
       engine.storeImage(image)
       engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
@@ -121,9 +121,9 @@ public struct ImageImportRequest: Sendable {
 
   func execute(
     on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
+  ) throws(APIError) -> SimulatedAPIResponse {
     let reference = repository.isEmpty ? nil : try ImageReference(repository, tag: tag)
-    if let platform = try ImagePlatform.parse(platform), !platform.hasPrefix("linux/") {
+    if let platform = try ImagePlatformParser.parse(platform), !platform.hasPrefix("linux/") {
       throw APIError(.invalidParameter, "operating system is not supported")
     }
     if source != "-" { throw unreachableSourceError }
@@ -144,7 +144,7 @@ public struct ImageImportRequest: Sendable {
       if let reference { try engine.tagImage(image.id.description, as: reference, at: now, into: &out) }
       engine.emitEvent("import", ofImage: image.id, at: now, into: &out)
     }
-    return EngineAnswer(
+    return SimulatedAPIResponse(
       status: 200, headers: [HTTPHeader("Content-Type", "application/json")],
       body: ProgressLine(status: "sha256:\(image.id)").bytes)
   }

@@ -20,36 +20,36 @@ struct ImageListSelector {
     self.engine = engine
     self.filters = filters
     showsAll = all
-    isDangling = try filters.parseBool("dangling")
-    let named = try ImageListSelector.creationTime(filters["before"].last, engine)
+    isDangling = try filters.parseBool(ofFilter: "dangling")
+    let named = try ImageListSelector.creationTime(ofImage: filters["before"].last, on: engine)
     do { before = [named, try filters.parseUntil(at: now)].compactMap { $0 }.min() } catch {
       throw APIError(.system, error.message)
     }
     for text in filters["reference"] where FilterPattern.hasUnclosedBracket(text) {
       throw APIError(.system, "syntax error in pattern")
     }
-    since = try ImageListSelector.creationTime(filters["since"].last, engine)
+    since = try ImageListSelector.creationTime(ofImage: filters["since"].last, on: engine)
   }
 
-  private static func creationTime(_ name: String?, _ engine: Engine) throws(APIError) -> Instant? {
+  private static func creationTime(ofImage name: String?, on engine: Engine) throws(APIError) -> Instant? {
     guard let name else { return nil }
     return try withAPIError { () throws(EngineError) in try engine.findImage(name).created }
   }
 
   /// The matching images. A `reference` filter also hides the names that it does not match.
-  var images: [ImageView] {
-    let admitted = engine.images.map { ImageView($0, engine) }.filter(matchesFilters)
+  var images: [ImageResponseModel] {
+    let admitted = engine.images.map { ImageResponseModel($0, engine) }.filter(matchesFilters)
     let shown = filters.contains("reference") ? admitted.map { $0.filteringNames(matchesReferenceFilter) } : admitted
     return shown.sorted { a, b in (b.image.created, a.image.id) < (a.image.created, b.image.id) }
   }
 
-  private func matchesFilters(_ view: ImageView) -> Bool {
+  private func matchesFilters(_ view: ImageResponseModel) -> Bool {
     if let before, view.image.created >= before { return false }
     if let since, view.image.created <= since { return false }
     let isNameless = view.tags.isEmpty && view.digests.isEmpty
     if isNameless && !showsAll && !engine.childImages(of: view.image.id).isEmpty { return false }
     if let isDangling, isDangling != isNameless { return false }
-    return filters.matchesLabels("label", view.labels)
+    return filters.matchesLabels(filter: "label", labels: view.labels)
       && (!filters.contains("reference") || (view.tags + view.digests).contains(where: matchesReferenceFilter))
   }
 

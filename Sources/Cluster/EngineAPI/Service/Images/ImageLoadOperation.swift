@@ -14,7 +14,7 @@ struct ImageLoadOperation: EngineOperation {
       for (image, names) in try ImageArchiveReader(archive, for: node.engine).images {
         node.updateEngine(at: now) { engine, out in
           engine.storeImage(image)
-          for name in names { engine.assignTag(image.id, name, at: now) }
+          for name in names { engine.assignTag(to: image.id, reference: name, at: now) }
           engine.emitEvent("load", ofImage: image.id, at: now, into: &out)
         }
         for name in names { context.sendBody(ProgressLine.encodeStreamText("Loaded image: \(name.familiar)\n")) }
@@ -26,5 +26,5 @@ struct ImageLoadOperation: EngineOperation {
     context.finishStream()
   }
 
-  mutating func handleEvent(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {}
+  mutating func handleEvent(_ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {}
 }

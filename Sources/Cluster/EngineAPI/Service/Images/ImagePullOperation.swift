@@ -26,7 +26,7 @@ struct ImagePullOperation: EngineOperation {
     requestedReference = reference
     self.login = login
     waiting = [reference.withDefaultTag]
-    reporter = PullProgressReporter(reference, known: nil)
+    reporter = PullProgressReporter(reference, previousImage: nil)
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
@@ -44,14 +44,14 @@ struct ImagePullOperation: EngineOperation {
     let now = context.now
     let reference = waiting.removeFirst()
     let login = login
-    reporter = PullProgressReporter(reference, known: (try? node.engine.findImage(reference.familiar))?.id)
+    reporter = PullProgressReporter(reference, previousImage: (try? node.engine.findImage(reference.familiar))?.id)
     pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, login: login, at: now) }
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch event {
+    switch operationEvent {
     case .notice(.registryReplied(let id, let reply)) where id == call:
       // Any other reply, such as an error, is ignored here because the pull will receive it too.
       if case .tags(let tags) = reply {
@@ -74,12 +74,12 @@ struct ImagePullOperation: EngineOperation {
     }
   }
 
-  mutating func abandon(at now: Instant, on node: inout SwarmNode) {
+  mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
     guard let pull else { return }
     node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) }
   }
 
-  private mutating func sendProgress(_ lines: [DatedBytes], _ context: inout OperationContext) {
+  private mutating func sendProgress(_ lines: [DatePlaceholderBuffer], _ context: inout OperationContext) {
     if !hasBegun { context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")]) }
     hasBegun = true
     for line in lines { context.sendBody(line) }

@@ -64,9 +64,9 @@ struct ImagePushOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard let push, let image, case .notice(.pushed(push, let error)) = event else { return }
+    guard let push, let image, case .notice(.pushed(push, let error)) = operationEvent else { return }
     let known = node.engine.activePush(push)?.known ?? []
     node.updateEngine(at: context.now) { engine, _ in engine.forgetPush(push) }
     if let error { return finishWithError(error.message, &context) }

@@ -22,13 +22,13 @@ public struct ImageSearchRequest: Sendable, Equatable {
     case .success(let number): limit = number == 0 ? ImageSearchRequest.defaultLimit : Int(number)
     case .failure(let failure):
       if !text.isEmpty {
-        throw APIError(.invalidParameter, "invalid limit specified: \(failure.goErrorMessage(of: "Atoi", text))")
+        throw APIError(.invalidParameter, "invalid limit specified: \(failure.goErrorMessage(functionName: "Atoi", input: text))")
       }
       limit = ImageSearchRequest.defaultLimit
     }
     let filters = try FilterArguments(query["filters"])
     try filters.validateNames("is-automated", "is-official", "stars")
-    isOfficial = try filters.parseBool("is-official")
+    isOfficial = try filters.parseBool(ofFilter: "is-official")
     if !(1...100 ~= limit) {
       throw APIError(.invalidParameter, "limit \(limit) is outside the range of [1, 100]")
     }
@@ -37,7 +37,7 @@ public struct ImageSearchRequest: Sendable, Equatable {
   private static let defaultLimit = 25
 
   /// Returns the response that lists the matching images.
-  func execute() -> EngineAnswer {
+  func execute() -> SimulatedAPIResponse {
     let names = PersonaLibrary.builtInNames.filter { name in
       name.includes(term) && !name.hasPrefix("lab/") && (isOfficial.map { $0 == !name.includes("/") } ?? true)
     }

@@ -35,7 +35,7 @@ struct ProgressLine {
   }
 
   /// The encoded message. A layer's message has a `progressDetail` field even without progress.
-  var bytes: DatedBytes {
+  var bytes: DatePlaceholderBuffer {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in
       writer.field("status", status)
@@ -52,14 +52,14 @@ struct ProgressLine {
   }
 
   /// Encodes a `stream` message, whose text clients print unchanged.
-  static func encodeStreamText(_ text: String) -> DatedBytes {
+  static func encodeStreamText(_ text: String) -> DatePlaceholderBuffer {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { $0.field("stream", text) }
     return lineEndingInCRLF(writer)
   }
 
   /// Encodes an error message within a stream, with the failed command's exit code if there is one.
-  static func encodeError(_ message: String, code: Int32? = nil) -> DatedBytes {
+  static func encodeError(_ message: String, code: Int32? = nil) -> DatePlaceholderBuffer {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in
       writer.object("errorDetail") { writer in
@@ -72,7 +72,7 @@ struct ProgressLine {
   }
 
   /// Encodes a machine-readable `aux` message. For a push, the message also has an empty `progressDetail` field.
-  static func encodeAuxMessage(ofPush: Bool = true, _ write: (inout JSONWriter) -> Void) -> DatedBytes {
+  static func encodeAuxMessage(isPush ofPush: Bool = true, _ write: (inout JSONWriter) -> Void) -> DatePlaceholderBuffer {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in
       if ofPush { writer.object("progressDetail") { _ in } }
@@ -81,7 +81,7 @@ struct ProgressLine {
     return lineEndingInCRLF(writer)
   }
 
-  private static func lineEndingInCRLF(_ writer: JSONWriter) -> DatedBytes {
+  private static func lineEndingInCRLF(_ writer: JSONWriter) -> DatePlaceholderBuffer {
     var line = writer.content
     line.append("\r\n".utf8)
     return line

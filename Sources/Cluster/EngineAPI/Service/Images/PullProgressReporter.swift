@@ -12,20 +12,20 @@ struct PullProgressReporter: Sendable {
   private var hasBegun = false
 
   /// Creates a reporter. `previousImage` is the image that had this name before the pull.
-  init(_ reference: ImageReference, known: ImageID?) {
+  init(_ reference: ImageReference, previousImage known: ImageID?) {
     self.reference = reference
     self.known = known
   }
 
   /// Returns the progress lines that describe the pull's advance since the last call.
-  mutating func newProgressLines(_ state: ActiveImagePull, at now: Instant) -> [DatedBytes] {
+  mutating func newProgressLines(_ state: ActiveImagePull, at now: Instant) -> [DatePlaceholderBuffer] {
     var lines = headerLines()
-    for (layer, state) in state.progress(at: now) { lines += layerProgressLines(layer, state) }
+    for (layer, state) in state.progress(at: now) { lines += layerProgressLines(for: layer, state: state) }
     return lines
   }
 
   /// Returns the remaining lines once the image has been pulled.
-  mutating func successLines(_ image: Image) -> [DatedBytes] {
+  mutating func successLines(for image: Image) -> [DatePlaceholderBuffer] {
     completionLines(of: image) + [PullProgressReporter.statusLine(for: reference, isNew: isNewImage(image))]
   }
 
@@ -33,29 +33,29 @@ struct PullProgressReporter: Sendable {
   func isNewImage(_ image: Image) -> Bool { known != image.id }
 
   /// Returns the final status line of a pull, whether of one tag or of all.
-  static func statusLine(for reference: ImageReference, isNew: Bool) -> DatedBytes {
+  static func statusLine(for reference: ImageReference, isNew: Bool) -> DatePlaceholderBuffer {
     ProgressLine(
       status: "Status: \(isNew ? "Downloaded newer image" : "Image is up to date") for \(reference.familiar)"
     ).bytes
   }
 
   /// Returns the lines that precede the final status: the completed layers and the digest.
-  mutating func completionLines(of image: Image) -> [DatedBytes] {
+  mutating func completionLines(of image: Image) -> [DatePlaceholderBuffer] {
     var lines = headerLines()
     // If no layer progress was reported, the image was already present, and Docker lists no layers.
-    if !layers.isEmpty { for layer in image.layers { lines += layerProgressLines(layer, .complete) } }
+    if !layers.isEmpty { for layer in image.layers { lines += layerProgressLines(for: layer, state: .complete) } }
     lines.append(ProgressLine(status: "Digest: \(image.digest)").bytes)
     return lines
   }
 
-  private mutating func headerLines() -> [DatedBytes] {
+  private mutating func headerLines() -> [DatePlaceholderBuffer] {
     if hasBegun { return [] }
     hasBegun = true
     let tag = reference.digest ?? reference.tag ?? ""
     return [ProgressLine(status: "Pulling from \(reference.path)", id: tag).bytes]
   }
 
-  private mutating func layerProgressLines(_ layer: Image.Layer, _ state: ActiveImagePull.LayerState) -> [DatedBytes] {
+  private mutating func layerProgressLines(for layer: Image.Layer, state: ActiveImagePull.LayerState) -> [DatePlaceholderBuffer] {
     var story = layers[layer.digest] ?? LayerProgressReporter(layer)
     let lines = story.progressLines(state).map(\.bytes)
     layers[layer.digest] = story
@@ -83,32 +83,32 @@ private struct LayerProgressReporter: Sendable {
   /// current one.
   mutating func progressLines(_ state: ActiveImagePull.LayerState) -> [ProgressLine] {
     let id = String(layer.digest.prefix(12))
-    func line(_ status: String) -> ProgressLine { ProgressLine(status: status, layer: id) }
+    func makeProgressLine(status: String) -> ProgressLine { ProgressLine(status: status, layer: id) }
     if phase == .complete { return [] }
     if state == .alreadyExists {
       phase = .complete
-      return [line("Already exists")]
+      return [makeProgressLine(status: "Already exists")]
     }
     var lines: [ProgressLine] = []
-    if advancePhase(.listed) { lines.append(line("Pulling fs layer")) }
+    if advancePhase(to: .listed) { lines.append(makeProgressLine(status: "Pulling fs layer")) }
     switch state {
     case .alreadyExists: break
-    case .waiting: if advancePhase(.waiting) { lines.append(line("Waiting")) }
+    case .waiting: if advancePhase(to: .waiting) { lines.append(makeProgressLine(status: "Waiting")) }
     case .downloading(let bytes):
-      _ = advancePhase(.downloading)
+      _ = advancePhase(to: .downloading)
       lines.append(ProgressLine(status: "Downloading", layer: id, current: bytes, total: layer.downloadSize))
     case .extracting, .complete:
-      if advancePhase(.downloaded) { lines += [line("Verifying Checksum"), line("Download complete")] }
+      if advancePhase(to: .downloaded) { lines += [makeProgressLine(status: "Verifying Checksum"), makeProgressLine(status: "Download complete")] }
     }
     if case .extracting(let bytes) = state {
       lines.append(ProgressLine(status: "Extracting", layer: id, current: bytes, total: layer.size))
     }
-    if state == .complete && advancePhase(.complete) { lines.append(line("Pull complete")) }
+    if state == .complete && advancePhase(to: .complete) { lines.append(makeProgressLine(status: "Pull complete")) }
     return lines
   }
 
   /// Advances to a later phase. Returns false if the layer has already reached it.
-  private mutating func advancePhase(_ next: Phase) -> Bool {
+  private mutating func advancePhase(to next: Phase) -> Bool {
     if phase.rawValue >= next.rawValue { return false }
     phase = next
     return true

@@ -54,7 +54,7 @@ extension NetworkFilter {
   }
 }
 
-extension SwarmNode.Completion {
+extension SwarmNode.SwarmRequestResult {
   /// The networks in the reply. Empty if the request failed, because the engine then continues with its local networks.
   var networks: [Shared<Network>] {
     if case .success(.networks(let networks)) = controlResult { networks } else { [] }

@@ -25,12 +25,12 @@ struct NetworkConnectOperation: EngineOperation {
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     do throws(APIError) {
-      let key = ContainerKey.typed(name)
+      let key = ContainerReference.typed(name)
       let term = term
       let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
       let record = try? node.engine.findNetwork(term)
       let isBridge = record?.name == "bridge"
-      do { settings = try EndpointSettings(sent, of: nil, isDefaultBridge: isBridge) } catch { throw APIError(error) }
+      do { settings = try EndpointSettings(sent, networkName: nil, isDefaultBridge: isBridge) } catch { throw APIError(error) }
       let isSwarms = record?.isSwarm ?? (node.nodeID != nil)
       if isSwarms && known.state.isRunning {
         if let record, known.endpoints.contains(where: { $0.network == record.id }) {
@@ -42,10 +42,10 @@ struct NetworkConnectOperation: EngineOperation {
             try node.engine.validateEndpoint(settings, on: record, atCreate: false)
           }
         }
-        attaching = SwarmNetworkAttacher(known.id, to: record?.name ?? term, asking: settings?.address, at: context.now)
+        attaching = SwarmNetworkAttacher(known.id, to: record?.name ?? term, requestedAddress: settings?.address, at: context.now)
         attaching?.requestAttachment(context.id, on: &node, at: context.now)
       } else {
-        try connectContainer(key, to: term, at: context.now, on: &node)
+        try connectContainer(key, toNetwork: term, at: context.now, on: &node)
         context.respond(.emptyResponse())
       }
     } catch {
@@ -54,9 +54,9 @@ struct NetworkConnectOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch attaching?.handleEvent(event, context, on: &node) {
+    switch attaching?.handleEvent(operationEvent, context, on: &node) {
     case .pending, nil: return
     // Unlike when a container starts, the error loses its category here.
     case .failed(let error): context.respond(.errorResponse(APIError(.system, error.message)))
@@ -66,7 +66,7 @@ struct NetworkConnectOperation: EngineOperation {
       settings?.address = address
       node.addAttachment(place)
       do throws(APIError) {
-        try connectContainer(.id(place.container), to: place.network.description, at: context.now, on: &node)
+        try connectContainer(.id(place.container), toNetwork: place.network.description, at: context.now, on: &node)
         context.respond(.emptyResponse())
       } catch {
         node.releaseAttachments(of: place.container, on: place.network, at: context.now)
@@ -76,11 +76,11 @@ struct NetworkConnectOperation: EngineOperation {
   }
 
   private func connectContainer(
-    _ key: ContainerKey, to term: String, at now: Instant, on node: inout SwarmNode
+    _ key: ContainerReference, toNetwork nameOrID: String, at now: Instant, on node: inout SwarmNode
   ) throws(APIError) {
     let settings = settings
     try node.callEngine(at: now) { engine, out throws(EngineError) in
-      try engine.connectContainer(key, to: term, settings: settings, at: now, into: &out)
+      try engine.connectContainer(key, to: nameOrID, settings: settings, at: now, into: &out)
     }
   }
 }

@@ -23,11 +23,11 @@ struct NetworkCreateOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = event else { return }
+    guard case .completion(let completion) = operationEvent else { return }
     if isAwaitingCreation {
-      context.respond(EngineAnswer(completion.controlResult, as: .networkCreated))
+      context.respond(SimulatedAPIResponse(completion.controlResult, as: .networkCreated))
     } else if completion.networks.isEmpty {
       createNetwork(&context, on: &node)
     } else {
@@ -62,7 +62,7 @@ struct NetworkCreateOperation: EngineOperation {
       let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.createNetwork(spec, at: now, into: &out)
       }
-      context.respond(EngineAnswer(.success(.created(id: id.description, warnings: [])), as: .networkCreated))
+      context.respond(SimulatedAPIResponse(.success(.created(id: id.description, warnings: [])), as: .networkCreated))
     } catch {
       context.respond(.errorResponse(error))
     }

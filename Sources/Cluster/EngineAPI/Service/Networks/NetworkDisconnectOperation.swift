@@ -46,6 +46,6 @@ struct NetworkDisconnectOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {}
 }

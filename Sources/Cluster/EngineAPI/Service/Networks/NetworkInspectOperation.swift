@@ -18,7 +18,7 @@ struct NetworkInspectOperation: EngineOperation {
   private let term: String
   private let scope: String
   private let isVerbose: Bool
-  private var view: NetworkView?
+  private var view: NetworkResponseModel?
   private var nodes: [NodeReport]?
   private(set) var nextDeadline: Instant?
 
@@ -38,9 +38,9 @@ struct NetworkInspectOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch event {
+    switch operationEvent {
     case .due: respondWithNetwork(&context, on: node, tasks: [])
     case .completion(let completion):
       if view == nil { return findNetwork(among: completion.networks, &context, on: &node) }
@@ -61,9 +61,9 @@ struct NetworkInspectOperation: EngineOperation {
   private mutating func findNetwork(
     among swarm: [Shared<Network>], _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    let local = node.networksByAge.map { NetworkView($0, inUseOn: node) }
+    let local = node.networksByAge.map { NetworkResponseModel($0, inUseOn: node) }
     do throws(APIError) {
-      let found = try NetworkLookup(local: local, swarm: swarm).findForInspect(term, scope: scope)
+      let found = try NetworkLookup(local: local, swarm: swarm).findNetworkToInspect(term, scope: scope)
       guard found.scope == "swarm" && found.containers != nil && found.driver == "overlay" else {
         return context.respond(.networkResponse(found))
       }

@@ -20,20 +20,20 @@ struct NetworkListOperation: EngineOperation {
     if node.swarmStatus == .manager {
       node.sendControlRequest(filter.control, for: context.id, at: context.now)
     } else {
-      respondWithList([], &context, node)
+      respondWithList(swarmNetworks: [], &context, on: node)
     }
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    if case .completion(let completion) = event { respondWithList(completion.networks, &context, node) }
+    if case .completion(let completion) = operationEvent { respondWithList(swarmNetworks: completion.networks, &context, on: node) }
   }
 
-  private func respondWithList(_ swarm: [Shared<Network>], _ context: inout OperationContext, _ node: SwarmNode) {
-    var views = swarm.map { NetworkView($0.value) }
+  private func respondWithList(swarmNetworks swarm: [Shared<Network>], _ context: inout OperationContext, on node: SwarmNode) {
+    var views = swarm.map { NetworkResponseModel($0.value) }
     for record in node.networksByAge where !views.contains(where: { $0.id == record.id.description }) {
-      var view = version < APIVersion("1.28") ? NetworkView(record, inUseOn: node) : NetworkView(record)
+      var view = version < APIVersion("1.28") ? NetworkResponseModel(record, inUseOn: node) : NetworkResponseModel(record)
       if record.hasSwarmAddresses { view.addPeers([], on: node) }
       views.append(view)
     }

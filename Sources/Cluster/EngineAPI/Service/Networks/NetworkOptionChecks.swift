@@ -36,7 +36,7 @@ extension NetworkCreateRequest {
 
   private func checkBridgeOptions(on engine: Engine, at now: Instant) throws(APIError) {
     for (key, value) in options {
-      if let reason = NetworkCreateRequest.validationError(of: key, value) {
+      if let reason = NetworkCreateRequest.validationError(ofBridgeOption: key, value: value) {
         throw APIError(.invalidParameter, "failed to parse \(key) value: \(value) (\(reason))")
       }
       if NetworkCreateRequest.modes.contains(key), value == "isolated", !isInternal {
@@ -58,14 +58,14 @@ extension NetworkCreateRequest {
   }
 
   /// Returns the reason why a bridge option's value cannot be parsed; nil if it is valid.
-  private static func validationError(of key: String, _ value: String) -> String? {
+  private static func validationError(ofBridgeOption key: String, value: String) -> String? {
     if key == "com.docker.network.driver.mtu", case .failure(let failure) = GoNumberParser.parseInt(value) {
-      return failure.goErrorMessage(of: "Atoi", value)
+      return failure.goErrorMessage(functionName: "Atoi", input: value)
     }
     if flags.contains(key), Bool(go: value) == nil {
       return "strconv.ParseBool: parsing \(value.goQuoted): invalid syntax"
     }
-    if addresses.contains(key), NetworkAddress(value) == nil { return "nil ip" }
+    if addresses.contains(key), DualStackIPAddress(value) == nil { return "nil ip" }
     if modes.contains(key), !["nat", "nat-unprotected", "routed", "isolated"].contains(value) {
       return "unknown gateway mode \(value)"
     }

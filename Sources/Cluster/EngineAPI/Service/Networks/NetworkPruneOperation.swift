@@ -31,9 +31,9 @@ struct NetworkPruneOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = event else { return }
+    guard case .completion(let completion) = operationEvent else { return }
     if !isListed {
       isListed = true
       candidates = completion.networks.reversed().filter { candidate in
@@ -54,7 +54,7 @@ struct NetworkPruneOperation: EngineOperation {
 
   private func matchesUntilFilter(_ created: Instant) -> Bool { until.map { created < $0 } ?? true }
   private func matchesLabelFilters(_ labels: Labels) -> Bool {
-    filters.matchesLabels("label", labels) && filters.passesNegatedLabelFilter(labels)
+    filters.matchesLabels(filter: "label", labels: labels) && filters.passesNegatedLabelFilter(labels)
   }
 
   private mutating func pruneLocalNetworksAndRespond(
@@ -71,6 +71,6 @@ struct NetworkPruneOperation: EngineOperation {
       if isGone != nil { removed.append(record.name) }
     }
     let removed = removed
-    context.respond(.jsonResponse { writer in writer.object { $0.writeFieldOrNull("NetworksDeleted", removed) } })
+    context.respond(.jsonResponse { writer in writer.object { $0.writeFieldOrNull("NetworksDeleted", strings: removed) } })
   }
 }

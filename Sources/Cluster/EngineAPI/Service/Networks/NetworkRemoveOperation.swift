@@ -21,11 +21,11 @@ struct NetworkRemoveOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = event else { return }
+    guard case .completion(let completion) = operationEvent else { return }
     if isBeingRemoved {
-      context.respond(EngineAnswer(completion.controlResult, as: .noContent))
+      context.respond(SimulatedAPIResponse(completion.controlResult, as: .noContent))
     } else {
       removeNetwork(among: completion.networks, &context, on: &node)
     }
@@ -35,7 +35,7 @@ struct NetworkRemoveOperation: EngineOperation {
     among swarm: [Shared<Network>], _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     do throws(APIError) {
-      let found = try NetworkLookup(local: node.networksByAge.map { NetworkView($0) }, swarm: swarm).findUniqueNetwork(
+      let found = try NetworkLookup(local: node.networksByAge.map { NetworkResponseModel($0) }, swarm: swarm).findUniqueNetwork(
         term)
       let now = context.now
       if found.scope == "swarm" {

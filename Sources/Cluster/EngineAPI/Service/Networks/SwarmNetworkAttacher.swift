@@ -14,7 +14,7 @@ import SwarmWorker
 /// Source: moby/moby `daemon/network.go` (`findAndAttachNetwork`), `daemon/cluster/networks.go` (`AttachNetwork`).
 struct SwarmNetworkAttacher: Sendable {
   /// The state of an attempt to attach a container to a swarm network.
-  enum Outcome {
+  enum AttachmentStatus {
     case pending
     /// The container has been allocated this address, and the network now exists on this node.
     case attached(StandaloneAttachment, IPv4Address)
@@ -33,7 +33,7 @@ struct SwarmNetworkAttacher: Sendable {
   private static let pollInterval = Duration.milliseconds(50)
 
   /// Creates an attempt to attach a container to the network with this name or ID, optionally at a requested address.
-  init(_ container: ContainerID, to name: String, asking address: IPv4Address?, at now: Instant) {
+  init(_ container: ContainerID, to name: String, requestedAddress address: IPv4Address?, at now: Instant) {
     self.container = container
     self.name = name
     self.address = address
@@ -43,8 +43,8 @@ struct SwarmNetworkAttacher: Sendable {
 
   /// Returns the first swarm network that a starting container is not yet attached to; nil if there is none. A network
   /// name that is unknown on this node may belong to a swarm network.
-  static func pendingNetwork(
-    of container: Container, on node: SwarmNode, settled: [EngineNetworkID]
+  static func firstUnattachedNetwork(
+    of container: Container, on node: SwarmNode, alreadyAttached settled: [EngineNetworkID]
   ) -> (name: String, address: IPv4Address?)? {
     if container.task != nil || node.nodeID == nil || container.state.isRunning { return nil }
     for endpoint in container.endpoints {
@@ -68,7 +68,7 @@ struct SwarmNetworkAttacher: Sendable {
 
   mutating func handleEvent(
     _ event: OperationEvent, _ context: OperationContext, on node: inout SwarmNode
-  ) -> Outcome {
+  ) -> AttachmentStatus {
     switch event {
     case .due:
       if context.now >= deadline { return failAfterTimeout(context, on: &node) }
@@ -81,7 +81,7 @@ struct SwarmNetworkAttacher: Sendable {
       case .failure(let error):
         // Only a permission error has its own status.
         let cause: APIError.Cause = error.cause == .control(.permissionDenied) ? .forbidden : .system
-        return failureOutcome(cause, error.message)
+        return makeFailureStatus(cause: cause, message: error.message)
       case .success(.attached(let task)):
         attachment = task
         nextDeadline = context.now + SwarmNetworkAttacher.pollInterval
@@ -98,7 +98,7 @@ struct SwarmNetworkAttacher: Sendable {
   /// Creates the network on this node once the attachment task has its address.
   private func createLocalNetwork(
     _ task: SwarmTask, on node: inout SwarmNode, at now: Instant
-  ) -> Outcome? {
+  ) -> AttachmentStatus? {
     guard let given = task.networks.first, let cidr = given.addresses.first,
       let address = IPv4Address(String(cidr.prefix { $0 != "/" }))
     else { return nil }
@@ -116,8 +116,8 @@ struct SwarmNetworkAttacher: Sendable {
   /// Returns the failure after a timeout. If an attachment task exists but got no address, the task is released.
   private func failAfterTimeout(
     _ context: OperationContext, on node: inout SwarmNode
-  ) -> Outcome {
-    guard let attachment, let own = node.nodeID else { return failureOutcome(.system, "context deadline exceeded") }
+  ) -> AttachmentStatus {
+    guard let attachment, let own = node.nodeID else { return makeFailureStatus(cause: .system, message: "context deadline exceeded") }
     node.sendControlRequestAsNode(.detachNetwork(attachment: attachment, node: own), for: context.id, at: context.now)
     return .failed(
       APIError(
@@ -126,7 +126,7 @@ struct SwarmNetworkAttacher: Sendable {
           + "context deadline exceeded"))
   }
 
-  private func failureOutcome(_ cause: APIError.Cause, _ text: String) -> Outcome {
+  private func makeFailureStatus(cause: APIError.Cause, message text: String) -> AttachmentStatus {
     .failed(APIError(cause, "Could not attach to network \(name): \(text)"))
   }
 }

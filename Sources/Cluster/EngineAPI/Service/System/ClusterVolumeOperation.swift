@@ -13,7 +13,7 @@ import SwarmNode
 /// Source: moby/moby `daemon/server/router/volume/volume_routes.go`, `daemon/cluster/volumes.go`.
 struct ClusterVolumeOperation: EngineOperation {
   /// The requested cluster volume operation.
-  enum Action: Sendable {
+  enum VolumeAction: Sendable {
     /// Lists volumes: the given local volumes first, followed by the cluster volumes.
     case list([Volume])
     case inspect(String)
@@ -22,10 +22,10 @@ struct ClusterVolumeOperation: EngineOperation {
     case remove(String, force: Bool)
   }
 
-  private let action: Action
+  private let action: VolumeAction
   private var isCreated = false
 
-  init(_ request: Action) { self.action = request }
+  init(_ request: VolumeAction) { self.action = request }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError { return context.respond(.errorResponse(refusal)) }
@@ -33,14 +33,14 @@ struct ClusterVolumeOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = event else { return }
+    guard case .completion(let completion) = operationEvent else { return }
     switch (action, completion.controlResult) {
     case (.list(let volumes), .success(.volumes(let cluster))):
-      context.respond(.volumeListResponse(volumes, cluster.map(\.value), warnings: []))
+      context.respond(.volumeListResponse(localVolumes: volumes, clusterVolumes: cluster.map(\.value), warnings: []))
     case (.list(let volumes), .failure(let error)):
-      context.respond(.volumeListResponse(volumes, [], warnings: [error.message]))
+      context.respond(.volumeListResponse(localVolumes: volumes, clusterVolumes: [], warnings: [error.message]))
     case (.create, .success(.created(let id, _))):
       isCreated = true
       node.sendControlRequest(.getVolume(id), for: context.id, at: context.now)
@@ -55,7 +55,7 @@ struct ClusterVolumeOperation: EngineOperation {
   }
 }
 
-extension ClusterVolumeOperation.Action {
+extension ClusterVolumeOperation.VolumeAction {
   fileprivate var request: ControlRequest {
     switch self {
     case .list: .listVolumes
@@ -67,9 +67,9 @@ extension ClusterVolumeOperation.Action {
   }
 }
 
-extension EngineAnswer {
+extension SimulatedAPIResponse {
   /// Returns a response that lists the local volumes, then the cluster volumes.
-  static func volumeListResponse(_ own: [Volume], _ cluster: [ClusterVolume], warnings: [String]) -> EngineAnswer {
+  static func volumeListResponse(localVolumes own: [Volume], clusterVolumes cluster: [ClusterVolume], warnings: [String]) -> SimulatedAPIResponse {
     .jsonResponse { writer in
       writer.object { writer in
         writer.field("Volumes") { writer in
@@ -78,7 +78,7 @@ extension EngineAnswer {
             for volume in cluster { writer.object { $0.writeVolume(volume) } }
           }
         }
-        if warnings.isEmpty { writer.null("Warnings") } else { writer.field("Warnings", warnings) }
+        if warnings.isEmpty { writer.writeNullField("Warnings") } else { writer.field("Warnings", warnings) }
       }
     }
   }

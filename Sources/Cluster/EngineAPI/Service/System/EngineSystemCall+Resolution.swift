@@ -11,33 +11,33 @@ extension EngineSystemCall {
   func execute(for version: APIVersion, on node: inout SwarmNode, at now: Instant) throws(APIError) -> APICallOutcome {
     switch self {
     case .events(let query): return .operation(EventsOperation(query))
-    case .diskUsage(let kinds): return .answer(.diskUsageResponse(kinds, node.engine, at: now, for: version))
+    case .diskUsage(let kinds): return .answer(.diskUsageResponse(kinds, on: node.engine, at: now, for: version))
     case .login(let user, let password, let server):
       return .operation(RegistryLoginOperation(user, password, at: server))
-    case .showFiles(let path, let archive):
+    case .uploadHostFiles(let path, let archive):
       guard node.engine.config.hostsMachines, let archive = TarArchive(archive) else {
         throw APIError(.notFound, "page not found")
       }
-      node.changeEngine(at: now) { engine, _ in engine.replaceHostFiles(archive, at: path, now) }
+      node.changeEngine(at: now) { engine, _ in engine.replaceHostFiles(with: archive, under: path, at: now) }
       return .answer(.emptyResponse())
     case .pruneBuilds(let filters): return .answer(try .pruneBuildCache(filters, on: &node, at: now))
     }
   }
 }
 
-extension EngineAnswer {
+extension SimulatedAPIResponse {
   /// Returns the `docker system df` response for the given object types.
   static func diskUsageResponse(
-    _ kinds: [DiskUsageKind], _ engine: Engine, at now: Instant, for version: APIVersion
-  ) -> EngineAnswer {
+    _ kinds: [DiskUsageKind], on engine: Engine, at now: Instant, for version: APIVersion
+  ) -> SimulatedAPIResponse {
     let usage = engine.diskUsage
     return .jsonResponse { writer in
       writer.object { writer in
-        if kinds.contains(.image) { writer.writeImageUsage(usage, engine, version) }
+        if kinds.contains(.image) { writer.writeImageUsage(usage, on: engine, for: version) }
         if kinds.contains(.container) {
           writer.field("Containers") { writer in
             writer.array(usage.containers) { writer, entry in
-              let view = ContainerView(container: entry.container, engine: engine, now: now)
+              let view = ContainerResponseModel(container: entry.container, engine: engine, now: now)
               writer.writeContainerSummary(view, sizes: (entry.own, entry.own + entry.image))
             }
           }
@@ -58,14 +58,14 @@ extension EngineAnswer {
 }
 
 extension JSONWriter {
-  fileprivate mutating func writeImageUsage(_ usage: DiskUsage, _ engine: Engine, _ version: APIVersion) {
+  fileprivate mutating func writeImageUsage(_ usage: DiskUsage, on engine: Engine, for version: APIVersion) {
     field("LayersSize", usage.layers)
     let newestFirst = usage.images.sorted { a, b in
       (b.image.created, a.image.id) < (a.image.created, b.image.id)
     }
     field("Images") { writer in
       writer.array(newestFirst) { writer, entry in
-        writer.writeImageSummary(ImageView(entry.image, engine), sharedSize: Int64(entry.shared), version)
+        writer.writeImageSummary(ImageResponseModel(entry.image, engine), sharedSize: Int64(entry.shared), for: version)
       }
     }
   }

@@ -23,36 +23,36 @@ struct EventsOperation: EngineOperation {
     } else {
       next = query.since.map { node.engine.firstEventNumber(since: $0) } ?? 0
     }
-    sendNewEvents(&context, node)
+    sendNewEvents(&context, from: node)
     if let until = query.until, until <= context.now { return context.finishStream() }
     isFollowing = true
-    node.updateEngine(at: context.now) { engine, _ in engine.followEvents() }
+    node.updateEngine(at: context.now) { engine, _ in engine.addEventSubscriber() }
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch event {
-    case .notice(.eventsAdded): sendNewEvents(&context, node)
+    switch operationEvent {
+    case .notice(.eventsAdded): sendNewEvents(&context, from: node)
     case .due:
-      sendNewEvents(&context, node)
+      sendNewEvents(&context, from: node)
       context.finishStream()
-      abandon(at: context.now, on: &node)
+      releaseResources(at: context.now, on: &node)
     default: break
     }
   }
 
-  mutating func abandon(at now: Instant, on node: inout SwarmNode) {
+  mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
     if !isFollowing { return }
     isFollowing = false
-    node.updateEngine(at: now) { engine, _ in engine.unfollowEvents() }
+    node.updateEngine(at: now) { engine, _ in engine.removeEventSubscriber() }
   }
 
-  private mutating func sendNewEvents(_ context: inout OperationContext, _ node: SwarmNode) {
-    var lines = DatedBytes()
+  private mutating func sendNewEvents(_ context: inout OperationContext, from node: SwarmNode) {
+    var lines = DatePlaceholderBuffer()
     for event in node.engine.events(from: next) {
       if let until = query.until, event.instant > until { continue }
-      let view = EventView(event)
+      let view = EventMessage(event)
       if query.matches(view) { lines.append(view.line) }
     }
     next = node.engine.eventEnd
@@ -60,7 +60,7 @@ struct EventsOperation: EngineOperation {
   }
 }
 
-extension EventView {
+extension EventMessage {
   /// Converts an engine event to its API form.
   init(_ event: EngineEvent) {
     self.init(
@@ -72,7 +72,7 @@ extension EventView {
 extension EngineEvent {
   /// Converts a cluster store change to an engine event on a manager; nil if Docker emits no event for it.
   init?(_ change: StoreEvent, at now: Instant) {
-    guard let view = EventView(change, at: now) else { return nil }
+    guard let view = EventMessage(change, at: now) else { return nil }
     let kind: Kind
     switch change {
     case .node: kind = .node

@@ -30,13 +30,13 @@ struct RegistryLoginOperation: EngineOperation {
     call = node.changeEngine(at: context.now) { engine, _ in engine.callRegistry(repository, login: login.header) }
   }
 
-  mutating func handleEvent(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
-    if case .notice(.registryReplied(let id, let reply)) = event, id == call {
+  mutating func handleEvent(_ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+    if case .notice(.registryReplied(let id, let reply)) = operationEvent, id == call {
       context.respond(loginResponse(to: reply))
     }
   }
 
-  private func loginResponse(to reply: RegistryReply) -> EngineAnswer {
+  private func loginResponse(to reply: RegistryReply) -> SimulatedAPIResponse {
     switch reply {
     case .unknownHost: .errorResponse(APIError(.registryUnreachable(host)))
     case .refused: .errorResponse(APIError(.registryRefused(host)))
@@ -44,7 +44,7 @@ struct RegistryLoginOperation: EngineOperation {
     case .unavailable(let why): .errorResponse(APIError(.system, why))
     case .unauthorized:
       .errorResponse(APIError(.system, "login attempt to http://\(host)/v2/ failed with status: 401 Unauthorized"))
-    case .elsewhere, .absent, .tags, .found, .stored, .failed:
+    case .outsideLab, .absent, .tags, .found, .stored, .failed:
       .jsonResponse { writer in
         writer.object { writer in
           writer.field("IdentityToken", "")

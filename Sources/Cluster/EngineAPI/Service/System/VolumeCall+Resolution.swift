@@ -12,9 +12,9 @@ extension VolumeCall {
   ) throws(APIError) -> APICallOutcome {
     switch self {
     case .list(let filters, let knowsSwarm):
-      let volumes = try VolumeCall.matchingVolumes(filters, node.engine)
+      let volumes = try VolumeCall.volumes(matching: filters, on: node.engine)
       if knowsSwarm && node.swarmStatus == .manager { return .operation(ClusterVolumeOperation(.list(volumes))) }
-      return .answer(.volumeListResponse(volumes, [], warnings: []))
+      return .answer(.volumeListResponse(localVolumes: volumes, clusterVolumes: [], warnings: []))
     case .inspect(let name, let knowsSwarm):
       if knowsSwarm && node.swarmStatus == .manager && !node.engine.has(volume: name) {
         return .operation(ClusterVolumeOperation(.inspect(name)))
@@ -36,7 +36,7 @@ extension VolumeCall {
       }
       return .operation(
         ClusterVolumeOperation(
-          .update(term, version: try URLQuery.parseObjectVersion(version, of: "swarm object"), availability)))
+          .update(term, version: try URLQuery.parseObjectVersion(version, objectType: "swarm object"), availability)))
     case .remove(let name, let force, let knowsSwarm):
       let asksSwarm = knowsSwarm && node.swarmStatus == .manager
       if asksSwarm && !force && !node.engine.has(volume: name) {
@@ -52,22 +52,22 @@ extension VolumeCall {
     }
   }
 
-  private static func matchingVolumes(_ filters: FilterArguments, _ engine: Engine) throws(APIError) -> [Volume] {
+  private static func volumes(matching filters: FilterArguments, on engine: Engine) throws(APIError) -> [Volume] {
     try filters.validateNames("dangling", "name", "driver", "label")
-    let isDangling = try filters.parseBool("dangling")
+    let isDangling = try filters.parseBool(ofFilter: "dangling")
     return engine.volumes.filter { volume in
       if let isDangling, isDangling != engine.containerIDs(ofVolume: volume.name).isEmpty { return false }
-      return filters.matches("name", volume.name) && filters.matchesExactly("driver", volume.driver)
-        && filters.matchesLabels("label", volume.labels ?? [:])
+      return filters.matches(filter: "name", text: volume.name) && filters.matchesExactly(filter: "driver", text: volume.driver)
+        && filters.matchesLabels(filter: "label", labels: volume.labels ?? [:])
     }
   }
 
   private static func pruneVolumes(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
+  ) throws(APIError) -> SimulatedAPIResponse {
     try filters.validateNames("label", "label!", "all")
     let all: Bool
-    do { all = try filters.parseBool("all") ?? false } catch {
+    do { all = try filters.parseBool(ofFilter: "all") ?? false } catch {
       let word = filters["all"].first ?? ""
       throw APIError(error.cause, "invalid filter 'all': strconv.ParseBool: parsing \(word.goQuoted): invalid syntax")
     }
@@ -76,7 +76,7 @@ extension VolumeCall {
     for usage in node.engine.diskUsage.volumes where usage.users == 0 {
       let volume = usage.volume
       let labels = usage.volume.labels ?? [:]
-      if !all && !volume.isAnonymous || !filters.matchesLabels("label", labels)
+      if !all && !volume.isAnonymous || !filters.matchesLabels(filter: "label", labels: labels)
         || !filters.passesNegatedLabelFilter(labels)
       {
         continue
@@ -99,12 +99,12 @@ extension VolumeCall {
 extension JSONWriter {
   /// Writes the fields of a local volume. Source: moby/moby `api/types/volume/volume.go`.
   mutating func writeVolume(_ volume: Volume) {
-    field("CreatedAt") { $0.date(volume.created, as: .quotedSeconds) }
+    field("CreatedAt") { $0.writeDate(volume.created, as: .quotedSeconds) }
     field("Driver", volume.driver)
-    if let labels = volume.labels { field("Labels", labels) } else { null("Labels") }
+    if let labels = volume.labels { field("Labels", labels) } else { writeNullField("Labels") }
     field("Mountpoint", volume.mountpoint)
     field("Name", volume.name)
-    if let options = volume.options { field("Options", options) } else { null("Options") }
+    if let options = volume.options { field("Options", options) } else { writeNullField("Options") }
     field("Scope", "local")
   }
 }

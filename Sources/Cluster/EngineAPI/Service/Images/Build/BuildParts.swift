@@ -28,7 +28,7 @@ struct BuildError: Error {
   }
 
   /// Creates the error for an image that could not be pulled.
-  init(pulling step: ClassicBuildPlan.Step, _ reason: String) {
+  init(pulling step: ClassicBuildPlan.Step, reason: String) {
     guard case .copy(_, _, let from?, _, _) = step.instruction.kind else {
       self.init(reason)
       return
@@ -106,12 +106,12 @@ struct ClassicCopyStep {
   ) throws(BuildError) {
     name = isAddition ? "ADD" : "COPY"
     var expanded: [String] = []
-    for source in sources { expanded.append(try change.expandForClassicBuild(source, instruction)) }
+    for source in sources { expanded.append(try change.expandVariablesForClassicBuild(in: source, of: instruction)) }
     self.sources = expanded
-    self.target = try change.expandForClassicBuild(target, instruction)
+    self.target = try change.expandVariablesForClassicBuild(in: target, of: instruction)
     self.from = from
     var wanted: String?
-    if let owner { wanted = try change.expandForClassicBuild(owner, instruction) }
+    if let owner { wanted = try change.expandVariablesForClassicBuild(in: owner, of: instruction) }
     self.owner = wanted
     if isAddition, let address = expanded.first(where: { $0.hasPrefix("http://") || $0.hasPrefix("https://") }) {
       let host = address.split(separator: "/").dropFirst().first ?? ""
@@ -138,14 +138,14 @@ struct ClassicCopyStep {
 
   /// Copies the files and returns a digest of what was copied.
   func copyFiles(
-    from source: FileTree, into tree: inout FileTree, in directory: String, at now: Instant
+    from source: FileTree, into tree: inout FileTree, workingDirectory directory: String, at now: Instant
   ) throws(BuildError) -> String {
     var user: UserIdentity?
     if let owner { user = try ClassicCopyStep.resolveOwner(owner, in: tree) }
     let copy = BuildFileCopier(from: source, isFromContext: from == nil, isAddition: name == "ADD", owner: user)
     do throws(BuildFileCopier.CopyError) {
       let directory = directory.isEmpty ? "/" : directory
-      return try copy.copyMatchingFiles(sources, to: target, in: directory, into: &tree, at: now)
+      return try copy.copyMatchingFiles(sources, to: target, workingDirectory: directory, into: &tree, at: now)
     } catch {
       throw BuildError(error.message)
     }
@@ -154,8 +154,8 @@ struct ClassicCopyStep {
 
 extension ImageConfigEditor {
   /// Expands the variables in one argument of a Dockerfile instruction. Throws a `BuildError` if expansion fails.
-  func expandForClassicBuild(_ word: String, _ instruction: DockerfileInstruction) throws(BuildError) -> String {
-    do throws(InstructionError) { return try expandVariables(of: word, instruction) } catch {
+  func expandVariablesForClassicBuild(in argument: String, of instruction: DockerfileInstruction) throws(BuildError) -> String {
+    do throws(InstructionError) { return try expandVariables(in: argument, of: instruction) } catch {
       throw BuildError(error.message)
     }
   }
@@ -164,13 +164,13 @@ extension ImageConfigEditor {
 extension EngineContainerSpec {
   /// Creates the spec of the container that runs a build step on an image.
   init(
-    step words: [String], on image: Image, _ environment: [String], network: String, hosts: [String],
+    buildStepCommand commandLine: [String], on image: Image, environment: [String], network: String, hosts: [String],
     hostname: String = ""
   ) {
     var config = ContainerConfig()
     config.image = "sha256:\(image.id)"
     config.hostname = hostname
-    config.command = words
+    config.command = commandLine
     config.entrypoint = []
     config.env = environment
     config.healthCheck = HealthCheck(test: ["NONE"])
@@ -183,7 +183,7 @@ extension EngineContainerSpec {
 
 extension ImageBuildRequest {
   /// Returns whether a step may be served from this cached image: any image, unless `--cache-from` restricts it.
-  func allowsCachedImage(_ image: Image, _ engine: Engine) -> Bool {
+  func allowsCachedImage(_ image: Image, on engine: Engine) -> Bool {
     guard let sources = cacheSources else { return true }
     return sources.contains { name in
       var ancestor = try? engine.findImage(name)

@@ -39,36 +39,36 @@ struct ClassicBuildOperation: EngineOperation {
   private var missesCache = false
   private var wait: PendingWork?
   /// The output that a quiet build has suppressed; it is sent if the build fails.
-  private var suppressedOutput = DatedBytes()
+  private var suppressedOutput = DatePlaceholderBuffer()
 
   init(_ request: ImageBuildRequest, _ context: BuildContext) {
     self.request = request
     plan = context.plan
     self.contextFiles = context.files
-    arguments = BuildArguments(SortedMap(request.arguments.map { ($0.key, $0.value) }))
+    arguments = BuildArguments(clientValues: SortedMap(request.arguments.map { ($0.key, $0.value) }))
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
-    for warning in plan.warnings { sendText(ClassicBuildOperation.coloredRed(warning), &context) }
+    for warning in plan.warnings { sendText(ClassicBuildOperation.wrapInRedANSIColor(warning), &context) }
     runRemainingSteps(&context, on: &node)
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard let wait, case .notice(let notice) = event else { return }
+    guard let wait, case .notice(let notice) = operationEvent else { return }
     switch wait {
-    case .pull(let pull, let story, let step): handlePullNotice(notice, of: pull, story, step, &context, on: &node)
+    case .pull(let pull, let story, let step): handlePullNotice(notice, of: pull, reporter: story, step: step, &context, on: &node)
     case .run(let container, let command, let words):
       switch notice {
       case .output(container, let stream, let bytes):
         let text = String(decoding: bytes, as: UTF8.self)
-        sendText(stream == .error ? ClassicBuildOperation.coloredRed(text) : text, &context)
+        sendText(stream == .error ? ClassicBuildOperation.wrapInRedANSIColor(text) : text, &context)
       case .died(container, let code):
         self.wait = nil
         do throws(BuildError) {
-          try finishRunStep(container, command, words, code: code, &context, on: &node)
+          try finishRunStep(in: container, command: command, commandLine: words, exitCode: code, &context, on: &node)
           runRemainingSteps(&context, on: &node)
         } catch {
           failBuild(error, &context, on: &node)
@@ -79,7 +79,7 @@ struct ClassicBuildOperation: EngineOperation {
   }
 
   private mutating func handlePullNotice(
-    _ notice: EngineNotice, of pull: PullID, _ known: PullProgressReporter, _ step: ClassicBuildPlan.Step,
+    _ notice: EngineNotice, of pull: PullID, reporter known: PullProgressReporter, step: ClassicBuildPlan.Step,
     _ context: inout OperationContext,
     on node: inout SwarmNode
   ) {
@@ -91,9 +91,9 @@ struct ClassicBuildOperation: EngineOperation {
       wait = .pull(pull, story, step)
     case .pulled(pull, let error):
       wait = nil
-      if let error { return failBuild(BuildError(pulling: step, APIError(error).message), &context, on: &node) }
+      if let error { return failBuild(BuildError(pulling: step, reason: APIError(error).message), &context, on: &node) }
       if let image = try? node.engine.findImage(story.reference.familiar) {
-        for line in story.successLines(image) { sendOrSuppressLine(line, &context) }
+        for line in story.successLines(for: image) { sendOrSuppressLine(line, &context) }
       }
       // The missing image is now present, so the step is run again.
       work.insert(step, at: 0)
@@ -102,7 +102,7 @@ struct ClassicBuildOperation: EngineOperation {
     }
   }
 
-  mutating func abandon(at now: Instant, on node: inout SwarmNode) {
+  mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
     switch wait {
     case .pull(let pull, _, _): node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) }
     case .run(let container, _, _):
@@ -156,7 +156,7 @@ struct ClassicBuildOperation: EngineOperation {
     let endsStage = startedStepCount == plan.steps.count || plan.steps[startedStepCount].isStage
     guard endsStage, let image else { return }
     if !request.isQuiet {
-      context.sendBody(ProgressLine.encodeAuxMessage(ofPush: false) { $0.field("ID", "sha256:\(image.id)") })
+      context.sendBody(ProgressLine.encodeAuxMessage(isPush: false) { $0.field("ID", "sha256:\(image.id)") })
     }
   }
 
@@ -166,12 +166,12 @@ struct ClassicBuildOperation: EngineOperation {
     let instruction = step.instruction
     if let flag = instruction.buildKitOnlyFlag { throw BuildError(modernFlag: flag) }
     switch instruction.kind {
-    case .from(let name, let stage, let platform): try beginStage(name, stage, platform, step, &context, on: &node)
-    case .arg(let pairs): try declareArguments(pairs, instruction, &context, on: &node)
+    case .from(let name, let stage, let platform): try beginStage(baseImage: name, stageName: stage, platform: platform, step: step, &context, on: &node)
+    case .arg(let pairs): try declareArguments(pairs, from: instruction, &context, on: &node)
     case .run(let command): try startRunStep(command, &context, on: &node)
     case .copy(let sources, let target, let from, let owner, let isAddition):
       let copy = try ClassicCopyStep(sources, target, from, owner, isAddition: isAddition, change, instruction)
-      try self.executeCopyStep(copy, step, &context, on: &node)
+      try self.executeCopyStep(copy, of: step, &context, on: &node)
     default:
       let said: String?
       do throws(ImageConfigEditor.InstructionError) {
@@ -182,9 +182,9 @@ struct ClassicBuildOperation: EngineOperation {
       let note = said ?? ""
       if case .workdir = instruction.kind {
         try commitConfigStep(
-          change.shell + ["#(nop) \(note)"], makes: change.config.workingDirectory, &context, on: &node)
+          command: change.shell + ["#(nop) \(note)"], creatingDirectory: change.config.workingDirectory, &context, on: &node)
       } else {
-        try commitConfigStep(change.shell + ["#(nop) ", note], &context, on: &node)
+        try commitConfigStep(command: change.shell + ["#(nop) ", note], &context, on: &node)
       }
     }
   }
@@ -194,7 +194,7 @@ struct ClassicBuildOperation: EngineOperation {
   // MARK: Stages
 
   private mutating func beginStage(
-    _ name: String, _ stage: String?, _ platform: String?, _ step: ClassicBuildPlan.Step,
+    baseImage name: String, stageName stage: String?, platform: String?, step: ClassicBuildPlan.Step,
     _ context: inout OperationContext,
     on node: inout SwarmNode
   ) throws(BuildError) {
@@ -202,12 +202,12 @@ struct ClassicBuildOperation: EngineOperation {
     globals.arguments = arguments.globals
     if let platform, !platform.isEmpty {
       // The platform is only validated: simulated images always have the engine's platform.
-      let wanted = try globals.expandForClassicBuild(platform, step.instruction)
-      do throws(APIError) { _ = try ImagePlatform.parse(wanted) } catch {
+      let wanted = try globals.expandVariablesForClassicBuild(in: platform, of: step.instruction)
+      do throws(APIError) { _ = try ImagePlatformParser.parse(wanted) } catch {
         throw BuildError("failed to parse platform \(wanted): \(error.message)")
       }
     }
-    let expanded = try globals.expandForClassicBuild(name, step.instruction)
+    let expanded = try globals.expandVariablesForClassicBuild(in: name, of: step.instruction)
     if expanded.isEmpty { throw BuildError("base name (\(name)) should not be blank") }
     var base: Image?
     if let earlier = stages.last(where: { $0.name == expanded.lowercased() }) {
@@ -251,7 +251,7 @@ struct ClassicBuildOperation: EngineOperation {
     pulled.append(name)
     let known = (try? node.engine.findImage(name))?.id
     let pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
-    wait = .pull(pull, PullProgressReporter(reference, known: known), step)
+    wait = .pull(pull, PullProgressReporter(reference, previousImage: known), step)
     return nil
   }
 
@@ -259,7 +259,7 @@ struct ClassicBuildOperation: EngineOperation {
   private var pulled: [String] = []
 
   private mutating func declareArguments(
-    _ pairs: [DockerfileInstruction.NameValuePair], _ instruction: DockerfileInstruction,
+    _ pairs: [DockerfileInstruction.NameValuePair], from instruction: DockerfileInstruction,
     _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
     var noted: [String] = []
@@ -268,24 +268,24 @@ struct ClassicBuildOperation: EngineOperation {
       if let given = pair.value {
         var scope = change
         if stages.isEmpty { scope.arguments = arguments.globals }
-        value = try scope.expandForClassicBuild(given, instruction)
+        value = try scope.expandVariablesForClassicBuild(in: given, of: instruction)
       }
-      arguments.declareArgument(pair.name, value, isGlobal: stages.isEmpty)
+      arguments.declareArgument(pair.name, defaultValue: value, isGlobal: stages.isEmpty)
       noted.append(pair.name + (value.map { "=\($0)" } ?? ""))
     }
     if stages.isEmpty { return }
     change.arguments = arguments.locals
-    try commitConfigStep(change.shell + ["#(nop) ", "ARG \(noted.joined(separator: " "))"], &context, on: &node)
+    try commitConfigStep(command: change.shell + ["#(nop) ", "ARG \(noted.joined(separator: " "))"], &context, on: &node)
   }
 
   // MARK: Images
 
-  private mutating func reuseCachedImage(_ words: [String], _ context: inout OperationContext, _ node: SwarmNode)
+  private mutating func reuseCachedImage(forCommand commandLine: [String], _ context: inout OperationContext, on node: SwarmNode)
     -> Bool
   {
     if request.ignoresCache || missesCache { return false }
     let known = node.engine.childImages(of: image?.id).first { child in
-      child.step == words && child.config == change.config && request.allowsCachedImage(child, node.engine)
+      child.step == commandLine && child.config == change.config && request.allowsCachedImage(child, on: node.engine)
     }
     guard let known else {
       missesCache = true
@@ -300,9 +300,9 @@ struct ClassicBuildOperation: EngineOperation {
 
   /// Commits the image of a step that only changes the config and, for `WORKDIR`, creates a directory.
   private mutating func commitConfigStep(
-    _ words: [String], makes directory: String? = nil, _ context: inout OperationContext, on node: inout SwarmNode
+    command commandLine: [String], creatingDirectory directory: String? = nil, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
-    if reuseCachedImage(words, &context, node) { return }
+    if reuseCachedImage(forCommand: commandLine, &context, on: node) { return }
     let now = context.now
     var layer: Image.Layer?
     if let directory {
@@ -315,19 +315,19 @@ struct ClassicBuildOperation: EngineOperation {
       }
       layer = Image.Layer(from: before, to: after)
     }
-    let container = try createStepContainer(words, &context, on: &node)
-    commitImage(layer, words, at: now, on: &node)
+    let container = try createStepContainer(command: commandLine, &context, on: &node)
+    commitImage(adding: layer, command: commandLine, at: now, on: &node)
     if request.removes { removeStepContainer(container, &context, on: &node) }
   }
 
   private mutating func commitImage(
-    _ layer: Image.Layer?, _ words: [String], at now: Instant, on node: inout SwarmNode
+    adding layer: Image.Layer?, command commandLine: [String], at now: Instant, on node: inout SwarmNode
   ) {
     let config = change.config
     let author = change.author
     let base = node.engine.withLayerContents(image ?? Image.scratch(at: now))
     let made = base.makeChildImage(
-      layer, config: config, step: words, author: author, by: EngineBuildInfo.version, at: now)
+      layer: layer, config: config, step: commandLine, author: author, dockerVersion: EngineBuildInfo.version, at: now)
     let sealed = made.withComputedID()
     node.updateEngine(at: now) { engine, out in
       engine.storeImage(sealed)
@@ -339,16 +339,16 @@ struct ClassicBuildOperation: EngineOperation {
   /// Creates the container for a build step. If the stage is `FROM scratch` and has no image yet, no container is
   /// created and a made-up ID is returned.
   private mutating func createStepContainer(
-    _ words: [String], environment: [String] = [], _ context: inout OperationContext, on node: inout SwarmNode
+    command commandLine: [String], environment: [String] = [], _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) -> ContainerID {
     let now = context.now
-    var container = ContainerID(hashOf: "\(startedStepCount) \(words.joined(separator: " "))")
+    var container = ContainerID(hashOf: "\(startedStepCount) \(commandLine.joined(separator: " "))")
     if let image {
       let spec = EngineContainerSpec(
-        step: words, on: image, environment, network: request.networkMode, hosts: request.extraHosts)
+        buildStepCommand: commandLine, on: image, environment: environment, network: request.networkMode, hosts: request.extraHosts)
       do throws(APIError) {
         container = try node.callEngine(at: now) { engine, out throws(EngineError) in
-          try engine.createBuildStep(spec, at: now, into: &out)
+          try engine.createBuildStepContainer(spec, at: now, into: &out)
         }
       } catch {
         throw BuildError(error.message)
@@ -374,20 +374,20 @@ struct ClassicBuildOperation: EngineOperation {
     _ command: DockerfileInstruction.Command, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
     var words = change.commandArguments(of: command)
-    if command.words.isEmpty { words = change.shell }
+    if command.arguments.isEmpty { words = change.shell }
     change.arguments = arguments.locals
     let own = Set(change.config.env.map { $0.prefix { $0 != "=" } })
     let given = change.arguments.filter { !own.contains($0.name[...]) }
     let counted = arguments.argumentsAffectingCache(given).map { "\($0.name)=\($0.value ?? "")" }
     // A command's build arguments are part of its cache key and history entry.
     let noted = counted.isEmpty ? words : ["|\(counted.count)"] + counted + words
-    if reuseCachedImage(noted, &context, node) { return }
+    if reuseCachedImage(forCommand: noted, &context, on: node) { return }
     let environment = change.config.env + given.map { "\($0.name)=\($0.value ?? "")" }
-    let container = try createStepContainer(words, environment: environment, &context, on: &node)
+    let container = try createStepContainer(command: words, environment: environment, &context, on: &node)
     let now = context.now
     do throws(APIError) {
       try node.callEngine(at: now) { engine, out throws(EngineError) in
-        _ = try engine.attachClient(.id(container), at: now, into: &out)
+        _ = try engine.attachClient(to: .id(container), at: now, into: &out)
         try engine.startContainer(.id(container), at: now, into: &out)
       }
     } catch {
@@ -399,7 +399,7 @@ struct ClassicBuildOperation: EngineOperation {
   }
 
   private mutating func finishRunStep(
-    _ container: ContainerID, _ command: DockerfileInstruction.Command, _ words: [String], code: Int32,
+    in container: ContainerID, command: DockerfileInstruction.Command, commandLine: [String], exitCode code: Int32,
     _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
     if code != 0 {
@@ -410,7 +410,7 @@ struct ClassicBuildOperation: EngineOperation {
     let layer = node.changeEngine(at: now) { engine, _ in
       try? engine.makeLayer(of: .id(container), at: now)
     }
-    commitImage(layer, words, at: now, on: &node)
+    commitImage(adding: layer, command: commandLine, at: now, on: &node)
     if request.removes { removeStepContainer(container, &context, on: &node) }
     if work.isEmpty { endStep(&context, on: node) }
   }
@@ -418,27 +418,27 @@ struct ClassicBuildOperation: EngineOperation {
   // MARK: Files
 
   private mutating func executeCopyStep(
-    _ copy: ClassicCopyStep, _ step: ClassicBuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
+    _ copy: ClassicCopyStep, of step: ClassicBuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
     var source = contextFiles
     if let from = copy.from {
-      guard let tree = try self.sourceFiles(of: from, with: copy.sources, for: step, at: context.now, on: &node) else {
+      guard let tree = try self.sourceFiles(ofStageOrImage: from, sourcePaths: copy.sources, for: step, at: context.now, on: &node) else {
         return
       }
       source = tree
     }
     let before = image.map { node.engine.initialFiles(of: $0) } ?? FileTree()
     var after = before
-    let digest = try copy.copyFiles(from: source, into: &after, in: change.config.workingDirectory, at: context.now)
+    let digest = try copy.copyFiles(from: source, into: &after, workingDirectory: change.config.workingDirectory, at: context.now)
     let words = change.shell + ["#(nop) \(copy.name) \(digest) in \(copy.target) "]
-    if reuseCachedImage(words, &context, node) { return }
-    commitImage(Image.Layer(from: before, to: after), words, at: context.now, on: &node)
+    if reuseCachedImage(forCommand: words, &context, on: node) { return }
+    commitImage(adding: Image.Layer(from: before, to: after), command: words, at: context.now, on: &node)
   }
 
   /// Returns the file tree of the stage or image that `COPY --from` names; nil while the image is being pulled. Source
   /// paths that a compiler would have produced are filled in with placeholder files.
   private mutating func sourceFiles(
-    of name: String, with sources: [String], for step: ClassicBuildPlan.Step, at now: Instant, on node: inout SwarmNode
+    ofStageOrImage name: String, sourcePaths sources: [String], for step: ClassicBuildPlan.Step, at now: Instant, on node: inout SwarmNode
   ) throws(BuildError) -> FileTree? {
     let number = stages.firstIndex { $0.name == name.lowercased() } ?? Int(name)
     if let number {
@@ -499,11 +499,11 @@ struct ClassicBuildOperation: EngineOperation {
     sendOrSuppressLine(ProgressLine.encodeStreamText(text), &context)
   }
 
-  private mutating func sendOrSuppressLine(_ line: DatedBytes, _ context: inout OperationContext) {
+  private mutating func sendOrSuppressLine(_ line: DatePlaceholderBuffer, _ context: inout OperationContext) {
     if request.isQuiet { suppressedOutput.append(line) } else { context.sendBody(line) }
   }
 
-  private static func coloredRed(_ text: String) -> String { "\u{1B}[91m\(text)\u{1B}[0m" }
+  private static func wrapInRedANSIColor(_ text: String) -> String { "\u{1B}[91m\(text)\u{1B}[0m" }
 
   static let defaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 }

@@ -40,7 +40,7 @@ struct CompilerOutputPlaceholders {
       try? files.makeDirectory(parent, parents: true, at: now)
       let file = isOneFile ? path : path + "/index.html"
       try? files.write(
-        file, Array((isOneFile ? "" : "<h1>\(name)</h1>\n").utf8), mode: isOneFile ? 0o755 : 0o644, at: now)
+        file, contents: Array((isOneFile ? "" : "<h1>\(name)</h1>\n").utf8), mode: isOneFile ? 0o755 : 0o644, at: now)
     }
   }
 }

@@ -26,11 +26,11 @@ extension JSONWriter {
   }
 }
 
-extension EngineAnswer {
+extension SimulatedAPIResponse {
   /// Prunes the build cache for `POST /build/prune`.
   static func pruneBuildCache(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> EngineAnswer {
+  ) throws(APIError) -> SimulatedAPIResponse {
     let until =
       try filters.parseUntil(at: now) ?? now - (filters["unused-for"].first.flatMap { Duration(go: $0) } ?? .zero)
     let expired = node.engine.buildCache.records.filter { key, record in
@@ -41,7 +41,7 @@ extension EngineAnswer {
     let ids = expired.map { BuildCache.recordID(of: $0.key) }
     return .jsonResponse { writer in
       writer.object { writer in
-        if ids.isEmpty { writer.null("CachesDeleted") } else { writer.field("CachesDeleted", ids) }
+        if ids.isEmpty { writer.writeNullField("CachesDeleted") } else { writer.field("CachesDeleted", ids) }
         writer.field("SpaceReclaimed", expired.reduce(UInt64(0)) { $0 + $1.value.size })
       }
     }

@@ -16,25 +16,25 @@ extension BuildKitBuildOperation {
     case .copy(let paths, let target, let from, let owner, let isAddition):
       let before = stage.files
       var copy = try BuildKitCopyStep(
-        instruction, paths, to: target, owner: owner, isAddition: isAddition, stage.change, before)
+        instruction, paths, to: target, owner: owner, isAddition: isAddition, stage.configEditor, before)
       let source = try sources.sourceFiles(
-        of: try graph.resolveSource(from: from, in: number), with: copy.paths, node.engine)
+        of: try graph.resolveSource(from: from, inStage: number), readingPaths: copy.paths, on: node.engine)
       try copy.copyFiles(from: source, at: context.now)
-      let key = stage.cacheKey(after: copy.cacheKeyInputs)
-      if reuseCachedLayer(key, copy.history, &context, on: &node) { return }
-      commitLayer(Image.Layer(from: before, to: copy.files), key, copy.history, &context, on: &node)
+      let key = stage.cacheKey(afterStepWithInputs: copy.cacheKeyInputs)
+      if reuseCachedLayer(cacheKey: key, historyText: copy.history, &context, on: &node) { return }
+      commitLayer(Image.Layer(from: before, to: copy.files), cacheKey: key, historyText: copy.history, &context, on: &node)
     case .arg(let pairs):
       for pair in pairs {
-        var value = stage.change.arguments.first { $0.name == pair.name }?.value
-        if let written = pair.value { value = try stage.change.expandForBuildKit(of: written, instruction) }
-        arguments.declareArgument(pair.name, value, isGlobal: false)
-        stage.change.arguments = arguments.locals
-        stage.recordHistory("ARG \(pair.name)" + (stage.change.variables[pair.name].map { "=" + $0 } ?? ""))
+        var value = stage.configEditor.arguments.first { $0.name == pair.name }?.value
+        if let written = pair.value { value = try stage.configEditor.expandVariablesForBuildKit(in: written, of: instruction) }
+        arguments.declareArgument(pair.name, defaultValue: value, isGlobal: false)
+        stage.configEditor.arguments = arguments.locals
+        stage.recordHistory("ARG \(pair.name)" + (stage.configEditor.variables[pair.name].map { "=" + $0 } ?? ""))
       }
     default:
       let history: String
       do throws(ImageConfigEditor.InstructionError) {
-        history = try stage.change.applyInstruction(instruction) ?? ""
+        history = try stage.configEditor.applyInstruction(instruction) ?? ""
       } catch {
         throw BuildKitError(error.message)
       }
@@ -43,22 +43,22 @@ extension BuildKitBuildOperation {
         return stage.recordHistory("EXPOSE [\(ports.joined(separator: " "))]")
       }
       guard case .workdir = instruction.kind else { return stage.recordHistory(history) }
-      try makeWorkingDirectory(history, &context, on: &node)
+      try makeWorkingDirectory(historyText: history, &context, on: &node)
     }
   }
 
   private mutating func makeWorkingDirectory(
-    _ history: String, _ context: inout OperationContext, on node: inout SwarmNode
+    historyText history: String, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildKitError) {
-    let config = stage.change.config
-    let key = stage.cacheKey(after: [history, config.user])
-    if reuseCachedLayer(key, history, &context, on: &node) { return }
+    let config = stage.configEditor.config
+    let key = stage.cacheKey(afterStepWithInputs: [history, config.user])
+    if reuseCachedLayer(cacheKey: key, historyText: history, &context, on: &node) { return }
     let before = stage.files
     var after = before
     let owner = try? UserIdentity(config.user, in: before)
     let nothing = BuildFileCopier(from: FileTree(), isFromContext: false, isAddition: false, owner: owner)
     _ = try nothing.copyPath("/", to: config.workingDirectory, into: &after, at: context.now)
-    commitLayer(Image.Layer(from: before, to: after), key, history, &context, on: &node)
+    commitLayer(Image.Layer(from: before, to: after), cacheKey: key, historyText: history, &context, on: &node)
   }
 
   // MARK: Commands
@@ -69,22 +69,22 @@ extension BuildKitBuildOperation {
   ) throws(BuildKitError) {
     var run = BuildKitRunStep(command, of: instruction, on: stage, arguments, at: context.now)
     for text in instruction.flagValues(of: "mount") {
-      let mount = try RunMount(try stage.change.expandForBuildKit(of: text, instruction))
+      let mount = try RunMount(try stage.configEditor.expandVariablesForBuildKit(in: text, of: instruction))
       var files = FileTree()
       if mount.kind == .bind {
         files = try sources.sourceFiles(
-          of: try graph.resolveSource(from: mount.from, in: number), with: [mount.source], node.engine)
+          of: try graph.resolveSource(from: mount.from, inStage: number), readingPaths: [mount.source], on: node.engine)
       } else if mount.kind == .cache, let record = node.engine.buildCache.records[mount.cacheKey],
         case .folder(let kept) = record.content, !ignoresCache || record.created > begunAt
       {
         files = kept
       }
-      try run.addMount(mount, files, secret: order.secrets[mount.id], at: context.now)
+      try run.addMount(mount, sourceFiles: files, secret: order.secrets[mount.id], at: context.now)
     }
-    if reuseCachedLayer(run.key, run.history, &context, on: &node) { return }
+    if reuseCachedLayer(cacheKey: run.key, historyText: run.history, &context, on: &node) { return }
     // A command that fails to start also needs cleaning up.
     defer { running = run }
-    try run.startContainer(order.options, at: context.now, on: &node)
+    try run.startContainer(buildOptions: order.options, at: context.now, on: &node)
   }
 
   /// Commits the result of the running command, if it has exited.
@@ -92,7 +92,7 @@ extension BuildKitBuildOperation {
     guard let run = running, let layer = try run.collectResultLayer(at: context.now, on: &node) else { return }
     run.cleanUp(at: context.now, on: &node)
     running = nil
-    commitLayer(layer, run.key, run.history, &context, on: &node)
+    commitLayer(layer, cacheKey: run.key, historyText: run.history, &context, on: &node)
   }
 
   // MARK: The cache
@@ -104,24 +104,24 @@ extension BuildKitBuildOperation {
   }
 
   private mutating func reuseCachedLayer(
-    _ key: String, _ history: String, _ context: inout OperationContext, on node: inout SwarmNode
+    cacheKey key: String, historyText history: String, _ context: inout OperationContext, on node: inout SwarmNode
   ) -> Bool {
     let now = context.now
     guard !ignoresCache,
       let record = node.changeEngine(at: now, { engine, _ in engine.buildCache.useRecord(key, at: now) }),
       case .layer(let layer) = record.content
     else { return false }
-    stage.addLayer(layer, key: key, history, madeAt: record.created)
+    stage.addLayer(layer, cacheKey: key, historyText: history, createdAt: record.created)
     context.sendBuildEvents(.done(isCached: true))
     return true
   }
 
   private mutating func commitLayer(
-    _ layer: Image.Layer, _ key: String, _ history: String, _ context: inout OperationContext, on node: inout SwarmNode
+    _ layer: Image.Layer, cacheKey key: String, historyText history: String, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     let now = context.now
-    node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.layer(layer), as: key, history, at: now) }
-    stage.addLayer(layer, key: key, history, madeAt: now)
+    node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.layer(layer), as: key, description: history, at: now) }
+    stage.addLayer(layer, cacheKey: key, historyText: history, createdAt: now)
     context.sendBuildEvents(.done())
   }
 }

@@ -30,7 +30,7 @@ struct BuildKitBuildOperation: EngineOperation {
     case endStage
     case export
 
-    static func transferProgressItem(_ title: String, of folder: String, _ bytes: Int) -> WorkItem {
+    static func makeTransferProgressItem(title: String, folder: String, byteCount bytes: Int) -> WorkItem {
       // Even an empty transfer takes a client two bytes.
       .tell([.step(title), .progress("transferring \(folder):", current: bytes + 2), .done()])
     }
@@ -51,7 +51,7 @@ struct BuildKitBuildOperation: EngineOperation {
   /// The Dockerfile line numbers of the current work item, for error reports.
   private var lines: [Int] = []
   private var count = (begun: 0, total: 0)
-  private var announced: [BuildStageGraph.Source] = []
+  private var announced: [BuildStageGraph.StageInput] = []
 
   init(_ body: [UInt8]) throws(APIError) {
     guard let order = BuildKitRequest(body) else {
@@ -70,25 +70,25 @@ struct BuildKitBuildOperation: EngineOperation {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     for (reference, lines) in graph.images {
       sources.requestImage(
-        for: reference, anew: order.options["image-resolve-mode"] == "pull", at: context.now, on: &node)
+        for: reference, alwaysPull: order.options["image-resolve-mode"] == "pull", at: context.now, on: &node)
       workQueue.append((.tell([.step("[internal] load metadata for \(reference.canonical)")]), []))
       workQueue.append((.resolve(reference), lines))
     }
     workQueue.append(
-      (.transferProgressItem("[internal] load .dockerignore", of: BuildKitRequest.context, order.ignoreFileBytes), []))
+      (.makeTransferProgressItem(title: "[internal] load .dockerignore", folder: BuildKitRequest.context, byteCount: order.ignoreFileBytes), []))
     workQueue += graph.needed.map { (.beginStage($0), graph.stages[$0].lines) }
     workQueue.append((.export, []))
     processWorkQueue(&context, on: &node)
   }
 
-  mutating func handleEvent(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
-    guard case .notice(let notice) = event else { return }
+  mutating func handleEvent(_ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+    guard case .notice(let notice) = operationEvent else { return }
     if sources.handlePullNotice(notice) || running?.handleEngineNotice(notice, &context) == true {
       processWorkQueue(&context, on: &node)
     }
   }
 
-  mutating func abandon(at now: Instant, on node: inout SwarmNode) {
+  mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
     sources.cancelPulls(at: now, on: &node)
     running?.cleanUp(at: now, on: &node)
   }
@@ -102,54 +102,54 @@ struct BuildKitBuildOperation: EngineOperation {
         if let rest = try executeWorkItem(next.chore, &context, on: &node) { return prependWorkItem(rest) }
       }
     } catch {
-      endBuild(.failed(BuildKitError(error.message, lines: lines)), &context, on: &node)
+      endBuild(with: .failed(BuildKitError(error.message, lines: lines)), &context, on: &node)
     }
   }
 
-  private mutating func prependWorkItem(_ chore: WorkItem) { workQueue.insert((chore, lines), at: 0) }
+  private mutating func prependWorkItem(_ workItem: WorkItem) { workQueue.insert((workItem, lines), at: 0) }
 
   /// Executes a work item. Returns the item to retry if it has to wait.
   private mutating func executeWorkItem(
-    _ chore: WorkItem, _ context: inout OperationContext, on node: inout SwarmNode
+    _ workItem: WorkItem, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildKitError) -> WorkItem? {
-    switch chore {
+    switch workItem {
     case .tell(let news): for news in news { context.sendBuildEvents(news) }
     case .resolve(let reference):
-      if try sources.isPulling(reference), sources.activePull(of: reference, node.engine)?.image == nil { return chore }
+      if try sources.isPulling(reference), sources.activePull(of: reference, on: node.engine)?.image == nil { return workItem }
       context.sendBuildEvents(.done())
-    case .fetch(let reference, let told): return try reportLayerProgress(reference, told: told, &context, node.engine)
-    case .beginStage(let number): try beginStage(number, &context, node.engine)
+    case .fetch(let reference, let told): return try reportLayerProgress(of: reference, reportedLayers: told, &context, on: node.engine)
+    case .beginStage(let number): try beginStage(index: number, &context, on: node.engine)
     case .enterStage: try initializeStageFromBase(&context, on: &node)
     case .step(let instruction, let isTrigger):
-      if let missing = try graph.resolveSources(of: instruction, in: number).first(where: isUnreportedImage) {
-        prependWorkItem(chore)
-        beginPullProgressStep(missing, as: "FROM", &context, node.engine)
+      if let missing = try graph.resolveSources(of: instruction, inStage: number).first(where: isUnreportedImage) {
+        prependWorkItem(workItem)
+        beginPullProgressStep(for: missing, title: "FROM", &context, on: node.engine)
         break
       }
       if instruction.changesFiles {
         context.sendBuildEvents(
-          .step(nextStepTitle((isTrigger ? "ONBUILD " : "") + stage.change.progressTitle(of: instruction))))
+          .step(nextStepTitle((isTrigger ? "ONBUILD " : "") + stage.configEditor.progressTitle(of: instruction))))
       }
       try executeInstruction(instruction, &context, on: &node)
     case .endStage: sources.stages[number] = stage
-    case .export: endBuild(.built(try exportImage(&context, on: &node)), &context, on: &node)
+    case .export: endBuild(with: .built(try exportImage(&context, on: &node)), &context, on: &node)
     }
     return nil
   }
 
-  private mutating func endBuild(_ event: BuildEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
-    abandon(at: context.now, on: &node)
+  private mutating func endBuild(with event: BuildEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+    releaseResources(at: context.now, on: &node)
     context.sendBuildEvents(event)
     context.finishStream()
   }
 
   // MARK: Stages
 
-  private mutating func beginStage(_ number: Int, _ context: inout OperationContext, _ engine: Engine)
+  private mutating func beginStage(index number: Int, _ context: inout OperationContext, on engine: Engine)
     throws(BuildKitError)
   {
     let plan = graph.stages[number]
-    do throws(APIError) { _ = try ImagePlatform.parse(plan.platform) } catch {
+    do throws(APIError) { _ = try ImagePlatformParser.parse(plan.platform) } catch {
       throw BuildKitError("failed to parse platform \(plan.platform): \(error.message)")
     }
     self.number = number
@@ -160,26 +160,26 @@ struct BuildKitBuildOperation: EngineOperation {
     for (name, files) in sources.folders where number == graph.needed.first {
       let title =
         name == BuildKitRequest.context ? "[internal] load build context" : "[context \(name)] load from client"
-      prependWorkItem(.transferProgressItem(title, of: name, files.diskUsage()))
+      prependWorkItem(.makeTransferProgressItem(title: title, folder: name, byteCount: files.diskUsage()))
     }
     guard case .image = plan.base else { return }
     count.total += 1
     let title = nextStepTitle("FROM")
-    if isUnreportedImage(plan.base) { beginPullProgressStep(plan.base, as: title, &context, engine) }
+    if isUnreportedImage(plan.base) { beginPullProgressStep(for: plan.base, title: title, &context, on: engine) }
   }
 
   private mutating func initializeStageFromBase(_ context: inout OperationContext, on node: inout SwarmNode)
     throws(BuildKitError)
   {
-    stage = try sources.makeStage(graph.stages[number].base, node.engine)
+    stage = try sources.makeStage(basedOn: graph.stages[number].base, on: node.engine)
     // A stage inherits the build arguments of its base stage.
     arguments.beginStage()
-    for pair in stage.change.arguments { arguments.declareArgument(pair.name, pair.value, isGlobal: false) }
-    stage.change.arguments = arguments.locals
-    stage.change.hasCommand = false
-    let triggers = stage.change.config.triggers
-    stage.change.config.triggers = []
-    if !triggers.isEmpty, order.isPartial { return endBuild(.needsWholeContext, &context, on: &node) }
+    for pair in stage.configEditor.arguments { arguments.declareArgument(pair.name, defaultValue: pair.value, isGlobal: false) }
+    stage.configEditor.arguments = arguments.locals
+    stage.configEditor.hasCommand = false
+    let triggers = stage.configEditor.config.triggers
+    stage.configEditor.config.triggers = []
+    if !triggers.isEmpty, order.isPartial { return endBuild(with: .needsWholeContext, &context, on: &node) }
     for text in triggers.reversed() {
       let instruction: DockerfileInstruction
       do throws(DockerfileError) { instruction = try DockerfileInstruction(text) } catch {
@@ -199,43 +199,43 @@ struct BuildKitBuildOperation: EngineOperation {
 
   // MARK: Images
 
-  private func isUnreportedImage(_ source: BuildStageGraph.Source) -> Bool {
+  private func isUnreportedImage(_ source: BuildStageGraph.StageInput) -> Bool {
     if case .image = source { !announced.contains(source) } else { false }
   }
 
   /// Starts the progress step that reports an image's pull.
   private mutating func beginPullProgressStep(
-    _ source: BuildStageGraph.Source, as title: String, _ context: inout OperationContext, _ engine: Engine
+    for source: BuildStageGraph.StageInput, title: String, _ context: inout OperationContext, on engine: Engine
   ) {
     guard case .image(var reference) = source else { return }
     announced.append(source)
-    let coming = sources.activePull(of: reference, engine)?.image
+    let coming = sources.activePull(of: reference, on: engine)?.image
     prependWorkItem(coming == nil ? .tell([.done()]) : .fetch(reference, told: 0))
     reference.digest = reference.digest ?? coming?.digest
     context.sendBuildEvents(.step("\(title) \(reference.canonical)"))
   }
 
   private func reportLayerProgress(
-    _ reference: ImageReference, told: Int, _ context: inout OperationContext, _ engine: Engine
+    of reference: ImageReference, reportedLayers: Int, _ context: inout OperationContext, on engine: Engine
   ) throws(BuildKitError) -> WorkItem? {
     let isOnItsWay = try sources.isPulling(reference)
     let layers =
-      sources.activePull(of: reference, engine)?.progress(at: context.now)
+      sources.activePull(of: reference, on: engine)?.progress(at: context.now)
       ?? ((try? engine.findImage(reference.familiar))?.layers ?? []).map { ($0, .complete) }
-    var told = told
-    for (layer, state) in layers.dropFirst(told) {
+    var reportedLayers = reportedLayers
+    for (layer, state) in layers.dropFirst(reportedLayers) {
       let name = "sha256:" + layer.digest
       let size = Int(layer.downloadSize)
       if case .downloading(let bytes) = state {
         context.sendBuildEvents(.progress(name, current: Int(bytes), total: size, isDone: false))
       }
       guard state == .complete || state == .alreadyExists else { break }
-      told += 1
+      reportedLayers += 1
       if state == .complete {
         context.sendBuildEvents(.progress(name, current: size, total: size), .progress("extracting " + name))
       }
     }
-    if isOnItsWay { return .fetch(reference, told: told) }
+    if isOnItsWay { return .fetch(reference, told: reportedLayers) }
     context.sendBuildEvents(.done())
     return nil
   }
@@ -244,12 +244,12 @@ struct BuildKitBuildOperation: EngineOperation {
   private mutating func exportImage(_ context: inout OperationContext, on node: inout SwarmNode) throws(BuildKitError)
     -> String
   {
-    for (key, value) in order.optionsWithPrefix("label") { _ = stage.change.setLabel(key, value) }
+    for (key, value) in order.options(withPrefix: "label") { _ = stage.configEditor.setLabel(key, to: value) }
     let image = stage.image
     let now = context.now
     let id = "sha256:\(image.id)"
     guard let written = order.names else {
-      node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.image(image), as: id, "result \(id)", at: now)
+      node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.image(image), as: id, description: "result \(id)", at: now)
       }
       return id
     }
@@ -271,7 +271,7 @@ struct BuildKitBuildOperation: EngineOperation {
       }
     }
     // BuildKit prints no such lines. They are sent as progress, because a terminal clears a finished step's output.
-    if let platform = order.options["platform"], !ImagePlatform.isNative(platform) {
+    if let platform = order.options["platform"], !ImagePlatformParser.isNative(platform) {
       context.sendBuildEvents(
         .progress("Runs on \(BuildStageGraph.platform) like all images of a lab, though built for \(platform)"))
     }
@@ -286,7 +286,7 @@ struct BuildKitBuildOperation: EngineOperation {
 extension OperationContext {
   /// Sends build progress events to the client.
   mutating func sendBuildEvents(_ event: BuildEvent...) {
-    for event in event { sendBody(DatedBytes(event.json.text + "\n")) }
+    for event in event { sendBody(DatePlaceholderBuffer(event.json.text + "\n")) }
   }
 }
 

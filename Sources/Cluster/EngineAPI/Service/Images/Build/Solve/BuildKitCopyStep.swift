@@ -26,11 +26,11 @@ struct BuildKitCopyStep {
     _ change: ImageConfigEditor, _ files: FileTree
   ) throws(BuildKitError) {
     self.files = files
-    let place = try change.expandForBuildKit(of: place, instruction)
+    let place = try change.expandVariablesForBuildKit(in: place, of: instruction)
     let saysDirectory = place.hasSuffix("/") || place.hasSuffix("/.") || place == "."
     target = change.absolutePath(place) + (saysDirectory ? "/" : "")
     keepsParents = instruction.flagValues(of: "parents") == ["true"]
-    for path in written { paths.append(try change.expandForBuildKit(of: path, instruction)) }
+    for path in written { paths.append(try change.expandVariablesForBuildKit(in: path, of: instruction)) }
     for document in instruction.documents {
       documents.append((document.name, try change.expandedContent(of: document)))
     }
@@ -42,13 +42,13 @@ struct BuildKitCopyStep {
     copy.keepsOwners = true
     copy.excluded = DockerIgnoreFile(instruction.flagValues(of: "exclude").joined(separator: "\n"))
     if let owner {
-      let name = try change.expandForBuildKit(of: owner, instruction)
+      let name = try change.expandVariablesForBuildKit(in: owner, of: instruction)
       do throws(BuildError) { copy.owner = try ClassicCopyStep.resolveOwner(name, in: files) } catch {
         throw BuildKitError(error.message)
       }
     }
     for written in instruction.flagValues(of: "chmod") where !written.isEmpty {
-      let mode = try change.expandForBuildKit(of: written, instruction)
+      let mode = try change.expandVariablesForBuildKit(in: written, of: instruction)
       if FileEntry.parseChmodMode(mode, from: 0) == nil {
         throw BuildKitError("invalid chmod parameter: '\(mode)'. it should be octal string and between 0 and 07777")
       }
@@ -73,7 +73,7 @@ struct BuildKitCopyStep {
     }
     for (name, text) in documents {
       copy.source = FileTree()
-      try? copy.source.write("/" + name, Array(text.utf8), mode: 0o644, at: now)
+      try? copy.source.write("/" + name, contents: Array(text.utf8), mode: 0o644, at: now)
       cacheKeyInputs.append(try copy.copyPath("/" + name, to: target, into: &files, at: now))
     }
   }

@@ -42,9 +42,9 @@ struct BuildKitRunStep: Sendable {
     func environmentEntries(_ pairs: [DockerfileInstruction.NameValuePair]) -> [String] {
       pairs.map { "\($0.name)=\($0.value ?? "")" }
     }
-    let launch = stage.change.runStepCommandLine(command, of: instruction)
-    let config = stage.change.config
-    let given = stage.change.arguments.filter { pair in !config.env.contains { $0.hasPrefix(pair.name + "=") } }
+    let launch = stage.configEditor.runStepCommandLine(command, of: instruction)
+    let config = stage.configEditor.config
+    let given = stage.configEditor.arguments.filter { pair in !config.env.contains { $0.hasPrefix(pair.name + "=") } }
     let counted = environmentEntries(arguments.argumentsAffectingCache(given))
     (self.stage, files, words) = (stage, stage.files, launch.words)
     network = instruction.flagValues(of: "network").first { $0 != "default" }
@@ -59,10 +59,10 @@ struct BuildKitRunStep: Sendable {
   }
 
   /// The step's cache key.
-  var key: String { stage.cacheKey(after: cacheKeyInputs) }
+  var key: String { stage.cacheKey(afterStepWithInputs: cacheKeyInputs) }
 
   /// Mounts files or a secret into the command's file system.
-  mutating func addMount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(BuildKitError)
+  mutating func addMount(_ mount: RunMount, sourceFiles source: FileTree, secret: [UInt8]?, at now: Instant) throws(BuildKitError)
   {
     var copy = BuildFileCopier(from: source, isFromContext: false, isAddition: false, owner: nil)
     copy.keepsOwners = true
@@ -72,39 +72,39 @@ struct BuildKitRunStep: Sendable {
       guard let secret else { return }
       if let name = mount.variable { environment.append(name + "=" + String(decoding: secret, as: UTF8.self)) }
       origin = "/secret"
-      try? copy.source.write(origin, secret, mode: 0o400, at: now)
+      try? copy.source.write(origin, contents: secret, mode: 0o400, at: now)
     }
     if mount.target.isEmpty { return }
-    let target = stage.change.absolutePath(mount.target)
+    let target = stage.configEditor.absolutePath(mount.target)
     if target == "/" { throw BuildKitError("invalid mount target \"/\"") }
     try? files.remove(files.realPath(target) ?? target, recursive: true)
     let digest = try copy.copyPath(origin, to: target, into: &files, at: now)
     mounts.append((files.realPath(target) ?? target, mount))
     if mount.kind == .bind { return cacheKeyInputs.append(digest) }
-    try? files.setOwner(target, user: mount.owner.user, group: mount.owner.group)
-    if let mode = mount.kind == .tmpfs ? 0o1777 : mount.mode { try? files.setMode(target, mode) }
+    try? files.setOwner(of: target, user: mount.owner.user, group: mount.owner.group)
+    if let mode = mount.kind == .tmpfs ? 0o1777 : mount.mode { try? files.setMode(of: target, to: mode) }
   }
 
-  mutating func startContainer(_ options: SortedMap<String, String>, at now: Instant, on node: inout SwarmNode)
+  mutating func startContainer(buildOptions options: SortedMap<String, String>, at now: Instant, on node: inout SwarmNode)
     throws(BuildKitError)
   {
     var workplace = stage
-    workplace.change.config.volumes = []
-    workplace.addLayer(Image.Layer(from: stage.files, to: files), key: "", history, madeAt: now)
+    workplace.configEditor.config.volumes = []
+    workplace.addLayer(Image.Layer(from: stage.files, to: files), cacheKey: "", historyText: history, createdAt: now)
     let image = workplace.image
     self.image = image.id
     let hosts = (options["add-hosts"] ?? "").split(separator: ",").map { $0.replacing("=", with: ":") as String }
     let spec = EngineContainerSpec(
-      step: words, on: image, environment, network: network ?? options["force-network-mode"] ?? "", hosts: hosts,
+      buildStepCommand: words, on: image, environment: environment, network: network ?? options["force-network-mode"] ?? "", hosts: hosts,
       hostname: "buildkitsandbox")
     do throws(APIError) {
       let container = try node.callEngine(at: now) { engine, out throws(EngineError) in
         engine.storeImage(image)
-        return try engine.createBuildStep(spec, at: now, into: &out)
+        return try engine.createBuildStepContainer(spec, at: now, into: &out)
       }
       self.container = container
       try node.callEngine(at: now) { engine, out throws(EngineError) in
-        _ = try engine.attachClient(.id(container), at: now, into: &out)
+        _ = try engine.attachClient(to: .id(container), at: now, into: &out)
         try engine.startContainer(.id(container), at: now, into: &out)
       }
     } catch {
@@ -142,7 +142,7 @@ struct BuildKitRunStep: Sendable {
       var kept = FileTree()
       _ = try? copy.copyPath(path, to: "/", into: &kept, at: now)
       node.updateEngine(at: now) { engine, _ in
-        engine.buildCache.insert(.folder(kept), as: mount.cacheKey, "cached mount \(path)", at: now)
+        engine.buildCache.insert(.folder(kept), as: mount.cacheKey, description: "cached mount \(path)", at: now)
       }
     }
     if mounts.isEmpty { return left.layer }

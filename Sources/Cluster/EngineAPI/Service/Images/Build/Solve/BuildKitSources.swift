@@ -20,8 +20,8 @@ struct BuildKitSources: Sendable {
   }
 
   /// Starts pulling an image. An image that is already present is pulled only if `alwaysPull` is set.
-  mutating func requestImage(for reference: ImageReference, anew: Bool, at now: Instant, on node: inout SwarmNode) {
-    if !anew, (try? node.engine.findImage(reference.familiar)) != nil { return }
+  mutating func requestImage(for reference: ImageReference, alwaysPull: Bool, at now: Instant, on node: inout SwarmNode) {
+    if !alwaysPull, (try? node.engine.findImage(reference.familiar)) != nil { return }
     pulls[reference.familiar] = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
   }
 
@@ -44,7 +44,7 @@ struct BuildKitSources: Sendable {
   }
 
   /// Returns the state of an image's pull, if one is in progress.
-  func activePull(of reference: ImageReference, _ engine: Engine) -> ActiveImagePull? {
+  func activePull(of reference: ImageReference, on engine: Engine) -> ActiveImagePull? {
     pulls[reference.familiar].flatMap(engine.activePull)
   }
 
@@ -53,7 +53,7 @@ struct BuildKitSources: Sendable {
   }
 
   /// Returns a new build stage that starts from the given image, earlier stage or build context.
-  func makeStage(_ source: BuildStageGraph.Source, _ engine: Engine) throws(BuildKitError) -> BuildKitStage {
+  func makeStage(basedOn source: BuildStageGraph.StageInput, on engine: Engine) throws(BuildKitError) -> BuildKitStage {
     switch source {
     case .scratch: return BuildKitStage(on: .scratch(at: .zero))
     case .stage(let number):
@@ -71,17 +71,17 @@ struct BuildKitSources: Sendable {
       throw BuildKitError("No such image: \(id)")
     case .folder(let name):
       var stage = BuildKitStage(on: .scratch(at: .zero))
-      stage.addLayer(Image.Layer(from: FileTree(), to: folders[name] ?? FileTree()), key: "", "", madeAt: .zero)
+      stage.addLayer(Image.Layer(from: FileTree(), to: folders[name] ?? FileTree()), cacheKey: "", historyText: "", createdAt: .zero)
       return stage
     }
   }
 
   /// Returns the file tree of an image, stage or build context. Any of `paths` that a compiler would have produced is
   /// filled in with a placeholder file.
-  func sourceFiles(of source: BuildStageGraph.Source, with paths: [String], _ engine: Engine) throws(BuildKitError)
+  func sourceFiles(of source: BuildStageGraph.StageInput, readingPaths paths: [String], on engine: Engine) throws(BuildKitError)
     -> FileTree
   {
     if case .folder(let name) = source { return folders[name] ?? FileTree() }
-    return try makeStage(source, engine).filesWithPlaceholders(with: paths)
+    return try makeStage(basedOn: source, on: engine).filesWithPlaceholders(at: paths)
   }
 }

@@ -8,7 +8,7 @@ import Workloads
 /// The current state of a stage in a BuildKit build.
 struct BuildKitStage: Sendable {
   /// The stage's image config.
-  var change: ImageConfigEditor
+  var configEditor: ImageConfigEditor
   /// A digest of all inputs of the stage's files. Settings that no step depends on are excluded.
   private(set) var key: String
   private let base: Image
@@ -24,15 +24,15 @@ struct BuildKitStage: Sendable {
     history = base.history
     changedAt = base.created
     key = layers.map(\.digest).joined()
-    change = ImageConfigEditor(base.config)
-    change.author = base.author
-    if change.variables["PATH"] == nil { change.config.env.append(ClassicBuildOperation.defaultPath) }
+    configEditor = ImageConfigEditor(base.config)
+    configEditor.author = base.author
+    if configEditor.variables["PATH"] == nil { configEditor.config.env.append(ClassicBuildOperation.defaultPath) }
   }
 
   var files: FileTree { FileTree(layers) }
 
   /// Returns the stage's file tree, with a placeholder file at each of `paths` that a compiler would have produced.
-  func filesWithPlaceholders(with paths: [String]) -> FileTree {
+  func filesWithPlaceholders(at paths: [String]) -> FileTree {
     var files = files
     CompilerOutputPlaceholders(of: layers == base.layers && !base.isLocallyCreated && !hasRun ? base : image)?
       .addPlaceholders(
@@ -43,27 +43,27 @@ struct BuildKitStage: Sendable {
   private var hasRun: Bool { history.dropFirst(base.history.count).contains { $0.createdBy.hasPrefix("RUN") } }
 
   /// Returns the stage's cache key after a step with these inputs.
-  func cacheKey(after facts: [String]) -> String { SHA256.hexDigest(([key] + facts).joined(separator: "\0")) }
+  func cacheKey(afterStepWithInputs inputs: [String]) -> String { SHA256.hexDigest(([key] + inputs).joined(separator: "\0")) }
 
   /// Adds a history entry, by default for a step that only changes the config.
-  mutating func recordHistory(_ text: String, isEmpty: Bool = true) {
+  mutating func recordHistory(_ text: String, isEmptyLayer isEmpty: Bool = true) {
     history.append(.init(created: changedAt, createdBy: text, comment: "buildkit.dockerfile.v0", isEmpty: isEmpty))
   }
 
   /// Adds the layer and history entry of a step that may have changed files.
-  mutating func addLayer(_ layer: Image.Layer, key: String, _ text: String, madeAt instant: Instant) {
+  mutating func addLayer(_ layer: Image.Layer, cacheKey key: String, historyText text: String, createdAt instant: Instant) {
     // A step that runs again may give a different result, which must invalidate the cache of later steps.
     self.key = key + layer.digest
     changedAt = instant
     if !layer.isEmpty { layers.append(layer) }
-    recordHistory(text, isEmpty: layer.isEmpty)
+    recordHistory(text, isEmptyLayer: layer.isEmpty)
   }
 
   /// The image that the stage has produced so far.
   var image: Image {
     Image(
-      persona: base.persona, tag: base.personaTag, config: change.config, layers: layers, history: history,
-      author: change.author, dockerVersion: "", created: changedAt
+      persona: base.persona, tag: base.personaTag, config: configEditor.config, layers: layers, history: history,
+      author: configEditor.author, dockerVersion: "", created: changedAt
     ).withComputedID()
   }
 }

@@ -1,0 +1,111 @@
+import OSSupport
+import SimBase
+
+/// Runs the benchmarks and writes their result tables. All figures of a table come from one run on one machine.
+enum BenchmarkRunner {
+  /// A benchmark: its command-line name, its row in the result table, and the closure that measures it.
+  struct Benchmark {
+    /// The name that selects the benchmark on the command line.
+    let key: String
+    /// The description shown in the table.
+    let summary: String
+    let unit: MeasurementUnit
+    /// How the benchmark's CPU instructions are counted.
+    var counting: InstructionCounting = .none
+    let measure: () throws -> Double
+  }
+
+  enum InstructionCounting {
+    case none
+    /// The mean instructions per `BenchmarkClock.time` section, divided by the operations in a section.
+    case timedSections(per: Double)
+    /// The instructions of `swarmlab` run with these arguments, divided by `per`.
+    case command(String, per: Double)
+  }
+
+  /// The unit in which a measurement is formatted.
+  enum MeasurementUnit {
+    case seconds, bytes, times, perSecond
+
+    func formatValue(_ value: Double) -> String {
+      switch self {
+      case .seconds:
+        if value < 0.001 { return "\(formatRounded(value * 1e6)) µs" }
+        return value < 1 ? "\(formatRounded(value * 1e3)) ms" : "\(formatRounded(value)) s"
+      case .bytes:
+        if value > 1e6 { return "\(formatRounded(value / 1_048_576)) MiB" }
+        return value < 10_000 ? "\(Int(value)) B" : "\(formatRounded(value / 1_024)) KiB"
+      case .times: return "\(formatRounded(value))×"
+      case .perSecond: return "\(formatRounded(value)) a second"
+      }
+    }
+
+    private func formatRounded(_ value: Double) -> String {
+      if value >= 100 { return String(Int(value.rounded())) }
+      let tenths = Int((value * 10).rounded())
+      return "\(tenths / 10).\(tenths % 10)"
+    }
+  }
+
+  /// Runs the benchmarks selected by key or table name, each in its own process so that heaps do not interfere.
+  static func runBenchmarks(only keys: [String], writingTo file: String?) throws {
+    let tables = [("simulation", Benchmarks.simulation), ("served", Benchmarks.served)]
+    if keys.count == 1, let row = tables.flatMap(\.1).first(where: { $0.key == keys[0] }) {
+      let figure = row.unit.formatValue(try row.measure())
+      return print("\(BenchmarkClock.sections) \(figure)")
+    }
+    for (name, rows) in tables {
+      let chosen = rows.filter { keys.isEmpty || keys.contains(name) || keys.contains($0.key) }
+      let lines = try chosen.map { row in
+        let line = try measureTableRow(of: row, hasInstructions: name == "simulation")
+        print(line)
+        return line
+      }
+      if let file, chosen.count == rows.count { try replaceTableRows(with: lines, tableName: name, inFile: file) }
+    }
+  }
+
+  private static func measureTableRow(of row: Benchmark, hasInstructions: Bool) throws -> String {
+    let own = "'\(CommandLine.arguments[0])' \(row.key)"
+    guard let words = try ShellCommandRunner.firstOutputLine(of: own)?.split(separator: " ", maxSplits: 1),
+      words.count == 2
+    else {
+      throw BenchmarkError(description: "the row '\(row.key)' could not be measured")
+    }
+    let count: Double? =
+      switch row.counting {
+      case .none: nil
+      case .timedSections(let per):
+        try countInstructions("'--toggle-collect=*swarmlab_timed*' \(own)") / per / (Double(words[0]) ?? 1)
+      case .command(let words, let per): try countInstructions("\(Benchmarks.swarmlab) \(words)") / per
+      }
+    let cell = count.map { count -> String in
+      if count < 1e6 { return "\(Int(count / 1e3)) k" }
+      if count < 1e8 { return "\(Double(Int(count / 1e5)) / 10) M" }
+      return "\(Int(count / 1e6)) M"
+    }
+    return "| \(row.summary) | \(words[1]) |" + (hasInstructions ? " \(cell ?? "") |" : "")
+  }
+
+  private static func countInstructions(_ command: String) throws -> Double {
+    try Benchmarks.readMeasurement(
+      printedBy:
+        "valgrind --tool=callgrind --callgrind-out-file=/dev/null \(command) 2>&1 | sed -n 's/.*Collected : //p'")
+  }
+
+  /// Replaces the rows of the Markdown table that follows the comment `<!-- NAME -->` in the file at `path`.
+  private static func replaceTableRows(with rows: [String], tableName name: String, inFile path: String) throws {
+    var lines = String(decoding: try Files.read(path), as: UTF8.self).split(
+      separator: "\n", omittingEmptySubsequences: false
+    ).map(String.init)
+    guard let first = lines.firstIndex(of: "<!-- \(name) -->").map({ $0 + 3 }) else {
+      throw BenchmarkError(description: "\(path) has no table '\(name)'")
+    }
+    lines.replaceSubrange(first..<first + lines[first...].prefix { $0.hasPrefix("|") }.count, with: rows)
+    try Files.write(Array(lines.joined(separator: "\n").utf8), to: path, mode: 0o666)
+  }
+}
+
+struct BenchmarkError: Error, CustomStringConvertible {
+  let description: String
+}

@@ -1,0 +1,143 @@
+import Crypto
+import Dashboard
+import EngineTypes
+import HTTP
+import LabStore
+import NIOCore
+import OSSupport
+import SimBase
+
+/// The classroom's HTTP service, which checks the access key and origin of each request and then routes it.
+///
+/// | Path | For |
+/// |---|---|
+/// | `/join/KEY` | whoever has the join link |
+/// | `/lab/KEY/…` | one student: the dashboard of that lab |
+/// | `/site/KEY/NODE/PORT/…` | what that student's services serve |
+/// | `/teacher/KEY/…` | the teacher |
+///
+/// There are no cookies, and all links are relative, so that a reverse proxy may put a path before these.
+final class ClassroomGateway: HTTPService {
+  let classroom: Classroom
+  /// The request being relayed for each client connection.
+  var relays: [ObjectIdentifier: (call: StudentLabRequest, lab: StudentLab)] = [:]
+  private var joinLimits: [String: TokenBucketRateLimiter] = [:]
+
+  init(_ classroom: Classroom) { self.classroom = classroom }
+
+  func handleRequest(_ request: EngineRequest, from client: HTTPConnection) {
+    do { try routeRequest(request, from: client) } catch { client.respondWithError(error) }
+  }
+
+  private func routeRequest(_ request: EngineRequest, from client: HTTPConnection) throws(ClassroomRequestError) {
+    var parts = localPath(of: request).split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false).dropFirst()
+    let area = parts.popFirst() ?? ""
+    let key = parts.popFirst() ?? ""
+    let rest = parts.popFirst()
+    let isDocument = request.method == "GET" && rest?.isEmpty != false
+    try checkOrigin(of: request, isDocument: isDocument, isSite: area == "site")
+    let lab = area == "site" ? classroom.lab(withSiteKey: key) : classroom.lab(withKey: key)
+    func servePage(_ page: [UInt8]) {
+      // A page switches its URL to `dashboard` after storing its key. The HTML contains no class data.
+      if rest != nil || key == "dashboard" { return client.respond(html: page) }
+      client.redirect(to: key + "/")
+    }
+    let isKeyless = isDocument && key == "dashboard" && rest == nil
+    switch (area, lab) {
+    case ("join", _) where rest == nil && key.lowercased().matchesSecretKey(classroom.record.joinKey):
+      try handleJoinRequest(request, from: client)
+    case ("join", _) where isDocument && key.lowercased().matchesSecretKey(classroom.record.joinKey):
+      client.redirect(to: "../" + key)
+    case ("site", let lab?): try proxyToPublishedPort(request, path: rest ?? "", of: lab, client: client)
+    case ("lab", _) where isDocument && (isKeyless || lab != nil): servePage(DashboardPageBuilder.dashboard)
+    case ("lab", let lab?): try handleStudentRequest(request, path: rest ?? "", lab: lab, client: client)
+    case ("teacher", _) where isKeyless || key.matchesSecretKey(classroom.record.teacherKey):
+      if isDocument { servePage(DashboardPageBuilder.teacher) } else { try handleTeacherRequest(request, path: rest ?? "", client: client) }
+    default:
+      throw ClassroomRequestError(
+        403, "This link is not valid for this class. Ask your teacher for the join link.")
+    }
+  }
+
+  /// Returns the request path without the query, and without the `--url` prefix if the reverse proxy left it on.
+  private func localPath(of request: EngineRequest) -> Substring {
+    let path = request.target.prefix { $0 != "?" }
+    guard let prefix = classroom.record.url?.urlParts.path, path.hasPrefix(prefix) else { return path }
+    // The prefix may itself be `/lab/`, so it counts only before one of the class's own paths.
+    let rest = path.dropFirst(prefix.count - 1)
+    return ["/join/", "/lab/", "/site/", "/teacher/"].contains(where: rest.hasPrefix) ? rest : path
+  }
+
+  /// Throws for a cross-site request, unless it is a navigation through a link. Pages served by a student's services
+  /// are sandboxed, so their origin is `null`.
+  private func checkOrigin(of request: EngineRequest, isDocument: Bool, isSite: Bool) throws(ClassroomRequestError) {
+    let site = request.header("Sec-Fetch-Site")
+    let isAllowed: Bool
+    if let origin = request.header("Origin") {
+      let hosts = [request.header("Host"), request.header("X-Forwarded-Host"), classroom.record.url?.urlParts.host]
+      isAllowed =
+        origin == "null"
+        ? isSite : site == "same-origin" || hosts.contains { $0?.lowercased() == origin.urlParts.host.lowercased() }
+    } else {
+      let isLink = isDocument && request.header("Sec-Fetch-Dest") == "document"
+      isAllowed = isSite || isLink || ["same-origin", "none"].contains(site ?? "none")
+    }
+    if isAllowed { return }
+    throw ClassroomRequestError(403, "Other pages may not reach the class. Behind a reverse proxy, `class up` needs --url.")
+  }
+
+  private func handleJoinRequest(_ request: EngineRequest, from client: HTTPConnection) throws(ClassroomRequestError) {
+    if request.method == "GET" { return client.respond(html: DashboardPageBuilder.join) }
+    if request.method != "POST" { throw .notFound }
+    joinLimits = joinLimits.filter { !$0.value.isFull }
+    // The limit allows for a whole classroom behind one IP address; the join page retries automatically.
+    if !joinLimits[client.peerAddress, default: TokenBucketRateLimiter(burst: 20, perSecond: 2)].tryConsume() {
+      throw ClassroomRequestError(429, "Too many students are joining at once. Try again in a moment.")
+    }
+    let student = try classroom.enrollStudent(named: try request.object["name"].string ?? "")
+    client.respond(json: ["name": .string(student.name), "lab": .string("../lab/\(student.key)/")])
+  }
+
+  // MARK: Streams
+
+  private func activeRelay(of client: HTTPConnection) -> (call: StudentLabRequest, lab: StudentLab)? {
+    relays[ObjectIdentifier(client)]
+  }
+
+  func handleHijackedBytes(_ bytes: [UInt8], from client: HTTPConnection) {
+    guard let (call, lab) = activeRelay(of: client) else { return }
+    if !lab.byteLimit.tryConsume(bytes.count + 64) || !call.write(bytes) { call.cancel() }
+  }
+
+  func clientDidCloseWriteSide(of client: HTTPConnection) { clientDidDisconnect(from: client) }
+  func clientDidDisconnect(from client: HTTPConnection) { activeRelay(of: client)?.call.cancel() }
+  func backpressureDidChange(on client: HTTPConnection, isClientBehind isBehind: Bool) {
+    activeRelay(of: client)?.call.setReading(!isBehind)
+  }
+  var unreadLimit: Int { 4 << 20 }
+  var log: (String) -> Void { CurrentProcess.log }
+  var date: Timestamp { WallClock.system.date() }
+}
+
+extension StringProtocol {
+  fileprivate func matchesSecretKey(_ key: String) -> Bool { SHA256.digest(utf8) == SHA256.digest(key.utf8) }
+}
+
+extension String {
+  /// The host (including the port) and path of a `scheme://host/path` URL.
+  package var urlParts: (host: String, path: String) {
+    let rest = firstRange(of: "://").map { self[$0.upperBound...] } ?? ""
+    return (String(rest.prefix { $0 != "/" }), String(rest.drop { $0 != "/" }))
+  }
+}
+
+extension EngineRequest {
+  var object: JSON {
+    get throws(ClassroomRequestError) {
+      guard let body = try? JSON.parse(body), body.fields != nil else {
+        throw ClassroomRequestError(400, "send a JSON object")
+      }
+      return body
+    }
+  }
+}

@@ -1,0 +1,24 @@
+import EngineTypes
+import LabFiles
+import LabStore
+import Lessons
+import OSSupport
+
+/// A lesson that a classroom offers, together with the setup of the restricted lab that each student gets for it.
+package struct ClassroomLesson: Sendable {
+  package let lesson: Lesson
+  private(set) var plan: LabPlan
+
+  package init(_ lesson: Lesson, plan: LabPlan) throws(LabError) {
+    if plan.nodes.count > StudentLimits.nodes {
+      throw .refused(
+        "\(lesson.path) has \(plan.nodes.count) nodes, and a student's lab has \(StudentLimits.nodes) at most.")
+    }
+    self.lesson = lesson
+    self.plan = plan
+    self.plan.isConfined = true
+    self.plan.real = nil
+  }
+
+  var json: JSON { ["id": .string(lesson.id), "title": .string(lesson.document.title)] }
+}

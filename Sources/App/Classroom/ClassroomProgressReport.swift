@@ -1,0 +1,77 @@
+import EngineTypes
+import LabStore
+import Lessons
+import OSSupport
+
+/// A report of the students' progress. It is read from the files, so it needs no running server.
+package struct ClassroomProgressReport: Sendable {
+  package let rows: [(student: ClassroomRecord.Student, results: StudentResults)]
+  private let record: ClassroomRecord
+  private let folder: ClassroomFolder
+
+  package init(_ record: ClassroomRecord, in folder: ClassroomFolder) {
+    self.record = record
+    self.folder = folder
+    rows = record.students.map { ($0, StudentResults(of: folder.labFolder(ofStudent: $0.number))) }
+  }
+
+  /// One line for each lost or damaged file, for the teacher's terminal.
+  package var problems: [String] {
+    let ofStudents = rows.flatMap { student, results in results.problems.map { "\(student.name): \($0)".printable } }
+    let unknown = folder.storedNumbers.subtracting(record.students.map(\.number)).sorted().map(folder.labFolder(ofStudent:))
+    let ownerless = unknown.filter(\.hasContent).map {
+      "\($0.absolutePath) is the lab of a student whom class.json does not name. It and its results stay unassigned."
+    }
+    let damagedPath = (try? folder.recordFile.read())?.damagedPath
+    let ofRecord = damagedPath.map { ["\($0) is damaged or missing; the next start of the class repairs it."] } ?? []
+    return ofRecord + ofStudents + ownerless
+  }
+
+  /// Encodes the report. `extra` adds fields for a student; `startFailure` says why a student's lab did not start.
+  package func json(
+    extra: (ClassroomRecord.Student) -> JSON = { _ in [:] }, startFailure: (ClassroomRecord.Student) -> String? = { _ in nil }
+  ) -> JSON {
+    let students = rows.map { student, results in
+      JSON.merging(
+        ["number": .int(Int64(student.number)), "name": .string(student.name)], results.json, extra(student),
+        ["problem": results.problemJSON(after: startFailure(student))])
+    }
+    return [
+      "joinURL": .string(record.joinURL), "open": .bool(record.isOpen), "seats": .int(Int64(record.seats)),
+      "lesson": .string(record.lesson), "students": .array(students),
+    ]
+  }
+
+  /// The results as CSV, with one row per student and exercise. The byte order mark tells spreadsheets it is UTF-8.
+  package var csv: String {
+    var lines = ["\u{FEFF}student,lesson,exercise,result,checks,used_solution,last_failure"]
+    for (student, results) in rows {
+      // A spreadsheet would make a number of `007` and a date of `3/4`.
+      let isNumeric = student.name.first?.isNumber == true || Double(student.name) != nil
+      let name = ((isNumeric ? "'" : "") + student.name).csvCell
+      if results.isIncomplete { lines.append(name + ",,,lost,,,\(StudentResults.lossNotice.csvCell)") }
+      if results.exercises.isEmpty { lines.append(name + ",\(results.lesson.csvCell),,,,,") }
+      for exercise in results.exercises {
+        let cells = [
+          name, exercise.lesson.csvCell, exercise.name.csvCell, exercise.result, String(exercise.checkCount),
+          String(exercise.usedSolution), exercise.failure.csvCell,
+        ]
+        lines.append(cells.joined(separator: ","))
+      }
+    }
+    return lines.joined(separator: "\r\n") + "\r\n"
+  }
+}
+
+extension StudentResults {
+  /// Returns the lab's start failure and the student's file problems as one JSON string, or null if there are none.
+  func problemJSON(after startFailure: String?) -> JSON {
+    let messages = (startFailure.map { [$0] } ?? []) + problems
+    return messages.isEmpty ? .null : .string(messages.joined(separator: " "))
+  }
+}
+
+extension JSON {
+  /// Merges the fields of several JSON objects into one.
+  package static func merging(_ objects: JSON...) -> JSON { .object(objects.flatMap { $0.fields ?? [] }) }
+}

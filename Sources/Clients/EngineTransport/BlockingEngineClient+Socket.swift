@@ -1,0 +1,50 @@
+import EngineTypes
+import OSSupport
+import SimBase
+
+extension BlockingEngineClient {
+  /// Creates a client for the engine at a `DOCKER_HOST` address, without connecting yet. Its calls block in real time,
+  /// and Ctrl+C interrupts them.
+  package convenience init(
+    host: String, credentials: DockerCredentials? = nil, verifying: Bool = true, observer: WaitObserver? = nil
+  ) throws(EngineUnreachableError) {
+    let endpoint = try EngineSocketConnector(EngineAddress(host), credentials: credentials, verifying: verifying)
+    let waiter = WallClockWaiter(observer: observer)
+    self.init(waiter) { request throws(EngineUnreachableError) in try endpoint.startExchange(request, signalling: waiter.wakeup) }
+  }
+}
+
+private final class WallClockWaiter: BlockingWaiter {
+  let wakeup: BinarySemaphore = BinarySemaphore()
+  private let observer: WaitObserver?
+  /// How long the client has slept since the observer was last notified.
+  private var slept: Duration = .zero
+
+  init(observer: WaitObserver?) { self.observer = observer }
+
+  var date: Timestamp { WallClock.system.date() }
+
+  /// Waits until `condition` holds. ^C ends only the current wait, so that the program can still clean up afterwards.
+  func wait(until condition: @escaping () -> Bool) -> Bool {
+    let wasInterrupted = InterruptHandler.isRaised
+    let step = Duration.milliseconds(50)
+    var waited = Duration.zero
+    while !condition() {
+      if InterruptHandler.isRaised, !wasInterrupted { return false }
+      if waited >= ClientWaitReason.reportInterval {
+        waited = .zero
+        observer?(.response { !condition() })
+      }
+      if !wakeup.wait(atMost: step) { waited += step }
+    }
+    return true
+  }
+
+  func sleep(_ duration: Duration) {
+    BinarySemaphore().wait(atMost: duration)
+    slept += duration
+    if slept < ClientWaitReason.reportInterval { return }
+    slept = .zero
+    observer?(.sleep)
+  }
+}

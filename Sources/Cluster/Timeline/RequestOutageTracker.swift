@@ -1,0 +1,147 @@
+import Engine
+import EngineTypes
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import World
+
+/// The path and outcome of a request, used to group request counts. Unknown fields are empty.
+struct RequestRoute: Sendable, Comparable {
+  /// The caller and the target: a service, a container, a node, `outside`, or an address.
+  var from = "outside"
+  var to = ""
+  var network = ""
+  /// The nodes on the path: the caller's node, the node whose port was contacted, and the responder's node.
+  var fromNode = ""
+  var via = ""
+  var toNode = ""
+  var outcome = ""
+
+  private var parts: [String] { [from, to, network, fromNode, via, toNode, outcome] }
+
+  static func < (a: RequestRoute, b: RequestRoute) -> Bool { a.parts.lexicographicallyPrecedes(b.parts) }
+
+  func makeJSON(requestCount count: Int) -> JSON {
+    [
+      "from": .of(from), "to": .of(to), "network": .of(network), "fromNode": .of(fromNode), "via": .of(via),
+      "toNode": .of(toNode), "outcome": .of(outcome), "count": .of(count),
+    ]
+  }
+}
+
+/// Counts requests by route, and emits timeline events when they start to fail and when they recover.
+struct RequestOutageTracker: Sendable {
+  private struct Outage: Sendable {
+    var lastFailure: Instant
+    /// The ID of the target service, if the target is a service.
+    var about: [String]
+    var isAnsweredSince: Bool = false
+  }
+
+  private var counts: [RequestRoute: Int] = [:]
+  /// The current outages by request target.
+  private var outages: SortedMap<String, Outage> = SortedMap()
+  /// The earliest time at which an outage can end.
+  private var nextRecovery: Instant = .distantFuture
+
+  /// Failures that are closer together than this belong to one outage.
+  private static let outageGap = Duration.seconds(30)
+  /// An outage ends once a request has succeeded and no request has failed for this duration.
+  private static let recoveryDelay: Duration = .seconds(5)
+
+  /// Returns and resets the request counts.
+  mutating func takeCounts() -> SortedMap<RequestRoute, Int> {
+    defer { counts = [:] }
+    return SortedMap(counts.map { ($0.key, $0.value) })  // unordered: the table sorts them
+  }
+
+  /// Counts a completed request, and returns a timeline event if it starts an outage.
+  mutating func recordRequest(_ exchange: ObservedRequest, in world: World, stores: [Store]) -> [TimelineEvent] {
+    let route = RequestRoute(exchange, in: world, stores)
+    counts[route, default: 0] += 1
+    guard let words = exchange.outcome.failureDescription else {
+      guard let outage = outages[route.to], !outage.isAnsweredSince else { return [] }
+      outages[route.to]?.isAnsweredSince = true
+      nextRecovery = min(nextRecovery, outage.lastFailure + Self.recoveryDelay)
+      return []
+    }
+    if let outage = outages[route.to], world.now - outage.lastFailure < Self.outageGap {
+      outages[route.to] = Outage(lastFailure: world.now, about: outage.about)
+      return []
+    }
+    let node = route.toNode.isEmpty ? route.via : route.toNode
+    let service = stores.compactMap { $0.service(named: route.to)?.value.id.description }
+    outages[route.to] = Outage(lastFailure: world.now, about: service)
+    let causes = world.host(named: node).map { world.unreachabilityCauses(of: $0, on: [4789, exchange.target.port]) }
+    let text = "Requests to \(route.to)\(node.isEmpty ? "" : " on \(node)") begin to fail: \(words)."
+    return [TimelineEvent(.failure, text, about: service + (node.isEmpty ? [] : [node]), because: causes ?? [])]
+  }
+
+  /// Ends the outages that are over, and returns a recovery event for each.
+  mutating func takeRecoveryEvents(at now: Instant) -> [TimelineEvent] {
+    if now < nextRecovery { return [] }
+    nextRecovery = .distantFuture
+    var events: [TimelineEvent] = []
+    for (name, outage) in outages where outage.isAnsweredSince {
+      let due = outage.lastFailure + Self.recoveryDelay
+      if due > now {
+        nextRecovery = min(nextRecovery, due)
+      } else {
+        outages[name] = nil
+        events.append(TimelineEvent(.repair, "Requests to \(name) are answered again.", about: outage.about))
+      }
+    }
+    return events
+  }
+}
+
+extension RequestRoute: Hashable {
+  fileprivate init(_ exchange: ObservedRequest, in world: World, _ stores: [Store]) {
+    func containerName(of id: ContainerID, on host: HostID) -> String? {
+      world[host].engine.container(id).map { $0.task?.value.serviceName ?? $0.name }
+    }
+    let target = exchange.target
+    self.init(via: world.host(at: target.ip).map(world.name) ?? "", outcome: exchange.outcome.rawValue)
+    switch exchange.origin {
+    case .outside: break
+    case .node(let host):
+      (from, fromNode) = (world.name(of: host), world.name(of: host))
+      if target.ip.isLoopback { via = fromNode }
+    case .container(let host, let id):
+      (from, fromNode) = (containerName(of: id, on: host) ?? "a container", world.name(of: host))
+      network = world[host].engine.networks.first { $0.subnet?.contains(target.ip) ?? false }?.name ?? ""
+    }
+    var asked: String?
+    for store in stores {
+      for (_, service) in store.services {
+        guard let endpoint = service.value.endpoint else { continue }
+        let port = via.isEmpty ? nil : endpoint.ports.first { $0.publishedPort == target.port }
+        if port?.mode == .ingress { network = store.ingressNetwork?.value.spec.annotations.name ?? "" }
+        if port != nil || exchange.answerer == nil && endpoint.hasVirtualIP(target.ip) { asked = service.value.name }
+      }
+    }
+    toNode = exchange.answerer.map { world.name(of: $0.host) } ?? ""
+    to = exchange.answerer.flatMap { containerName(of: $0.container, on: $0.host) } ?? asked ?? "\(target.ip):\(target.port)"
+  }
+}
+
+extension SwarmModel.ServiceEndpoint {
+  fileprivate func hasVirtualIP(_ address: IPv4Address) -> Bool {
+    virtualIPs.contains { $0.addr.hasPrefix("\(address)/") }
+  }
+}
+
+extension ObservedRequest.Outcome {
+  fileprivate var failureDescription: String? {
+    switch self {
+    case .answered: nil
+    case .error: "the server answers with an error"
+    case .refused: "nothing listens on the port"
+    case .reset: "the connection breaks"
+    case .unanswered: "no answer comes"
+    }
+  }
+}

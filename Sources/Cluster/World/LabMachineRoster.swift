@@ -1,0 +1,62 @@
+import Engine
+import SimBase
+import SimKernel
+
+/// Tracks which of the lab's machines are containers on the simulated client machine (the "laptop"), and which machines
+/// were added after the lab was created.
+///
+/// The laptop is the first machine added, on the first request to its engine. The lab's initial machines then appear
+/// there as containers that have been running all along.
+struct LabMachineRoster: Sendable, Equatable {
+  /// The machines added after creation, in order of host ID. Their IDs follow those of the plan's nodes.
+  var added: [WorldPlan.NodePlan] = []
+  /// Maps each node container on the laptop to its machine.
+  var machines = SortedMap<ContainerID, HostID>()
+  /// Machines that the user has switched off.
+  var off: [HostID] = []
+  /// Machines whose containers were removed. Their host IDs are never reused.
+  var gone: [HostID] = []
+
+  /// Returns the container that represents this machine on the simulated client machine's Docker engine.
+  func container(of host: HostID) -> ContainerID? { machines.first { $0.value == host }?.key }
+}
+
+extension LabMachineRoster: Archivable {
+  mutating func archive(_ a: inout Archive) {
+    a.list(&added, blank: WorldPlan.NodePlan(name: "", ip: "")) { a, node in
+      var words = node.daemon.arguments
+      a.field(&node.name)
+      a.field(&node.hostname)
+      a.field(&node.ip)
+      var subnet = node.subnet?.description
+      a.field(&subnet)
+      node.subnet = subnet.flatMap { IPv4Subnet($0) }
+      a.field(&words)
+      if !a.isReading { return }
+      do { node.daemon = try DaemonFlags(arguments: words, isLenient: true) } catch { a.markCorrupt() }
+    }
+    a.table(&machines, blankKey: ContainerID(), blankValue: HostID(0), key: { $0.field(&$1) }, value: { $0.field(&$1.number) })
+    a.list(&off, blank: HostID(0)) { $0.field(&$1.number) }
+    a.list(&gone, blank: HostID(0)) { $0.field(&$1.number) }
+  }
+}
+
+/// The Docker network on the simulated client machine that connects the lab's initial machines.
+struct MachineNetwork {
+  static let name = "lab"
+  let subnet: IPv4Subnet
+  let gateway: IPv4Address
+
+  /// Chooses the smallest subnet, at least a /24, that contains all node addresses.
+  init(of nodes: [WorldPlan.NodePlan]) {
+    let addresses = nodes.compactMap { IPv4Address($0.ip) }
+    let first = addresses.first ?? IPv4Address(192, 168, 99, 100)
+    var subnet = IPv4Subnet(containing: first, prefixLength: 24)
+    while subnet.prefixLength > 8, !addresses.allSatisfy(subnet.contains) {
+      subnet = IPv4Subnet(containing: first, prefixLength: subnet.prefixLength - 1)
+    }
+    self.subnet = subnet
+    gateway =
+      (1...UInt32(addresses.count) + 1).lazy.map { subnet.address(at: $0) }.first { !addresses.contains($0) } ?? first
+  }
+}

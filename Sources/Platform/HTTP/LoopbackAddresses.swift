@@ -1,0 +1,41 @@
+import NIOCore
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Chooses the loopback addresses and ports on which a lab's nodes listen.
+///
+/// Linux routes all of 127.0.0.0/8, so each node has its own address and Docker's usual ports. macOS has only 127.0.0.1,
+/// so nodes share that address and the system picks their ports.
+package enum LoopbackAddresses {
+  package static let localhost: String = "127.0.0.1"
+
+  /// Whether only 127.0.0.1 is usable. Detected at run time; `SWARMLAB_LOOPBACK=single` forces it.
+  package static let isSingleAddress: Bool =
+    CurrentProcess.environmentVariable(named: "SWARMLAB_LOOPBACK") == "single"
+    || errnoFromTrialBind(to: "127.99.0.1", port: 0) == EADDRNOTAVAIL
+
+  /// Returns the port to bind: the well-known port, or 0 (any free port) if all nodes share one address.
+  package static func portToBind(wellKnownPort: Int) -> Int { isSingleAddress ? 0 : wellKnownPort }
+
+  /// Whether no other lab listens in 127.`block`.0.0/16.
+  package static func isAddressBlockFree(secondOctet block: Int) -> Bool {
+    isSingleAddress || errnoFromTrialBind(to: "127.\(block).0.1", port: 2_375) == nil
+  }
+
+  /// Returns the address of the HTTP proxy of the lab that listens in 127.`block`.0.0/16.
+  package static func proxyAddress(inAddressBlock block: Int) -> String { isSingleAddress ? localhost : "127.\(block).255.1" }
+
+  private static func errnoFromTrialBind(to address: String, port: UInt16) -> Int32? {
+    do {
+      close(try ListeningSocket(on: address, port: port, isUDP: false).file)
+      return nil
+    } catch {
+      return error.errnoCode
+    }
+  }
+}

@@ -1,0 +1,41 @@
+import Synchronization
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Catches ^C for commands that must report or clean up before they exit.
+///
+/// The first signal sets a flag and interrupts a blocking read; the second terminates the process as usual.
+public enum InterruptHandler {
+  private static let raised = Atomic<Bool>(false)
+
+  /// Whether the user has pressed ^C since `catchSignal(_:)` was called.
+  public static var isRaised: Bool { raised.load(ordering: .relaxed) }
+
+  /// Catches SIGINT, SIGTERM and SIGHUP and ignores SIGPIPE, for work that needs cleaning up.
+  package static func catchTerminationSignals() {
+    for number in [SIGINT, SIGTERM, SIGHUP] { catchSignal(number) }
+    signal(SIGPIPE, SIG_IGN)
+  }
+
+  /// Installs a one-shot handler that sets `isRaised` when the signal arrives.
+  public static func catchSignal(_ signalNumber: Int32 = SIGINT) {
+    var action = sigaction()
+    #if canImport(Darwin)
+      action.__sigaction_u.__sa_handler = { _ in InterruptHandler.raised.store(true, ordering: .relaxed) }
+    #else
+      action.__sigaction_handler.sa_handler = { _ in InterruptHandler.raised.store(true, ordering: .relaxed) }
+    #endif
+    // Without SA_RESTART, so that a waiting read returns.
+    action.sa_flags = Int32(bitPattern: UInt32(SA_RESETHAND))
+    sigaction(signalNumber, &action, nil)
+    // The parent process may have blocked the signal, as some languages' runtimes do.
+    var signals = sigset_t()
+    sigemptyset(&signals)
+    sigaddset(&signals, signalNumber)
+    pthread_sigmask(SIG_UNBLOCK, &signals, nil)
+  }
+}

@@ -1,0 +1,272 @@
+import ClusterControl
+import Engine
+import EngineTypes
+import LabFiles
+import SimBase
+import SimKernel
+import World
+
+/// Performs the steps of a fault scenario on a stable cluster, and monitors the swarm until it is stable again.
+final class ScenarioExecutor {
+  /// Called once, just before the first step that is not a shell command.
+  var beforeFirstFault: (() -> Void)?
+  private let plan: ExperimentPlan
+  private let scenario: FaultScenario
+  private let steady: SteadyState
+  private let testbed: any ExperimentBackend
+  private let seed: UInt64
+  private let observation: ScenarioMonitor
+  private lazy var prompts: LabShellSessionPool = LabShellSessionPool(on: testbed)
+  private var performedSteps: [ScenarioResult.PerformedStep] = []
+  private var skippedSteps: [String] = []
+  private var causes: ScenarioImpact = ScenarioImpact()
+  private var drained: Set<HostID> = []
+  /// The nodes that are drained or affected by a fault, to which the probes must not connect.
+  private var victims: Set<HostID> = []
+  private var firstLeader: HostID?
+  /// The time at which the last step ended, or at which its fault's `--for` duration will end.
+  private var busyUntil: Duration = .zero
+  /// Whether no step so far can have a delayed effect, so that the run may end once the swarm is stable.
+  private var hasOnlyImmediateEffects: Bool = true
+  /// Whether a step has had an effect that `haveFaultsHadEffect` does not count, such as a drain or an update.
+  private var hadEffect: Bool = false
+
+  /// How long a scenario is monitored after its last step. Monitoring ends sooner if the swarm is stable, and lasts
+  /// longer if it is still recovering.
+  private static let usualWindow: Duration = .minutes(2)
+  private static let longestRecovery: Duration = .minutes(15)
+  private static let stablePeriod: Duration = .seconds(15)
+
+  init(
+    _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on testbed: any ExperimentBackend,
+    seed: UInt64
+  ) {
+    self.scenario = scenario
+    self.plan = plan
+    self.steady = steady
+    self.testbed = testbed
+    self.seed = seed
+    observation = ScenarioMonitor(of: steady, on: testbed)
+    firstLeader = observation.census.leader
+  }
+
+  func run() throws(ExperimentError) -> ScenarioResult {
+    defer {
+      observation.stopProbes()
+      prompts.close()
+    }
+    let steps = scenario.storm?.generateSteps(seed: seed, services: steady.replicas.keys) ?? scenario.steps
+    for step in steps {
+      try wait(for: step)
+      try performStep(step)
+      busyUntil = max(busyUntil, observation.elapsed)
+    }
+    try monitorCluster { isOver }
+    var result = try observation.finishMeasurements()
+    result.seed = seed
+    result.performedSteps = performedSteps
+    result.skippedSteps = skippedSteps
+    result.hadEffect = hadEffect || testbed.haveFaultsHadEffect
+    let after = observation.census.leader.flatMap {
+      try? SwarmStateSnapshot(on: testbed, at: $0, nodeNames: steady.nodeNames)
+    }
+    result.findings =
+      OutageAnalysis(
+        plan: plan, steady: steady, after: after, result: result, observation: observation, causes: causes,
+        explain: testbed.missingReplicaCauses
+      ).findings
+    return result
+  }
+
+  // MARK: Time
+
+  private var window: Duration? { scenario.window ?? plan.design.window }
+
+  private var isOver: Bool {
+    if let window { return observation.elapsed >= window }
+    let since = observation.elapsed - busyUntil
+    if hasOnlyImmediateEffects, since >= Self.stablePeriod,
+      observation.elapsed - observation.lastDisruption >= Self.stablePeriod
+    {
+      return true
+    }
+    return since >= Self.usualWindow && !observation.isProgressing || since >= Self.longestRecovery
+  }
+
+  private func monitorCluster(until isDone: () -> Bool) throws(ExperimentError) {
+    while !isDone() {
+      observation.moveProbesOffNodes(victims)
+      try testbed.advanceTime(until: testbed.now + testbed.samplingInterval)
+      observation.sampleAvailability()
+    }
+  }
+
+  private func wait(for step: FaultScenario.Step) throws(ExperimentError) {
+    try monitorCluster { observation.elapsed >= step.time }
+    if let trigger = step.trigger {
+      let since = observation.elapsed
+      let limit = window ?? observation.elapsed + Self.longestRecovery
+      try monitorCluster {
+        observation.elapsed > since && isTriggerMet(trigger, since: since) || observation.elapsed >= limit
+      }
+      if !isTriggerMet(trigger, since: since) {
+        throw .cannotTell("\(step.origin ?? ""): what this step waits for did not happen")
+      }
+    }
+    let due = observation.elapsed + step.delay
+    try monitorCluster { observation.elapsed >= due }
+    if let window, observation.elapsed >= window {
+      throw .cannotTell("\(step.origin ?? scenario.name): the scenario ends before this step; give it a longer `for`")
+    }
+  }
+
+  private func isTriggerMet(_ trigger: FaultScenario.Trigger, since: Duration) -> Bool {
+    switch trigger {
+    case .noLeader: observation.census.leader == nil
+    case .newLeader: observation.census.leader != nil && observation.census.leader != firstLeader
+    case .updating: observation.census.isUpdating
+    case .recovered: observation.elapsed - max(since, observation.lastDisruption) >= .seconds(2)
+    case .requestsFail: observation.lastLoss.map { $0 > since } ?? false
+    case .below(let service, let count): observation.servingReplicaCount(service) < count
+    }
+  }
+
+  // MARK: Steps
+
+  private func performStep(_ step: FaultScenario.Step) throws(ExperimentError) {
+    if case .command = step.action {} else { beforeFirstFault.take()?() }
+    firstLeader = observation.census.leader ?? firstLeader
+    do throws(ExperimentError) {
+      switch step.action {
+      case .fault(let words): try injectFaults(words)
+      case .partition: try injectFaults(partition)
+      case .drain(let selector): try drainNodes(matching: selector)
+      case .update(let stack): try updateStack(to: stack)
+      case .command(let line): try runCommand(line)
+      }
+    } catch {
+      // A storm's fault may find its node down already.
+      if scenario.storm != nil, testbed.failure == nil, testbed.summary.skips.isEmpty {
+        return skippedSteps.append(error.reason)
+      }
+      throw .cannotTell(step.origin.map { "\($0): \(error.reason)" } ?? error.reason)
+    }
+  }
+
+  private func recordStep(_ command: String) {
+    performedSteps.append(ScenarioResult.PerformedStep(time: observation.elapsed, command: command))
+  }
+
+  private func parseFaults(_ arguments: [String]) throws(ExperimentError) -> [FaultParser.TimedFault] {
+    do { return try FaultParser.parseCommand(arguments, in: testbed.faultContext) } catch {
+      throw .cannotTell("`\(arguments.joined(separator: " "))` hits nothing: \(error.reason)")
+    }
+  }
+
+  private func injectFaults(_ arguments: [String]) throws(ExperimentError) {
+    let actions = try parseFaults(arguments)
+    if let reason = FaultOutcome(of: actions, in: testbed.faultContext).reason {
+      throw .cannotTell("`\(arguments.joined(separator: " "))` changes nothing: \(reason)")
+    }
+    moveProbesAway(from: actions.map(\.fault))
+    for action in actions {
+      let line =
+        FaultParser.commandText(for: action.fault, in: testbed.faultContext)
+        + (action.duration.map { " --for \($0)" } ?? "")
+      recordStep("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
+      do { try testbed.injectFault(action) } catch { throw .cannotTell("\(error)") }
+      busyUntil = max(busyUntil, observation.elapsed + (action.duration ?? .zero))
+      causes.recordFault(action.fault, selectors: action.selectors, in: testbed.faultContext)
+      switch action.fault {
+      case .task(let fault, _, _, _) where !fault.isPersistent: hadEffect = true
+      case .kill, .powerCut, .stop, .wipe, .cut, .partition: break
+      default: hasOnlyImmediateEffects = false
+      }
+    }
+  }
+
+  /// Moves the probes away from the nodes that are affected by active faults or will be affected by `upcomingFaults`.
+  private func moveProbesAway(from upcomingFaults: [Fault]) {
+    victims = drained
+    for fault in testbed.faultContext.activeFaults.map(\.fault) + upcomingFaults {
+      switch fault {
+      case .task, .fullDisk, .skew: break
+      case .partition(let some, let others):
+        func managerCount(in hosts: [HostID]) -> Int { hosts.count { $0.index < plan.cluster.managers } }
+        let minority = managerCount(in: some) > managerCount(in: others) ? others : some
+        victims.formUnion(minority)
+        causes.lostNodes.formUnion(minority.map { testbed.firstNodeNames[$0.index] })
+      default: if !fault.isRemedy { victims.formUnion(fault.hosts) }
+      }
+    }
+    observation.moveProbesOffNodes(victims)
+  }
+
+  private var partition: [String] {
+    var rng = SeededRNG(seed: seed, label: "experiment/partition")
+    let names = testbed.firstNodeNames
+    let managers = plan.cluster.managers
+    var workers = Array(names.dropFirst(managers))
+    rng.shuffle(&workers)
+    let leader = names[firstLeader?.index ?? 0]
+    let minority =
+      ([leader] + names.prefix(managers).filter { $0 != leader }).prefix((managers - 1) / 2)
+      + workers.prefix(max(1, workers.count / 3))
+    return [FaultVerb.partition.word] + minority + ["|"] + names.filter { !minority.contains($0) }
+  }
+
+  private var manager: HostID {
+    observation.census.leader.flatMap { victims.contains($0) ? nil : $0 } ?? observation.observer
+  }
+
+  private func drainNodes(matching selector: String?) throws(ExperimentError) {
+    func runningTaskCount(onNode name: String) -> Int { steady.view.tasks.count { $0.isRunning && $0.node == name } }
+    let busiest = testbed.firstNodeNames.reversed().max { runningTaskCount(onNode: $0) < runningTaskCount(onNode: $1) } ?? ""
+    let hosts = try parseFaults([FaultVerb.cut.word, selector ?? busiest]).flatMap(\.fault.hosts)
+    drained.formUnion(hosts)
+    moveProbesAway(from: [])
+    for name in hosts.map({ testbed.firstNodeNames[$0.index] }) {
+      let id = steady.nodeNames.first { $0.value == name }?.key ?? name
+      recordStep("swarmlab docker node update --availability drain \(name)")
+      try plan.makeCLIHost(on: testbed.makeEngineClient(at: manager)).runDocker([
+        "node", "update", "--availability", "drain", id,
+      ])
+      causes.lostNodes.insert(name)
+    }
+    hadEffect = true
+  }
+
+  private func updateStack(to stack: ExperimentSpec.Stack?) throws(ExperimentError) {
+    moveProbesAway(from: [])
+    let host = plan.makeCLIHost(on: testbed.makeEngineClient(at: manager))
+    hadEffect = true
+    causes.isUpdate = true
+    if let stack {
+      // A new version may begin to fail well after its update has completed.
+      hasOnlyImmediateEffects = false
+      recordStep(
+        "swarmlab docker stack deploy --detach \(stack.files.map { "-c " + $0 }.joined(separator: " ")) \(stack.name)")
+      return try host.deploy(stack)
+    }
+    for name in steady.replicas.keys {
+      recordStep("swarmlab docker service update --detach --force \(name)")
+      try host.runDocker(["service", "update", "--detach", "--force", name])
+    }
+  }
+
+  /// Runs a command line in the simulated shell of a surviving manager, while monitoring continues.
+  private func runCommand(_ line: String) throws(ExperimentError) {
+    moveProbesAway(from: [])
+    recordStep(line)
+    let session = prompts.session(at: .node(testbed.firstNodeNames[manager.index]))
+    var outcome: (output: [UInt8], status: Int?)?
+    testbed.scheduler.startTask { outcome = session.runScript(line, timeout: Self.longestRecovery) }
+    try monitorCluster { outcome != nil }
+    hadEffect = true
+    hasOnlyImmediateEffects = false
+    moveProbesAway(from: [])
+    guard let (output, status) = outcome, status != 0 else { return }
+    let lastLine = String(decoding: output, as: UTF8.self).split(separator: "\n").last ?? ""
+    throw .cannotTell("`\(line)` \(status.map { "ended with \($0)" } ?? "did not end"): \(lastLine)")
+  }
+}

@@ -1,0 +1,149 @@
+import ClusterControl
+import Shell
+import SimBase
+import Workloads
+
+/// The state of a shell session that is persisted between processes.
+package struct ShellSessionState: Equatable {
+  /// The files of the simulated client machine. Nil for a node, which stores its own files.
+  package var files: FileTree?
+  package var directory: String?
+  /// A shell script that restores the session's variables.
+  package var variables: String = ""
+  /// The commands that have defined functions.
+  package var functions: [String] = []
+
+  package init() {}
+}
+
+/// An interactive shell session on one machine, which keeps its state between commands.
+package final class LabShellSession {
+  package let place: CommandMachine
+  package let console: SessionConsole = SessionConsole()
+  package private(set) var files: MachineFiles
+  /// The session's shell. Nil before the first command, and after Ctrl+D, because a shell's input can end only once.
+  package private(set) var shell: ShellProcessRunner?
+  package private(set) var isBusy: Bool = false
+  private let prompts: LabShellSessionPool
+  private var stored: ShellSessionState
+  private var hasInputEnded: Bool = false
+
+  init(at place: CommandMachine, _ state: ShellSessionState?, among prompts: LabShellSessionPool) {
+    self.place = place
+    self.prompts = prompts
+    stored = state ?? ShellSessionState()
+    files = MachineFiles(at: place, among: prompts, place == .laptop ? stored.files : nil)
+  }
+
+  package var directory: String { shell?.process.directory ?? stored.directory ?? place.firstDirectory }
+
+  /// The session's persistent state. Setting it closes an idle shell, so that the next command uses the new state.
+  package var state: ShellSessionState {
+    get {
+      var state = stored
+      if place == .laptop { state.files = files.tree }
+      if let shell, shell.status != nil {
+        state.directory = directory
+        state.variables = shell.variables
+      }
+      return state
+    }
+    set {
+      if !isBusy { close() }
+      stored = newValue
+      if place == .laptop, let tree = newValue.files { files.replace(with: tree) }
+    }
+  }
+
+  /// Returns a second session on the same files. Its variables and working directory are not persisted.
+  package func makeSessionSharingFiles() -> LabShellSession {
+    let sibling = LabShellSession(at: place, state, among: prompts)
+    sibling.files = files
+    return sibling
+  }
+
+  /// Returns a read-only copy of this session for a check, so that the check's variables do not persist.
+  func copyForCheck() -> LabShellSession {
+    let copy = LabShellSession(at: place, state, among: prompts)
+    copy.console.isReadOnly = true
+    if place != .laptop { copy.files = files }
+    if let process = shell?.process, process.isFinished, console.size == nil {
+      copy.shell = copy.makeShellDriver(of: process)
+    }
+    return copy
+  }
+
+  func close() {
+    shell?.kill()
+    stored = state
+    shell.take()?.close()
+  }
+
+  /// Sends end-of-file to the current command, as Ctrl+D does.
+  package func endInput() {
+    hasInputEnded = true
+    shell?.send(.endOfInput)
+  }
+
+  /// Runs a command. Returns the session's output since the previous command, and the exit status, which is nil if the
+  /// command was interrupted at its time limit.
+  package func runScript(_ script: String, timeout limit: Duration?) -> (output: [UInt8], status: Int?) {
+    if let lack = place.unknownNodeMessage(among: prompts.backend.nodeNames) {
+      console.write(Array((lack + "\n").utf8))
+      return (console.takeOutput(), 1)
+    }
+    let shell = shell ?? startShell()
+    self.shell = shell
+    isBusy = true
+    hasInputEnded = false
+    prompts.startedPrograms = 0
+    shell.startScript(script)
+    var status = shell.waitForExit(limit: limit)
+    files.pushLocalWrites()
+    if let error = files.error.take() {
+      console.write(Array("swarmlab: \(error)\n".utf8))
+      status = 1
+    }
+    isBusy = false
+    if script.prefix(while: { $0 != "{" }).trimmed().hasSuffix("()"), script.hasSuffix("}") {
+      stored.functions = stored.functions.filter { $0 != script } + [script]
+    }
+    if hasInputEnded { close() }
+    return (console.takeOutput(), status)
+  }
+
+  private func startShell() -> ShellProcessRunner {
+    var settings = place.shellSettings(on: prompts.backend, for: console)
+    settings.directory = directory
+    let shell = makeShellDriver(
+      of: ShellProcess(script: stored.variables + stored.functions.joined(separator: "\n"), settings))
+    shell.send(console.size == nil ? .endOfInput : .start)
+    if shell.status == nil { shell.kill() }
+    return shell
+  }
+
+  private func makeShellDriver(of process: ShellProcess) -> ShellProcessRunner {
+    ShellProcessRunner(process, at: place, files: files, console: console, among: prompts) { [console] in console.write($1) }
+  }
+}
+
+extension CommandMachine {
+  package var home: String { self == .laptop ? "/home/you" : "/root" }
+
+  var firstDirectory: String { self == .laptop ? "/home/you/lab" : home }
+
+  func shellSettings(on backend: any ClusterBackend, for console: SessionConsole) -> ShellProcess.Configuration {
+    let environment: SortedMap<String, String> = [
+      "COLUMNS": "200", "HOME": home, "SHELL": "/bin/bash", "HOSTNAME": name,
+      "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "TERM": "dumb",
+      "USER": self == .laptop ? "you" : "root",
+    ]
+    var settings = ShellProcess.Configuration(
+      environment: environment, directory: firstDirectory, processID: 100, isSession: true, isBash: true,
+      zeroSeconds: (backend.date.unixNanoseconds - backend.now.nanoseconds) / 1_000_000_000, programs: programs)
+    settings.isMachine = true
+    // Only interactive terminals get hints. A transcript must show what a real machine prints.
+    if self != .laptop, console.size != nil { settings.missingCommandHint = { NodeAdminCommands.missingCommandHint(for: $0) } }
+    return settings
+  }
+}

@@ -1,0 +1,42 @@
+import ClusterControl
+import SimBase
+
+/// The shell sessions of a cluster, one for the simulated client machine and one for each node, and their shared state.
+package final class LabShellSessionPool {
+  package let backend: any ClusterBackend
+  /// The lab's name, which `swarmlab` commands in these shells accept as the value of `--name`.
+  let labName: String?
+  /// Returns the persisted state with which a machine's session starts, if there is one.
+  package var storedState: (CommandMachine) -> ShellSessionState? = { _ in nil }
+  /// The maximum total size of one machine's files, in bytes.
+  package var fileSpace: Int = 256 << 20
+  package private(set) var sessions: [CommandMachine: LabShellSession] = [:]
+  /// The number of built-in programs that are running in all sessions.
+  var runningPrograms: Int = 0
+  var startedPrograms: Int = 0
+
+  /// The virtual time that it takes to start a command, and each further program in it. It models a CLI's start-up.
+  package static let startTime: Duration = .milliseconds(40)
+
+  package init(on backend: any ClusterBackend, labName: String? = nil) {
+    self.backend = backend
+    self.labName = labName
+  }
+
+  package var scheduler: CooperativeScheduler { backend.scheduler }
+
+  package func session(at location: CommandMachine) -> LabShellSession {
+    let session = sessions[location] ?? LabShellSession(at: location, storedState(location), among: self)
+    sessions[location] = session
+    return session
+  }
+
+  /// Ends all shells and their background jobs.
+  package func close() {
+    for place in sessions.keys.sorted() { sessions[place]?.close() }
+    scheduler.wait(atMost: .seconds(1)) { self.runningPrograms == 0 }
+    // Let the tasks that were only waiting for a shell finish too.
+    scheduler.wait(atMost: .zero)
+    sessions = [:]
+  }
+}

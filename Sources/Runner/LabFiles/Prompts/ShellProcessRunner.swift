@@ -1,0 +1,191 @@
+import ClusterControl
+import Shell
+import SimBase
+
+/// Runs a simulated shell on a cluster backend. Each program is a scheduler task, so jobs and pipelines
+/// run concurrently.
+package final class ShellProcessRunner {
+  let place: CommandMachine
+  let files: MachineFiles
+  let console: SessionConsole
+  let prompts: LabShellSessionPool
+  private(set) var process: ShellProcess
+  private let write: (ShellStream, [UInt8]) -> Void
+  private var programs: [ExternalProcessID: BuiltInProgramProcess] = [:]
+  private var rng: SeededRNG = SeededRNG(seed: 1, label: "labbook")
+  /// How far the shell's clock is ahead of the cluster's. The shell keeps running while the cluster is paused.
+  private var lead: Duration = .zero
+  private var lastClusterTime: Instant = .zero
+  private var isTicking: Bool = false
+  private var isClosed: Bool = false
+  /// The time at which a `swarmlab` command last ended, on the backend's `elapsed` clock, which never pauses.
+  private var lastVerbEnd: Instant = .zero
+
+  /// The longest wait that counts as a pause of a busy shell. A longer wait is a sleep, and follows the
+  /// cluster's clock.
+  private static let longestRest: Duration = .milliseconds(128)
+  /// The maximum number of running programs. Each is a thread, and a loop could start them without end.
+  private static let programLimit: Int = 1_000
+
+  init(
+    _ process: ShellProcess, at place: CommandMachine, files: MachineFiles, console: SessionConsole,
+    among prompts: LabShellSessionPool,
+    write: @escaping (ShellStream, [UInt8]) -> Void
+  ) {
+    self.process = process
+    self.place = place
+    self.files = files
+    self.console = console
+    self.prompts = prompts
+    self.write = write
+  }
+
+  private var backend: any ClusterBackend { prompts.backend }
+  private var scheduler: CooperativeScheduler { prompts.scheduler }
+  /// The shell's time, which never goes backwards, even when the lab is rewound.
+  private var now: Instant {
+    let clusterTime = backend.now
+    lead += max(.zero, lastClusterTime - clusterTime)
+    lastClusterTime = clusterTime
+    return clusterTime + lead
+  }
+
+  /// The script's exit status; nil until the script has ended and its interrupted programs have finished.
+  var status: Int? { programs.values.contains { $0.isInterrupted && !$0.isAbandoned } ? nil : process.exitStatus }
+
+  /// Starts the session's next script.
+  func startScript(_ script: String) {
+    process.loadScript(script)
+    send(.start)
+  }
+
+  /// Waits for the script's exit status. After `limit`, interrupts the script as Ctrl+C does, and returns nil.
+  func waitForExit(limit: Duration?) -> Int? {
+    var left = limit
+    var began = backend.now
+    while !scheduler.wait(atMost: left, for: { [self] in status != nil || backend.failure != nil }), let limit {
+      // The time limit does not apply to `swarmlab` commands such as `wait`, as long as virtual time advances.
+      let isExcused = programs.values.contains(where: \.isVerb) && backend.now > began
+      left = isExcused ? limit : lastVerbEnd + limit - backend.elapsed
+      began = backend.now
+      if left ?? .zero <= .zero { break }
+    }
+    if let status { return status }
+    send(.signal(2))
+    scheduler.wait(atMost: .seconds(10)) { [self] in status != nil || backend.failure != nil }
+    if status == nil { kill() }
+    return nil
+  }
+
+  package func send(_ input: ShellInput) {
+    if isClosed { return }
+    // Output arrives in many pieces, so a file that it is redirected to is synchronised later.
+    let isOutput = if case .wrote = input { true } else { false }
+    if !isOutput { files.syncWithNode() }
+    // The shell limits its work per instant, so each input moves its clock forward.
+    lead += .nanoseconds(1)
+    var out = Outbox<ShellAction>()
+    process.step(input, at: now, files: &files.tree, rng: &rng, into: &out)
+    if !isOutput { files.pushLocalWrites() }
+    for action in out.drain() { performShellAction(action) }
+    if process.nextDeadline != nil, !isTicking {
+      isTicking = true
+      scheduler.startTask(runTimerLoop)
+    }
+  }
+
+  /// Kills the script and all programs, ignoring signal traps.
+  package func kill() {
+    if !process.isFinished { send(.signal(9)) }
+    for id in programs.keys.sorted() { programs[id]?.forceStop() }
+  }
+
+  /// Closes the shell permanently, and kills its background jobs.
+  func close() {
+    kill()
+    isClosed = true
+  }
+
+  private func runTimerLoop() {
+    while !isClosed, let deadline = process.nextDeadline {
+      let rest = deadline - now
+      let hasMoved = { self.isClosed || self.process.nextDeadline != deadline }
+      if rest > Self.longestRest {
+        scheduler.wait(until: backend.now + rest, for: hasMoved)
+      } else if !scheduler.wait(atMost: max(rest, .zero), for: hasMoved) {
+        lead += max(.zero, deadline - now)
+      }
+      if !hasMoved() { send(.wake) }
+    }
+    isTicking = false
+  }
+
+  private func performShellAction(_ action: ShellAction) {
+    switch action {
+    case .write(let stream, let bytes): write(stream, bytes)
+    case .run(let id, let command): startProgram(BuiltInProgramProcess(id, command, in: self))
+    case .feed(let id, let bytes): programs[id]?.appendInput(bytes)
+    case .endFeed(let id): programs[id]?.isFullyFed = true
+    case .signal(let id, 2): programs[id]?.interrupt()
+    case .signal(let id, _): programs[id]?.forceStop()
+    case .exit: break
+    }
+  }
+
+  private func startProgram(_ program: BuiltInProgramProcess) {
+    if prompts.runningPrograms >= Self.programLimit {
+      write(.error, Array("sh: can't fork: Resource temporarily unavailable\n".utf8))
+      return kill()
+    }
+    programs[program.id] = program
+    prompts.runningPrograms += 1
+    scheduler.startTask { [self] in
+      let status = program.run()
+      program.forceStop()
+      programs[program.id] = nil
+      prompts.runningPrograms -= 1
+      if program.isVerb { lastVerbEnd = backend.elapsed }
+      send(status.map { .ended(program.id, status: $0) } ?? .notFound(program.id))
+    }
+  }
+
+  // MARK: Queries that run on a copy of the shell
+
+  /// Whether the shell or one of its programs is waiting for keyboard input.
+  package var isReading: Bool { predictActions(after: .endOfInput) != predictActions(after: .wake) }
+
+  /// Returns whether a program's output stream goes to the shell's terminal, and not to a file or pipe.
+  func goesToTerminal(_ stream: ShellStream, of program: BuiltInProgramProcess) -> Bool {
+    // A pipeline stage's output may also reach the terminal unchanged, so stages are excluded first.
+    let isStage = process.processes.dropFirst().contains {
+      $0.command == program.command.arguments.joined(separator: " ")
+    }
+    if !isStage, case .write(_, [0])? = predictActions(after: .wrote(program.id, stream, [0])).first { return true }
+    return false
+  }
+
+  /// Returns whether a program's standard input is the keyboard.
+  func hasKeyboardInput(of id: ExternalProcessID) -> Bool {
+    predictActions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0])
+  }
+
+  /// A shell script that sets this session's variables in another shell.
+  var variables: String {
+    var copy = process
+    var tree = FileTree()
+    var rng = rng
+    var out = Outbox<ShellAction>()
+    copy.loadScript("{ set; export -p; } >/variables")
+    copy.step(.start, at: now, files: &tree, rng: &rng, into: &out)
+    return tree.readText("/variables") ?? ""
+  }
+
+  private func predictActions(after inputs: ShellInput...) -> [ShellAction] {
+    var copy = process
+    var tree = files.tree
+    var rng = rng
+    var out = Outbox<ShellAction>()
+    for input in inputs { copy.step(input, at: now, files: &tree, rng: &rng, into: &out) }
+    return out.drain()
+  }
+}

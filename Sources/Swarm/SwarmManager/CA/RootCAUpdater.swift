@@ -1,0 +1,110 @@
+import Crypto
+import EngineTypes
+import SimBase
+import SwarmModel
+
+/// Applies a cluster spec update to the root CA: keeps it, replaces its key, or starts a root rotation.
+///
+/// A rotation begins when `forceRotate` has changed, or when a certificate is given that is not the root's. The next
+/// root signs from then on, with a certificate that the current root has signed too, so that nodes can change over one
+/// by one. A later request replaces a rotation in progress; giving the current root's own certificate cancels it.
+///
+/// **Differs from Docker:** there is no external authority that could be reached, so a certificate without its key is
+/// refused as if none answered.
+///
+/// Source: moby/swarmkit `manager/controlapi/ca_rotation.go`.
+enum RootCAUpdater {
+  static let minimumValidity = Duration.hours(365 * 24)
+
+  /// Applies the spec's CA settings to the cluster. Throws before changing anything if they are invalid.
+  static func applyCASettings(to cluster: inout Cluster, at now: Instant, rng: inout SeededRNG) throws(ControlError) {
+    let spec = cluster.spec
+    let certificate = PEM.normalized(spec.signingCACert)
+    if !spec.signingCAKey.isEmpty && certificate.isEmpty { throw .signingCertMissing }
+    if certificate.isEmpty {
+      if cluster.lastForcedRotation != spec.forceRotate {
+        beginRotation(to: RootCA(at: now, rng: &rng), in: &cluster)
+      }
+      return
+    }
+    let next = try validatedRootCA(certificate: certificate, key: spec.signingCAKey, at: now)
+    if certificate == cluster.rootCA.certificate {
+      cluster.rootCA.key = next.key
+      cluster.nextRootCA = nil
+      cluster.crossSigned = ""
+    } else if certificate == cluster.nextRootCA?.certificate {
+      cluster.nextRootCA?.key = next.key
+    } else {
+      guard AuthorityCertificate.parseBundle(in: certificate)?.first?.mayIssue == true else { throw .notCrossSigned }
+      beginRotation(to: next, in: &cluster)
+    }
+    cluster.lastForcedRotation = spec.forceRotate
+  }
+
+  private static func beginRotation(to newRoot: RootCA, in cluster: inout Cluster) {
+    cluster.nextRootCA = newRoot
+    cluster.crossSigned =
+      AuthorityCertificate.parseBundle(in: newRoot.certificate)?.first.map { cluster.rootCA.crossSign($0) } ?? ""
+    cluster.lastForcedRotation = cluster.spec.forceRotate
+  }
+
+  /// Validates a user-supplied certificate and key, and returns them as a root CA.
+  private static func validatedRootCA(
+    certificate: String, key: String, at now: Instant
+  ) throws(ControlError) -> RootCA {
+    guard let bundle = AuthorityCertificate.parseBundle(in: certificate), let first = bundle.first,
+      let authority = RootCA(certificate: certificate, key: key)
+    else { throw .unreadableRoot }
+    let today = Epoch.fixed.date(now)
+    for certificate in bundle {
+      if let name = certificate.unsupportedAlgorithm { throw .unsupportedAlgorithm(name) }
+      if certificate.notAfter < today { throw .expiredRootCertificate(expiry: certificate.notAfter, now: today) }
+    }
+    if !key.isEmpty {
+      guard let key = AuthorityKey(pem: key) else { throw .malformedKey }
+      guard key.publicKeyBits == first.publicKeyBits else { throw .keyMismatch }
+    }
+    if bundle.count > 1 { throw .severalRoots }
+    if first.notAfter < today + minimumValidity { throw .rootExpiresTooSoon }
+    if key.isEmpty { throw .noReachableExternalCA(certificateName: "desired") }
+    return authority
+  }
+}
+
+extension ControlError {
+  private static func invalidArgumentError(_ text: String) -> ControlError { ControlError(.invalidArgument, text) }
+
+  /// A signing key was given without its certificate.
+  static let signingCertMissing = invalidArgumentError(
+    "if a signing CA key is provided, the signing CA cert must also be provided")
+  /// The error for a root certificate that cannot be parsed. The message is JSON, as the cfssl library prints it.
+  static let unreadableRoot = invalidArgumentError(
+    "invalid root certificates: {\"code\":1003,\"message\":\"Failed to parse certificate\"}")
+  /// The certificate's signature algorithm is not supported.
+  static func unsupportedAlgorithm(_ name: String) -> ControlError {
+    invalidArgumentError("unsupported signature algorithm: \(name)")
+  }
+  /// The root certificate has expired.
+  static func expiredRootCertificate(expiry end: Timestamp, now: Timestamp) -> ControlError {
+    invalidArgumentError(
+      "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid: "
+        + "current time \(now.rfc3339) is after \(end.rfc3339)")
+  }
+  /// The private key cannot be parsed.
+  static let malformedKey = invalidArgumentError(
+    "malformed private key: {\"code\":2003,\"message\":\"Failed to parse private key\"}")
+  /// The error for a private key that does not match the given certificate.
+  static let keyMismatch = invalidArgumentError("certificate key mismatch")
+  /// The error for a PEM bundle of several certificates where a single root certificate is required.
+  static let severalRoots = invalidArgumentError("the desired CA certificate cannot contain multiple certificates")
+  /// The root certificate expires in less than a year.
+  static let rootExpiresTooSoon = invalidArgumentError("CA certificate expires too soon")
+  /// The current root CA cannot cross-sign the new root certificate.
+  static let notCrossSigned = ControlError(
+    .internal, "unable to generate a cross-signed certificate for root rotation")
+  /// Returns the error for a root certificate that has no key and no reachable external CA to sign with it.
+  static func noReachableExternalCA(certificateName: String) -> ControlError {
+    invalidArgumentError(
+      "there must be at least one valid, reachable external CA corresponding to the \(certificateName) CA certificate")
+  }
+}
